@@ -19,7 +19,7 @@ use crate::load::{RunSeries, RunStats};
 use crate::machine::{memory_mib, reset_peak_memory};
 use crate::report::{Report, ResultRow};
 use crate::scim::Provisioner;
-use crate::{peers, runner};
+use crate::{compared_systems, runner};
 
 use archive::Archive;
 use backup_dir::BackupDir;
@@ -32,13 +32,13 @@ const ROTATION_TIMEOUT: Duration = Duration::from_secs(30);
 /// Alternating runs of Woad and of the archive tools.
 struct PairedRuns {
     users: u32,
-    ours: RunSeries,
-    theirs: RunSeries,
+    woad: RunSeries,
+    baseline: RunSeries,
 }
 
 impl PairedRuns {
     fn new(users: usize) -> anyhow::Result<Self> {
-        Ok(Self { users: u32::try_from(users)?, ours: RunSeries::default(), theirs: RunSeries::default() })
+        Ok(Self { users: u32::try_from(users)?, woad: RunSeries::default(), baseline: RunSeries::default() })
     }
 
     /// Returns the statistics of a run that processed all users in the given time.
@@ -48,19 +48,19 @@ impl PairedRuns {
     }
 
     fn add(&mut self, ours: Duration, theirs: Option<Duration>) {
-        self.ours.add(self.stats_for(ours));
+        self.woad.add(self.stats_for(ours));
         if let Some(theirs) = theirs {
-            self.theirs.add(self.stats_for(theirs));
+            self.baseline.add(self.stats_for(theirs));
         }
     }
 
     fn build_row(&self, name: String) -> anyhow::Result<ResultRow> {
-        let ours = self.ours.median()?;
+        let ours = self.woad.median()?;
         let row =
             ResultRow::new(name, ours.per_second, "people/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
-        Ok(match self.theirs.median() {
+        Ok(match self.baseline.median() {
             Ok(theirs) => {
-                row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.ours.median_ratio(&self.theirs)?)
+                row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.woad.median_ratio(&self.baseline)?)
             }
             // The archive tools are missing, which has already been reported.
             Err(_) => row,
@@ -95,7 +95,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         restore(&mut cluster, &backup_dir).await?;
         wait_until_idle(&cluster).await?;
 
-        let archive = peers::find("age").map(|age| Archive::new(&age, dir)).transpose()?;
+        let archive = compared_systems::find("age").map(|age| Archive::new(&age, dir)).transpose()?;
         measure_backups(cluster.leader()?, &backup_dir, archive.as_ref(), count, report)?;
         under_load::run(&cluster, &backup_dir, report).await?;
         measure_restores(&mut cluster, &backup_dir, archive.as_ref(), count, report).await?;
@@ -134,7 +134,7 @@ fn measure_backups(
         let checkpoint = backup_dir::latest_checkpoint(node)?;
         runs.add(backup.elapsed, archive.map(|archive| archive.pack(&checkpoint)).transpose()?);
         let mib = |bytes: u64| bytes >> 20;
-        sizes = format!("{} MiB sealed, of {} MiB of state", mib(backup.sealed_bytes), mib(backup.plain_bytes));
+        sizes = format!("{} MiB sealed, of {} MiB of state", mib(backup.encrypted_bytes), mib(backup.plain_bytes));
         if let Some(archive) = archive {
             copies.add(archive.copy(&checkpoint)?, None);
             sizes = format!("{sizes}; the archive {} MiB", mib(archive.size()?));

@@ -10,8 +10,8 @@ const SATURATION: f64 = 0.9;
 
 /// Measures CPU usage from the time it is started.
 pub(crate) struct CpuMeter {
-    busy: Option<Duration>,
-    load: Duration,
+    busy_at_start: Option<Duration>,
+    generator_at_start: Duration,
     start: Instant,
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct CpuUsage {
     /// The share of all CPUs used by any process.
     machine: f64,
     /// The share of one CPU used by the load generator's single thread.
-    load: f64,
+    generator: f64,
 }
 
 /// The thing that requests wait for when no CPU is saturated.
@@ -63,23 +63,29 @@ impl WaitCause {
 
 impl CpuMeter {
     pub(crate) fn start() -> Self {
-        Self { busy: total_busy_time(), load: cpu_time(std::process::id()), start: Instant::now() }
+        Self {
+            busy_at_start: total_busy_time(),
+            generator_at_start: cpu_time(std::process::id()),
+            start: Instant::now(),
+        }
     }
 
     pub(crate) fn stop(&self) -> CpuUsage {
         let elapsed = self.start.elapsed().as_secs_f64();
-        let total =
-            total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
-        let load = cpu_time(std::process::id()).saturating_sub(self.load);
+        let total = total_busy_time()
+            .zip(self.busy_at_start)
+            .map(|(now, before)| now.saturating_sub(before))
+            .unwrap_or_default();
+        let load = cpu_time(std::process::id()).saturating_sub(self.generator_at_start);
         let cpus = f64::from(u32::try_from(total_cpus()).unwrap_or(1));
-        CpuUsage { machine: total.as_secs_f64() / elapsed / cpus, load: load.as_secs_f64() / elapsed }
+        CpuUsage { machine: total.as_secs_f64() / elapsed / cpus, generator: load.as_secs_f64() / elapsed }
     }
 }
 
 impl CpuUsage {
     /// Describes the saturated resource or, if there is none, the wait cause.
     pub(crate) fn bottleneck(self, wait_cause: WaitCause) -> String {
-        let Self { machine, load } = self;
+        let Self { machine, generator: load } = self;
         let percent = machine.min(1.0) * 100.0;
         if machine >= SATURATION {
             format!("processors {percent:.0} %")
@@ -106,7 +112,7 @@ mod tests {
 
     #[test]
     fn bottleneck_is_the_saturated_resource_or_the_wait_cause() {
-        let limit = |machine, load| CpuUsage { machine, load }.bottleneck(WaitCause::Flush);
+        let limit = |machine, load| CpuUsage { machine, generator: load }.bottleneck(WaitCause::Flush);
         assert_eq!(limit(0.97, 0.95), "processors 97 %");
         assert_eq!(limit(0.6, 0.95), "load's thread 95 %");
         assert_eq!(limit(0.3, 0.1), "flushes; cpu 30 %");

@@ -5,7 +5,7 @@ use http::StatusCode;
 use http::header::AUTHORIZATION;
 use woad_tests::PrivateKeyJwtClient;
 
-use crate::disk::FlushLatency;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, encode_form};
 use crate::load::{OnceWorkload, RequestSpec};
 use crate::measure::{self, ClusterRuns, RUNS};

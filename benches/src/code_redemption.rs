@@ -7,7 +7,7 @@ use futures::stream::{self, TryStreamExt as _};
 use http::StatusCode;
 use woad_tests::TestApplication;
 
-use crate::disk::FlushLatency;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, Browser, RefreshMode, encode_form, obtain_code, register_application};
 use crate::load::{OnceWorkload, RequestSpec};
 use crate::measure::{self, ClusterRuns, RUNS};

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use http::StatusCode;
 
-use crate::disk::FlushLatency;
 use crate::etcd::{self, KvCluster};
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, request_with_token, token_request};
 use crate::load::{self, MintWorkload, OnceWorkload, RequestSpec, RunSeries};
 use crate::measure::{self, ClusterRun, ClusterRuns, RUNS};

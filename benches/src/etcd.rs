@@ -13,9 +13,9 @@ use tokio::process::Child;
 use tonic::transport::{Channel, Endpoint, Uri};
 use woad_tests::{eventually, free_address};
 
+use crate::compared_systems;
 use crate::harness::{ClientTls, ProcessWrapper};
 use crate::load::RunStats;
-use crate::peers;
 use crate::rpc::kv_client::KvClient;
 use crate::rpc::maintenance_client::MaintenanceClient;
 use crate::rpc::{PutRequest, RangeRequest, StatusRequest, StatusResponse};
@@ -72,7 +72,7 @@ impl KvCluster {
         wrapper: ProcessWrapper,
         tls: Option<&ClientTls>,
     ) -> anyhow::Result<Option<Self>> {
-        let Some(program) = peers::find("etcd") else { return Ok(None) };
+        let Some(program) = compared_systems::find("etcd") else { return Ok(None) };
         let addresses: Vec<(SocketAddr, SocketAddr)> =
             (0..3).map(|_| Ok((free_address()?, free_address()?))).collect::<anyhow::Result<_>>()?;
         let initial_cluster: Vec<String> =
@@ -81,7 +81,7 @@ impl KvCluster {
         let mut members = Vec::new();
         for (index, (client, peer)) in addresses.into_iter().enumerate() {
             let data = dir.join(format!("etcd-{index}"));
-            let mut command = peers::build_command(&program, wrapper);
+            let mut command = compared_systems::build_command(&program, wrapper);
             command.args(["--name", &format!("m{index}"), "--log-level", "error", "--peer-auto-tls"]);
             command.arg("--data-dir").arg(&data);
             for flag in ["--listen-client-urls", "--advertise-client-urls"] {
@@ -96,7 +96,7 @@ impl KvCluster {
                 command.args([flag, &format!("https://{peer}")]);
             }
             command.args(["--initial-cluster", &initial_cluster.join(","), "--initial-cluster-state", "new"]);
-            members.push((peers::start(&mut command, &dir.join(format!("etcd-{index}.log")))?, client));
+            members.push((compared_systems::start(&mut command, &dir.join(format!("etcd-{index}.log")))?, client));
         }
         let leader = Self::wait_for_leader(&members, tls).await?;
         Ok(Some(Self { members, leader, tls: tls.cloned(), put_offset: 0 }))
@@ -116,7 +116,7 @@ impl KvCluster {
             let member_dir = dir.join(format!("store-{index}"));
             std::fs::create_dir_all(&member_dir)?;
             let (peer, client) = (free_address()?, free_address()?);
-            let mut command = peers::build_command(program, wrapper);
+            let mut command = compared_systems::build_command(program, wrapper);
             if let Some(delay) = delay {
                 command.args(["--flush-delay", &delay.as_millis().to_string()]);
             }
@@ -126,7 +126,7 @@ impl KvCluster {
                 let read = async || std::fs::read_to_string(&file).ok();
                 command.arg(eventually("the first member writes a join token", FORM_TIMEOUT, read).await?.0);
             }
-            members.push((peers::start(&mut command, &member_dir.join("log"))?, client));
+            members.push((compared_systems::start(&mut command, &member_dir.join("log"))?, client));
         }
         let leader = Self::wait_for_leader(&members, None).await?;
         Ok(Self { members, leader, tls: None, put_offset: 1 })

@@ -34,7 +34,7 @@ struct ClientObservations {
     token_requests: Cell<usize>,
     acknowledged: RefCell<Vec<Instant>>,
     /// When the clients stopped. Writes that never resumed count as a gap too.
-    ended: Cell<Option<Instant>>,
+    stopped_at: Cell<Option<Instant>>,
     bottleneck: RefCell<String>,
 }
 
@@ -42,7 +42,7 @@ impl ClientObservations {
     /// Returns the longest time without an acknowledged write.
     fn longest_gap(&self) -> Duration {
         let mut times = self.acknowledged.borrow().clone();
-        times.extend(self.ended.get());
+        times.extend(self.stopped_at.get());
         let pairs = times.iter().zip(times.iter().skip(1));
         pairs.map(|(before, after)| after.saturating_duration_since(*before)).max().unwrap_or_default()
     }
@@ -94,7 +94,7 @@ async fn observe_during<T>(
         let action = action.await;
         tokio::time::sleep(MARGIN).await;
         finished.set(true);
-        observations.ended.set(Some(Instant::now()));
+        observations.stopped_at.set(Some(Instant::now()));
         action
     };
     let (_, _, action) = futures::join!(join_all(tokens), join_all(writes), disruption);

@@ -1,9 +1,9 @@
 //! Benchmarks that take long to set up: many users, refresh token families and issued tokens in one three-node cluster.
 
-mod disk;
-mod families;
+mod disk_usage;
 mod issued_tokens;
 mod join;
+mod refresh_scaling;
 mod restart;
 mod users;
 
@@ -54,7 +54,7 @@ pub(crate) fn run(sizes: DatasetSizes) -> anyhow::Result<()> {
         let provisioner = Provisioner::register(&cluster).await?;
         users::run(&cluster, &provisioner, sizes.users, report).await?;
         restart::run(&mut cluster, &provisioner, report).await?;
-        families::run(&cluster, sizes.families, flush, report).await?;
+        refresh_scaling::run(&cluster, sizes.families, flush, report).await?;
         issued_tokens::run(&cluster, sizes.tokens, report).await?;
         join::run(&mut cluster, report).await?;
         cluster.processes.stop().await

@@ -60,7 +60,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         cluster.processes.stop().await?;
 
         let mut cluster = BenchCluster::start(dir).await?;
-        cluster.restart(|site| site.sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
+        cluster.restart(|site| site.config_sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
         let members = |group: usize| (group..count).step_by(GROUPS).map(|number| Slapd::user_dn(&user_name(number)));
         let groups = (0..GROUPS).map(|group| Slapd::group_entry(&format!("group{group}"), members(group)));
         let entries: String = (0..count).map(|number| Slapd::user_entry(&user_name(number))).chain(groups).collect();

@@ -106,7 +106,7 @@ pub(crate) fn total_busy_time() -> Option<Duration> {
 pub(crate) struct MachineMonitor {
     load_before: f64,
     started: Instant,
-    busy: Option<Duration>,
+    busy_at_start: Option<Duration>,
 }
 
 /// The machine's load during a benchmark.
@@ -120,14 +120,16 @@ pub(crate) struct MachineLoad {
 
 impl MachineMonitor {
     pub(crate) fn start() -> Self {
-        Self { load_before: load_average(), started: Instant::now(), busy: total_busy_time() }
+        Self { load_before: load_average(), started: Instant::now(), busy_at_start: total_busy_time() }
     }
 
     /// Returns the observed load. Call it only after every child process has been waited for.
     pub(crate) fn stop(&self) -> MachineLoad {
         let ours = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
-        let total =
-            total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
+        let total = total_busy_time()
+            .zip(self.busy_at_start)
+            .map(|(now, before)| now.saturating_sub(before))
+            .unwrap_or_default();
         let cpus = u32::try_from(total_cpus()).unwrap_or(1);
         let share = total.saturating_sub(ours).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
         MachineLoad {

@@ -9,15 +9,13 @@ mod bare_signer;
 mod bottleneck;
 mod client_assertions;
 mod code_redemption;
-mod decisions;
-mod disk;
+mod compared_systems;
 mod durable_writes;
 mod empty_node;
 mod etcd;
 mod failover;
-mod families;
+mod flush_latency;
 mod follower_tokens;
-mod grants;
 mod harness;
 mod import;
 mod introspection;
@@ -31,9 +29,9 @@ mod measure;
 mod memory;
 mod oidc_provider;
 mod over_tls;
-mod peers;
 mod pinned;
 mod plot;
+mod policy_decisions;
 mod quick;
 mod reads_during_writes;
 mod refresh;
@@ -45,8 +43,10 @@ mod scim;
 mod sign_in;
 mod sign_in_burst;
 mod slow_flush;
+mod stateless_grants;
 mod store;
 mod suites;
+mod token_families;
 mod tokens;
 mod userinfo;
 mod voms;
@@ -103,8 +103,8 @@ fn main() -> ExitCode {
         ["lists", count] => count.parse().context("invalid number of users").and_then(lists::run),
         ["import"] => import::run(100_000),
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
-        ["decisions"] => decisions::run(100_000),
-        ["decisions", count] => count.parse().context("invalid number of users").and_then(decisions::run),
+        ["decisions"] => policy_decisions::run(100_000),
+        ["decisions", count] => count.parse().context("invalid number of users").and_then(policy_decisions::run),
         ["institutes"] => saml_idp_search::run(),
         ["directory"] => ldap_sync::run(50_000),
         ["directory", count] => count.parse().context("invalid number of users").and_then(ldap_sync::run),

@@ -45,12 +45,12 @@ pub(crate) struct ClusterRun {
 pub(crate) struct CpuShares {
     leader: CpuShare,
     followers: [CpuShare; 2],
-    load: CpuShare,
+    generator: CpuShare,
 }
 
 impl std::fmt::Display for CpuShares {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { leader, followers: [first, second], load } = self;
+        let Self { leader, followers: [first, second], generator: load } = self;
         write!(f, "leader {leader}; followers {first}, and {second}; load {load}")
     }
 }
@@ -61,15 +61,22 @@ pub(crate) struct ApplyStats {
     guards: f64,
     bytes: f64,
     micros: f64,
-    per_flush: f64,
+    entries_per_flush: f64,
     conflicts: f64,
     /// The number of transactions per request.
-    per_request: f64,
+    transactions_per_request: f64,
 }
 
 impl std::fmt::Display for ApplyStats {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { guards, bytes, micros, per_flush, conflicts, per_request } = self;
+        let Self {
+            guards,
+            bytes,
+            micros,
+            entries_per_flush: per_flush,
+            conflicts,
+            transactions_per_request: per_request,
+        } = self;
         write!(f, "{per_request:.2} transactions per request, each {guards:.1} guards, {bytes:.0} bytes")?;
         write!(f, ", apply {micros:.0} µs, {conflicts:.3} conflicts; {per_flush:.1} per flush at the leader")
     }
@@ -98,7 +105,7 @@ pub(crate) async fn run_once(
     let shares = CpuShares {
         leader: share(leader, leader_before),
         followers: [share(first, first_before), share(second, second_before)],
-        load: generator,
+        generator,
     };
     let follower_delta = |name: &str| first.metrics.delta_since(&first_before.metrics, name);
     let leader_delta = |name: &str| leader.metrics.delta_since(&leader_before.metrics, name);
@@ -107,9 +114,9 @@ pub(crate) async fn run_once(
         guards: follower_delta("woad_apply_guards_total") / entries,
         bytes: follower_delta("woad_apply_bytes_total") / entries,
         micros: follower_delta("woad_apply_seconds_total") / entries * 1e6,
-        per_flush: leader_delta("woad_apply_entries_total") / leader_delta("woad_wal_fsync_seconds_count"),
+        entries_per_flush: leader_delta("woad_apply_entries_total") / leader_delta("woad_wal_fsync_seconds_count"),
         conflicts: follower_delta("woad_apply_conflicts_total") / entries,
-        per_request: entries / f64::from(rate.requests.max(1)),
+        transactions_per_request: entries / f64::from(rate.requests.max(1)),
     };
     Ok(ClusterRun { rate, apply, shares, usage, in_flight })
 }

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use crate::disk::FlushLatency;
 use crate::durable_writes::{self, DurablePlan};
 use crate::etcd::KvCluster;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, ProcessWrapper, SERVER_NAME};
 use crate::introspection;
 use crate::report::Report;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let dir = dir.join("tls");
     std::fs::create_dir_all(&dir)?;
     cluster.processes.ca.issue(&[SERVER_NAME], &dir)?;
-    cluster.restart(|site| site.plain = false).await?;
+    cluster.restart(|site| site.plain_http = false).await?;
     let mut etcd = KvCluster::start_etcd(&dir, ProcessWrapper::default(), cluster.tls.as_ref()).await?;
     let token = introspection::issue_client_token(cluster).await?;
     introspection::run(cluster, etcd.as_ref(), &token, "client's", report).await?;
@@ -30,5 +30,5 @@ pub(crate) async fn run(
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;
     }
-    cluster.restart(|site| site.plain = true).await
+    cluster.restart(|site| site.plain_http = true).await
 }

@@ -12,7 +12,7 @@ use crate::report::CpuShare;
 pub(crate) struct PinnedRun {
     rate: RunStats,
     pub(crate) server: CpuShare,
-    pub(crate) load: CpuShare,
+    pub(crate) generator: CpuShare,
 }
 
 impl PinnedRun {
@@ -38,5 +38,5 @@ pub(crate) async fn measure<W: Workload>(
     let share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
     let server = share(cpu_time(server), server_before);
     let load = share(cpu_time(std::process::id()), generator_before);
-    Ok(PinnedRun { rate, server, load })
+    Ok(PinnedRun { rate, server, generator: load })
 }

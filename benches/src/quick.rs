@@ -4,9 +4,8 @@ use std::path::Path;
 
 use woad_tests::TestUser;
 
-use crate::disk::FlushLatency;
 use crate::etcd::KvCluster;
-use crate::families::{self, RefreshFamilies};
+use crate::flush_latency::FlushLatency;
 use crate::harness::{
     BenchCluster, Browser, ProcessWrapper, RefreshMode, create_users_with_passwords, join_groups, register_application,
     start_nodes,
@@ -15,9 +14,10 @@ use crate::memory::add_memory_row;
 use crate::report::Report;
 use crate::scim::Provisioner;
 use crate::suites::{Suite, SuiteSelection};
+use crate::token_families::{self, RefreshFamilies};
 use crate::{
-    client_assertions, code_redemption, durable_writes, empty_node, failover, follower_tokens, grants, harness,
-    introspection, load_curve, machine, over_tls, refresh, runner, scim, sign_in, sign_in_burst, slow_flush, store,
+    client_assertions, code_redemption, durable_writes, empty_node, failover, follower_tokens, harness, introspection,
+    load_curve, machine, over_tls, refresh, runner, scim, sign_in, sign_in_burst, slow_flush, stateless_grants, store,
     tokens, userinfo, voms,
 };
 
@@ -77,7 +77,7 @@ async fn run_single_node(dir: &Path, suites: &SuiteSelection, report: &mut Repor
         }
     }
     if suites.contains(Suite::Grants) {
-        grants::run(node, dir, cpu, report).await?;
+        stateless_grants::run(node, dir, cpu, report).await?;
     }
     if suites.contains(Suite::LoadCurve) {
         load_curve::measure_tokens(node, cpu.is_some(), report).await?;
@@ -102,7 +102,7 @@ async fn run_three_nodes(
     }
     let count = if suites.needs_users() { USER_COUNT } else { 0 };
     let users = create_users_with_passwords(&cluster.leader()?.admin, &cluster.realm, count).await?;
-    let mut browsers = families::sign_in_all(&cluster, &users).await?;
+    let mut browsers = token_families::sign_in_all(&cluster, &users).await?;
     if suites.contains(Suite::Introspection) {
         measure_user_introspection(&cluster, &users, &mut browsers, report).await?;
     }
@@ -182,7 +182,7 @@ async fn measure_user_introspection(
     let application = register_application(admin, realm, RefreshMode::Rotate).await?;
     let (Some(user), Some(browser)) = (users.first(), browsers.first_mut()) else { return Ok(()) };
     join_groups(admin, realm, user, &GROUPS).await?;
-    let token = harness::obtain_tokens(&application, browser).await?.access;
+    let token = harness::obtain_tokens(&application, browser).await?.access_token;
     let token_kind = format!("user's ({} groups)", GROUPS.len());
     introspection::run(cluster, None, &token, &token_kind, report).await?;
     userinfo::run(cluster, &token, &token_kind, report).await

@@ -9,12 +9,12 @@ use http::{Response, StatusCode};
 use serde_json::Value;
 
 use crate::bottleneck::WaitCause;
-use crate::disk::FlushLatency;
-use crate::families::RefreshFamilies;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, RefreshMode};
 use crate::load::{RequestSpec, Workload};
 use crate::measure::{self, ClusterRuns, RUN_DURATIONS};
 use crate::report::{Report, ResultRow, format_duration};
+use crate::token_families::RefreshFamilies;
 
 /// The step from one family of a connection to the next, so that a run is spread over all families however many there
 /// are. It is prime, so that every family is used once before any is used twice.

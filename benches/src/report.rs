@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::bottleneck::WaitCause;
-use crate::disk::FlushLatency;
+use crate::flush_latency::FlushLatency;
 use crate::load::{RunSeries, RunStats};
 use crate::machine::MachineLoad;
 use crate::measure::ClusterRuns;

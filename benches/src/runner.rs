@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Instant;
 
-use crate::disk::{self, FlushLatency};
+use crate::flush_latency::{self, FlushLatency};
 use crate::machine::{self, MachineMonitor};
 use crate::measure::RUNS;
 use crate::report::{Report, format_duration, print_progress};
@@ -17,10 +17,10 @@ pub(crate) fn run(
         let (monitor, started) = (MachineMonitor::start(), Instant::now());
         let dir = tempfile::tempdir()?;
         let mut report = Report::default();
-        let flush = disk::measure_flush(dir.path())?;
+        let flush = flush_latency::measure_flush(dir.path())?;
         print_progress(&format!("fdatasync of 512 B appends: p50 {}, p99 {}", format_duration(flush.p50), format_duration(flush.p99)));
         benchmark(dir.path(), flush, &mut report).await?;
-        let flush_after = disk::measure_flush(dir.path())?;
+        let flush_after = flush_latency::measure_flush(dir.path())?;
         let heading = format!(
             "{}; {:.0} s; medians of {RUNS} runs; HTTP/1.1 over loopback, without TLS unless a row says so, peers with mutual TLS; servers and load \
              share the machine\nfdatasync of 512 B appends: p50 {}, p99 {}; at the end p50 {}, p99 {}",

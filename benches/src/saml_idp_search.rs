@@ -55,7 +55,7 @@ pub(crate) fn run() -> anyhow::Result<()> {
     ensure!(saml::is_installed(), "xmlsec1 is required: run scripts/setup.sh test");
     runner::run(async |dir, _, report: &mut Report| {
         let mut cluster = BenchCluster::start(dir).await?;
-        cluster.restart(|site| site.sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
+        cluster.restart(|site| site.config_sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
         let (server, key) = (DocumentServer::start(&cluster.processes.ca).await?, SamlKey::new()?);
         for count in SIZES {
             add_federation(&cluster, &server, &key, count).await?;

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use woad_tests::Node;
 
 use crate::bottleneck::WaitCause;
-use crate::disk::FlushLatency;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, url_encode};
 use crate::load::{self, LoadTarget, MintWorkload, OnceWorkload, RepeatWorkload, RequestSpec};
 use crate::measure::{self, ClusterRuns, READERS, RUN_DURATIONS, RUNS};

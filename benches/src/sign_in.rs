@@ -33,14 +33,14 @@ const RUN_DURATIONS: (Duration, Duration) = (Duration::from_millis(300), Duratio
 struct SignInWorkload<'a> {
     forms: &'a [Bytes],
     position: Cell<usize>,
-    until: Instant,
+    deadline: Instant,
 }
 
 impl Workload for SignInWorkload<'_> {
     fn next_request(&self, _: usize) -> Option<RequestSpec> {
         let position = self.position.get();
         self.position.set((position + 1) % self.forms.len());
-        let form = self.forms.get(position).filter(|_| Instant::now() < self.until)?;
+        let form = self.forms.get(position).filter(|_| Instant::now() < self.deadline)?;
         Some(RequestSpec::post("/login", form.clone()))
     }
 
@@ -94,7 +94,7 @@ pub(crate) async fn run(
     let workload = |duration| {
         // Use every user once before any user is used twice.
         let first = position.replace((position.get() + forms.len() / 2) % forms.len());
-        SignInWorkload { forms: &forms, position: Cell::new(first), until: Instant::now() + duration }
+        SignInWorkload { forms: &forms, position: Cell::new(first), deadline: Instant::now() + duration }
     };
     let runs = measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await?;
     let run = runs.median()?;

@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use woad_tests::NodeSpec;
 
-use crate::disk::FlushLatency;
 use crate::durable_writes::{self, DurablePlan};
 use crate::etcd::KvCluster;
-use crate::families::RefreshFamilies;
+use crate::flush_latency::FlushLatency;
 use crate::harness::{BenchCluster, ProcessWrapper, flush_delay};
 use crate::reads_during_writes;
 use crate::refresh;
 use crate::report::{Report, print_progress};
 use crate::store;
+use crate::token_families::RefreshFamilies;
 
 /// The time that a disk without a write cache may take for a flush.
 const DELAY: Duration = Duration::from_millis(10);

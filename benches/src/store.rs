@@ -7,8 +7,8 @@ use std::time::Duration;
 use woad_tests::find_program;
 
 use crate::bottleneck::{CpuMeter, WaitCause};
-use crate::disk::FlushLatency;
 use crate::etcd::{KEYS, KvCluster, KvWorkload};
+use crate::flush_latency::FlushLatency;
 use crate::harness::ProcessWrapper;
 use crate::load::RunSeries;
 use crate::measure::{READERS, RUNS};

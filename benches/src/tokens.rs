@@ -8,11 +8,11 @@ use tokio::process::Child;
 use woad_tests::{Client, Node, Realm, free_address};
 
 use crate::bottleneck;
+use crate::compared_systems;
 use crate::harness::{ProcessWrapper, create_realm, register_machine_client, token_request};
 use crate::load::{self, LoadTarget, RepeatWorkload, RunSeries};
 use crate::measure::{READERS, RUNS};
 use crate::oidc_provider::OidcProvider;
-use crate::peers;
 use crate::pinned::{self, PinnedRun};
 use crate::report::{Report, ResultRow};
 
@@ -60,7 +60,7 @@ impl<'a> TokenIssuer<'a> {
         let row = ResultRow::from_series(format!("tokens, {alg}, {placement}, {READERS} connections"), &self.rates())?;
         let run = PinnedRun::median(self.runs)?;
         let row = if pinned { row.with_bottleneck(bottleneck::describe_pinned(run.server.percent)) } else { row };
-        Ok(row.with_note(format!("{TOKEN_RUNS} runs; node {}; load {}", run.server, run.load)))
+        Ok(row.with_note(format!("{TOKEN_RUNS} runs; node {}; load {}", run.server, run.generator)))
     }
 }
 
@@ -82,11 +82,13 @@ impl TokenPeers {
         cpu: Option<usize>,
     ) -> anyhow::Result<Self> {
         let address = free_address()?;
-        let mut command =
-            peers::build_command(&std::env::current_exe()?, ProcessWrapper { cpu, ..ProcessWrapper::default() });
+        let mut command = compared_systems::build_command(
+            &std::env::current_exe()?,
+            ProcessWrapper { cpu, ..ProcessWrapper::default() },
+        );
         command.args(["signer", alg, &address.port().to_string()]);
-        let signer = peers::start(&mut command, &dir.join("signer.log"))?;
-        peers::wait_until_listening(address).await?;
+        let signer = compared_systems::start(&mut command, &dir.join("signer.log"))?;
+        compared_systems::wait_until_listening(address).await?;
         let signer_target = LoadTarget::for_client(vec![address], issuer.realm.host(), &issuer.client)?;
         let provider = OidcProvider::start(dir, alg, cpu).await?;
         if let Some(provider) = &provider {

@@ -108,9 +108,9 @@ pub(crate) struct ChainVerifier {
     count: u64,
     head: [u8; 32],
     /// The heads signed by checkpoints that have not been reached yet, by count.
-    expected: BTreeMap<u64, String>,
+    checkpoint_heads: BTreeMap<u64, String>,
     /// The number of verified records.
-    pub(crate) records: u64,
+    pub(crate) verified: u64,
     /// The number of verified records whose body was erased.
     pub(crate) erased: u64,
     /// The highest count covered by a signed checkpoint.
@@ -125,8 +125,8 @@ impl ChainVerifier {
         let mut this = Self {
             count: anchors.base_count,
             head,
-            expected: BTreeMap::new(),
-            records: 0,
+            checkpoint_heads: BTreeMap::new(),
+            verified: 0,
             erased: 0,
             signed_through: 0,
         };
@@ -153,7 +153,7 @@ impl ChainVerifier {
             return Err(ChainError::InvalidAnchor(format!("the checkpoint after record {count} has a different head")));
         }
         if count > self.count {
-            self.expected.insert(count, head);
+            self.checkpoint_heads.insert(count, head);
         }
         Ok(())
     }
@@ -183,17 +183,17 @@ impl ChainVerifier {
         if HEXLOWER.encode(head.as_ref()) != record.head {
             return Err(invalid_record("its head does not match: the record was altered or replaced"));
         }
-        if self.expected.get(&record.number).is_some_and(|expected| *expected != record.head) {
+        if self.checkpoint_heads.get(&record.number).is_some_and(|expected| *expected != record.head) {
             return Err(invalid_record(
                 "a checkpoint has a different head here: the chain was rewritten up to this record",
             ));
         }
-        if self.expected.remove(&record.number).is_some() {
+        if self.checkpoint_heads.remove(&record.number).is_some() {
             self.signed_through = record.number;
         }
         self.head.copy_from_slice(head.as_ref());
         self.count = record.number;
-        self.records += 1;
+        self.verified += 1;
         Ok(())
     }
 
@@ -204,7 +204,7 @@ impl ChainVerifier {
 
     /// Verifies that the chain ends with the expected count and head.
     pub(crate) fn verify_end(&self, end: &ChainEnd) -> Result<(), ChainError> {
-        if let Some(count) = self.expected.keys().next().filter(|_| self.count == end.count) {
+        if let Some(count) = self.checkpoint_heads.keys().next().filter(|_| self.count == end.count) {
             return Err(ChainError::Truncated { actual: self.count, expected: *count });
         }
         if self.count != end.count {
@@ -308,7 +308,7 @@ mod tests {
     #[test]
     fn first_deleted_altered_or_moved_record_is_reported_by_index() {
         type Change = fn(&mut Vec<ChainRecord>);
-        assert_eq!(TestChain::with_records(5).verify().unwrap().records, 5);
+        assert_eq!(TestChain::with_records(5).verify().unwrap().verified, 5);
         let changes: [(&str, Change, u64); 6] = [
             ("deleted", |records| drop(records.remove(1)), 30),
             ("body", |records| records[1].body = Some("{}".to_owned()), 20),
@@ -363,7 +363,7 @@ mod tests {
         (chain.anchors.base_count, chain.anchors.base_head) = (2, base.clone());
         assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "nobody");
         chain.anchors.base_checkpoint = Some(chain.checkpoint(2, &base));
-        assert_eq!(chain.verify().unwrap().records, 3);
+        assert_eq!(chain.verify().unwrap().verified, 3);
         chain.anchors.base_checkpoint = Some(chain.checkpoint(1, &base));
         assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "of another place");
         let forged = TestChain::with_records(0).checkpoint(2, &base);

@@ -8,7 +8,6 @@ mod confirm;
 mod connection;
 mod demo;
 mod error;
-mod export;
 mod external_http;
 mod import;
 mod input;
@@ -19,6 +18,7 @@ mod strict_json;
 mod table;
 mod timestamp;
 mod units;
+mod user_export;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

@@ -21,7 +21,7 @@ pub const CONFIG: u8 = 78;
 #[must_use]
 pub fn code_for(error: &anyhow::Error) -> ExitCode {
     let code = error.chain().find_map(|cause| {
-        let fault = cause.downcast_ref().and_then(code_for_fault);
+        let fault = cause.downcast_ref().and_then(code_for_fatal_error);
         let data_dir = || cause.downcast_ref::<UnwritableDirError>().map(|_| CONFIG);
         fault.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir)
     });
@@ -42,7 +42,7 @@ pub fn format_error(error: &anyhow::Error) -> String {
     })
 }
 
-const fn code_for_fault(fault: &FatalError) -> Option<u8> {
+const fn code_for_fatal_error(fault: &FatalError) -> Option<u8> {
     match fault {
         FatalError::Damaged(_) | FatalError::Behind(_) => Some(REJOIN),
         FatalError::Disk(_) => Some(DISK),

@@ -83,7 +83,7 @@ fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
             health.clock_offset_ms.is_none_or(|offset| offset.unsigned_abs() <= MAX_CLOCK_OFFSET_MS),
             json!({"offset_ms": health.clock_offset_ms}),
         ),
-        check("agreement", health.quarantined.is_none(), json!(health.quarantined)),
+        check("agreement", health.quarantine_reason.is_none(), json!(health.quarantine_reason)),
         check("disk", !health.fsync_stalled, json!(!health.fsync_stalled)),
         check("space", health.disk != DiskSpace::Exhausted, json!(health.disk.name())),
         check("data", health.fatal_error.is_none(), json!(health.fatal_error)),
@@ -105,7 +105,7 @@ mod tests {
             clock_offset_ms: Some(-12),
             storage_ok: true,
             fsync_stalled: false,
-            quarantined: None,
+            quarantine_reason: None,
             disk: DiskSpace::Low,
             fatal_error: None,
         }
@@ -137,7 +137,7 @@ mod tests {
             ("clock", |health| health.clock_offset_ms = Some(i64::MIN)),
             ("storage", |health| health.storage_ok = false),
             ("disk", |health| health.fsync_stalled = true),
-            ("agreement", |health| health.quarantined = Some("its state differs".to_owned())),
+            ("agreement", |health| health.quarantine_reason = Some("its state differs".to_owned())),
             ("space", |health| health.disk = DiskSpace::Exhausted),
             ("data", |health| health.fatal_error = Some("it is behind".to_owned())),
         ];

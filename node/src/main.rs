@@ -10,7 +10,7 @@ use clap::{CommandFactory as _, Parser as _};
 use tokio_util::sync::CancellationToken;
 use woad::cli::{Cli, Command};
 use woad::config::{self, Config, Severity};
-use woad::program::NodeBinary;
+use woad::node_binary::NodeBinary;
 use woad::runtime::{self, NodeControls};
 use woad::{cpu, data_dir, dev, exit, log, recover, reference, store};
 
@@ -127,7 +127,7 @@ fn run_rejoin(cli: &Cli, token_file: Option<&Path>) -> anyhow::Result<ExitCode> 
 fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let stop = CancellationToken::new();
     let program = Arc::new(NodeBinary::new(cli.config_file(), stop.clone()));
-    let controls = NodeControls { stop, program: Some(Arc::clone(&program)), ..NodeControls::default() };
+    let controls = NodeControls { stop, binary: Some(Arc::clone(&program)), ..NodeControls::default() };
     let config = load_valid_config(cli)?;
     let log_guard = log::init(&config.log)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("http").build()?;

@@ -14,7 +14,7 @@ use woad_http::LoadMetrics;
 use crate::VERSION;
 use crate::backup::BackupMetrics;
 use crate::jobs::JobMetrics;
-use crate::refusals::RejectionMetrics;
+use crate::rejection_audit::RejectionMetrics;
 use crate::resources::MemoryMetrics;
 
 /// The source revision that this binary was built from, if the build specified one.

@@ -11,7 +11,9 @@ use clap::Args;
 use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::{self, RecoveryError, RecoveryStep, SurvivorReport};
 use raft_store_core::{AbortError, View};
-use woad_identity::{Caller, realm, restore, token};
+use woad_identity::realms::realm;
+use woad_identity::tokens::token;
+use woad_identity::{Caller, restore};
 
 use crate::config::Config;
 use crate::store::StoreOptions;

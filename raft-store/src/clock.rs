@@ -15,7 +15,7 @@ const MAX_LEAD_WHILE_HELD_MS: u64 = 5;
 
 struct ClockState {
     base: Timestamp,
-    at: Duration,
+    base_boot_time: Duration,
     /// The highest entry timestamp observed.
     applied: Timestamp,
     /// The highest timestamp that a leader said it would assign, unless another leader has contradicted it since.
@@ -33,14 +33,14 @@ impl ClockState {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ClockSample {
     pub(crate) time: Timestamp,
-    at: Duration,
+    boot_time: Duration,
 }
 
 /// The cluster clock: the highest cluster time seen plus this node's elapsed boot time, unless a leader corrects it. It
 /// never reads a wall clock.
 pub(crate) struct ClusterClock {
     env: SharedEnv,
-    reading: Mutex<ClockState>,
+    state: Mutex<ClockState>,
 }
 
 impl ClusterClock {
@@ -48,9 +48,9 @@ impl ClusterClock {
         let at = env.boot_time();
         Self {
             env,
-            reading: Mutex::new(ClockState {
+            state: Mutex::new(ClockState {
                 base: Timestamp(0),
-                at,
+                base_boot_time: at,
                 applied: Timestamp(0),
                 leader_time: Timestamp(0),
             }),
@@ -58,7 +58,7 @@ impl ClusterClock {
     }
 
     fn extrapolate(&self, state: &ClockState) -> Timestamp {
-        add_duration(state.base, self.env.boot_time().saturating_sub(state.at))
+        add_duration(state.base, self.env.boot_time().saturating_sub(state.base_boot_time))
     }
 
     /// Returns the current cluster time.
@@ -66,33 +66,33 @@ impl ClusterClock {
         if Mutant::LocalClock.is_active() {
             return Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
         }
-        self.extrapolate(&self.reading.lock())
+        self.extrapolate(&self.state.lock())
     }
 
     /// Advances the clock to an entry's timestamp. An earlier timestamp changes nothing.
     pub(crate) fn observe(&self, stamp: Timestamp) {
-        let mut state = self.reading.lock();
+        let mut state = self.state.lock();
         state.applied = state.applied.max(stamp);
         if stamp > self.extrapolate(&state) {
-            (state.base, state.at) = (stamp, self.env.boot_time());
+            (state.base, state.base_boot_time) = (stamp, self.env.boot_time());
         }
     }
 
     /// Resets the clock to a timestamp that contradicted it, even if that is lower.
     pub(crate) fn reset(&self, stamp: Timestamp) {
-        let mut state = self.reading.lock();
+        let mut state = self.state.lock();
         state.leader_time = state.leader_time.min(stamp);
-        (state.base, state.at) = (stamp.max(state.applied), self.env.boot_time());
+        (state.base, state.base_boot_time) = (stamp.max(state.applied), self.env.boot_time());
     }
 
     /// Returns the highest timestamp observed or reported by a leader. A leader never assigns or reports a lower one.
     pub(crate) fn floor(&self) -> Timestamp {
-        self.reading.lock().floor()
+        self.state.lock().floor()
     }
 
     /// Samples the clock. Call this before asking the leader for its time.
     pub(crate) fn sample(&self) -> ClockSample {
-        ClockSample { time: self.now(), at: self.env.boot_time() }
+        ClockSample { time: self.now(), boot_time: self.env.boot_time() }
     }
 
     /// Corrects the clock with the timestamp that the leader would assign now, from its response to a request sent at
@@ -100,7 +100,7 @@ impl ClusterClock {
     /// further ahead than tolerated. While the leader's time is held back, the tolerance is close to zero: otherwise
     /// this clock would run ahead, and treat as expired what other nodes consider valid.
     pub(crate) fn sync_to_leader(&self, stamp: Timestamp, requested_at: ClockSample) {
-        let mut state = self.reading.lock();
+        let mut state = self.state.lock();
         let held = stamp <= state.floor();
         let stamp = stamp.max(state.floor());
         state.leader_time = stamp;
@@ -108,16 +108,17 @@ impl ClusterClock {
         let boot = self.env.boot_time();
         let max_lead = if held { MAX_LEAD_WHILE_HELD_MS } else { MAX_LEAD_MS };
         if stamp > local_time {
-            (state.base, state.at) = (stamp, boot);
-        } else if local_time > add_duration(stamp, boot.saturating_sub(requested_at.at)).plus_ms(max_lead) {
-            (state.base, state.at) = (stamp, requested_at.at);
+            (state.base, state.base_boot_time) = (stamp, boot);
+        } else if local_time > add_duration(stamp, boot.saturating_sub(requested_at.boot_time)).plus_ms(max_lead) {
+            (state.base, state.base_boot_time) = (stamp, requested_at.boot_time);
         }
     }
 
     /// Returns whether this clock was set back since the sample, or advanced by more than the tolerance. Decisions
     /// based on its time must then be re-evaluated.
     pub(crate) fn was_corrected_since(&self, sample: ClockSample) -> bool {
-        let (now, expected) = (self.now(), add_duration(sample.time, self.env.boot_time().saturating_sub(sample.at)));
+        let (now, expected) =
+            (self.now(), add_duration(sample.time, self.env.boot_time().saturating_sub(sample.boot_time)));
         now.plus_ms(MAX_LEAD_WHILE_HELD_MS) < expected || now > expected.plus_ms(MAX_LEAD_MS)
     }
 }

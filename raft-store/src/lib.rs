@@ -9,7 +9,7 @@ mod cluster;
 pub mod dial;
 mod disk;
 pub mod env;
-mod fault;
+mod fatal_error;
 #[doc(hidden)]
 pub mod fuzz;
 pub mod limits;
@@ -21,18 +21,18 @@ mod origin;
 pub mod simulation;
 pub mod trust;
 
+mod backfill;
+mod background_tasks;
+mod certificate_renewal;
 mod clock;
 mod convert;
-mod defence;
-mod duties;
-mod filling;
+mod disk_guard;
 mod node;
 #[cfg(test)]
 #[path = "../../tests/src/ports.rs"]
 #[expect(unreachable_pub, reason = "the file is shared with the end-to-end tests")]
 mod ports;
 pub mod recovery;
-mod renewal;
 #[cfg(test)]
 mod single_node;
 mod tasks;
@@ -53,9 +53,9 @@ pub mod proto {
     tonic::include_proto!("woad.peer.v1");
 }
 
-pub use defence::DISK_HANG_TIMEOUT;
 pub use disk::{SentinelError, Watermarks};
-pub use fault::FatalError;
+pub use disk_guard::DISK_HANG_TIMEOUT;
+pub use fatal_error::FatalError;
 pub use metrics::describe_metrics;
 pub use node::{
     CompactionPolicy, DataDirState, Node, NodeOptions, REJOIN_ADVICE, StartError, init, inspect_data_dir, join,

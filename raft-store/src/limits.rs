@@ -7,9 +7,9 @@ use woad_admission::{ConnectionCaps, ThrottleLimits};
 /// A connection is closed if its handshake takes longer than this.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Limits for connections from members, and for connections still in the handshake. Each member holds only a few.
-pub const MEMBER_CONNECTIONS: ConnectionCaps = ConnectionCaps { total: 512, per_source: 64, fresh: 64 };
+pub const MEMBER_CONNECTIONS: ConnectionCaps = ConnectionCaps { total: 512, per_source: 64, fresh_per_source: 64 };
 /// Limits for connections without a certificate. They cost nothing to open, and can only be used to join.
-pub const ANONYMOUS_CONNECTIONS: ConnectionCaps = ConnectionCaps { total: 16, per_source: 4, fresh: 16 };
+pub const ANONYMOUS_CONNECTIONS: ConnectionCaps = ConnectionCaps { total: 16, per_source: 4, fresh_per_source: 16 };
 /// Maximum number of bytes that a peer without a certificate may send: a certificate request and a token.
 pub const MAX_ANONYMOUS_BYTES: usize = 64 * 1024;
 /// The rate limit for failed joins per source. A token cannot be guessed, but checking one has a cost.

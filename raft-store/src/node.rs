@@ -29,7 +29,7 @@ use self::peer_runtime::PeerRuntime;
 use crate::agreement::AgreementMetrics;
 use crate::cluster::Cluster;
 use crate::disk::{DataDirLock, Database, SyncThread};
-use crate::fault::FatalError;
+use crate::fatal_error::FatalError;
 use crate::machine::Raft;
 use crate::metrics::{PeerFailureCounter, StoreCollector, StoreMetrics};
 use crate::origin::FreshnessTracker;
@@ -96,7 +96,7 @@ impl Node {
             sealed: self.cluster.sealer.is_sealed(),
             clock_offset_ms: self.cluster.offsets.skew_ms(self.cluster.node, &self.cluster.voters()),
             storage_ok: metrics.running_state.is_ok() && !self.sync.stats().has_failed(),
-            quarantined: self.cluster.quarantine.reason(),
+            quarantine_reason: self.cluster.quarantine.reason(),
             fsync_stalled: self.sync.stalled_for() > crate::cluster::SYNC_STALL_THRESHOLD,
             disk: self.cluster.disk_monitor.usage().space,
             fatal_error: self.cluster.shared.database.fatal_errors.first().map(|fatal_error| fatal_error.to_string()),

@@ -30,11 +30,11 @@ pub enum ClientType {
 #[derive(Clone, Debug)]
 pub struct TokenSet {
     /// The access token.
-    pub access: String,
+    pub access_token: String,
     /// The refresh token, or an empty string if none was issued.
-    pub refresh: String,
+    pub refresh_token: String,
     /// The ID token, or an empty string if none was issued.
-    pub id: String,
+    pub id_token: String,
 }
 
 impl TokenSet {
@@ -46,7 +46,11 @@ impl TokenSet {
         let body = response.expect_status(200)?.json()?;
         let text = |name: &str| body.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         ensure!(body.get("access_token").is_some(), "no access_token");
-        Ok(Self { access: text("access_token"), refresh: text("refresh_token"), id: text("id_token") })
+        Ok(Self {
+            access_token: text("access_token"),
+            refresh_token: text("refresh_token"),
+            id_token: text("id_token"),
+        })
     }
 }
 

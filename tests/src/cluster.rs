@@ -18,7 +18,7 @@ use crate::log_fields;
 use crate::node::{HOST, Node, OTHER_HOST, OTHER_PROGRAM_MARKER, START_MARKER};
 use crate::node_spec::NodeSpec;
 use crate::realm::{Client, Realm};
-use crate::state::read_replicated_state;
+use crate::replicated_state::read_replicated_state;
 use crate::wait::eventually;
 
 /// The number of lines of each node's log that a failed test prints.
@@ -34,14 +34,14 @@ pub struct ClusterSetup {
     /// The number of nodes that are started as voters.
     pub nodes: usize,
     /// The number of nodes that are prepared but not started.
-    pub spare: usize,
+    pub spare_nodes: usize,
     /// The log size in bytes that triggers a snapshot. `None` uses the production default.
     pub snapshot_bytes: Option<u64>,
 }
 
 impl Default for ClusterSetup {
     fn default() -> Self {
-        Self { nodes: 3, spare: 0, snapshot_bytes: None }
+        Self { nodes: 3, spare_nodes: 0, snapshot_bytes: None }
     }
 }
 
@@ -119,9 +119,13 @@ impl Cluster {
         permit: Option<OwnedSemaphorePermit>,
     ) -> Result<Self> {
         let extra = setup.snapshot_bytes.map(|bytes| format!("debug_snapshot_bytes = {bytes}")).unwrap_or_default();
-        let specs = (0..setup.nodes + setup.spare)
+        let specs = (0..setup.nodes + setup.spare_nodes)
             .map(|_| {
-                Ok(NodeSpec { node_settings: extra.clone(), sections: sections.to_owned(), ..NodeSpec::loopback()? })
+                Ok(NodeSpec {
+                    node_settings: extra.clone(),
+                    config_sections: sections.to_owned(),
+                    ..NodeSpec::loopback()?
+                })
             })
             .collect::<Result<Vec<_>>>()?;
         Self::bootstrap(specs, setup.nodes, TempDir::with_prefix("woad-")?, permit).await

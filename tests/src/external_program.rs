@@ -10,7 +10,7 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::Command;
 
 use crate::load_balancer::LoadBalancer;
-use crate::size::quick_or_full;
+use crate::test_size::quick_or_full;
 
 /// Environment variables that can override the CAs that a program trusts.
 const CA_OVERRIDE_VARIABLES: [&str; 4] =

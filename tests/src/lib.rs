@@ -2,7 +2,7 @@
 //! access them.
 //!
 //! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`AdminClient`] calls
-//! its operations socket, [`HttpsEndpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send,
+//! its operations socket, [`HttpsEndpoint`] calls its HTTPS listener, [`raw_connection`] sends bytes that no client would send,
 //! and [`peer`] calls its peer port. Tests wait for conditions, never for a fixed time, and end with
 //! [`Cluster::finish`], which checks what must hold after every test: the nodes are running and have the same state,
 //! there was no panic and no internal error, the logs contain no secrets, and each log field has a single type.
@@ -39,18 +39,18 @@ mod peer_proxy;
 mod ports;
 mod private_key_jwt;
 mod program;
-pub mod raw;
+pub mod raw_connection;
 mod realm;
+mod replicated_state;
 mod response;
 mod rolling_upgrade;
 pub mod saml;
 mod scim;
-mod size;
 mod skip;
 mod slapd;
 mod small_disk;
 mod smtp_sink;
-mod state;
+mod test_size;
 pub mod tools;
 mod transport;
 mod user;
@@ -81,15 +81,15 @@ pub use ports::free as free_address;
 pub use private_key_jwt::PrivateKeyJwtClient;
 pub use program::find_program;
 pub use realm::{Client, Realm};
+pub use replicated_state::read_replicated_state;
 pub use response::HttpResponse;
 pub use rolling_upgrade::{LeaderOrder, run_rolling_upgrade};
 pub use scim::ScimClient;
-pub use size::quick_or_full;
 pub use skip::skip_test;
 pub use slapd::Slapd;
 pub use small_disk::SmallDisk;
 pub use smtp_sink::{ReceivedEmail, SmtpSink};
-pub use state::read_replicated_state;
+pub use test_size::quick_or_full;
 pub use transport::{BrowserTransport, RoundRobinTransport};
 pub use user::{PASSWORD, TestUser};
 pub use vo::TestVo;

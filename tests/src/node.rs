@@ -77,7 +77,9 @@ impl Node {
     /// # Errors
     /// When the file can't be written.
     pub fn write_config(&self) -> Result<()> {
-        let NodeSpec { https, plain, peer, advertise, node_settings: node, sections, .. } = &self.spec;
+        let NodeSpec {
+            https, plain_http: plain, peer, advertise, node_settings: node, config_sections: sections, ..
+        } = &self.spec;
         let (certificate, key) = (self.dir.join("server.pem"), self.dir.join("server.key"));
         let tls_config = if *plain {
             "plain = true".to_owned()

@@ -16,7 +16,7 @@ pub struct NodeSpec {
     /// The address of the HTTPS listener.
     pub https: SocketAddr,
     /// Whether that listener uses plain HTTP, which [`Node::https`](crate::Node::https) does not support.
-    pub plain: bool,
+    pub plain_http: bool,
     /// The address of the peer listener.
     pub peer: SocketAddr,
     /// The address that other nodes connect to, if it differs from that of the peer listener.
@@ -33,7 +33,7 @@ pub struct NodeSpec {
     /// Additional lines for the `[node]` section of the configuration.
     pub node_settings: String,
     /// Additional sections of the configuration.
-    pub sections: String,
+    pub config_sections: String,
 }
 
 /// Builds a command that runs a program through a wrapper that `exec`s it, such as `taskset -c 0`.
@@ -53,7 +53,7 @@ impl NodeSpec {
         let (node_settings, sections) = (String::new(), String::new());
         Self {
             https,
-            plain: false,
+            plain_http: false,
             peer,
             advertise: None,
             data_dir: None,
@@ -61,7 +61,7 @@ impl NodeSpec {
             wrapper,
             environment,
             node_settings,
-            sections,
+            config_sections: sections,
         }
     }
 

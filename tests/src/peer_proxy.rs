@@ -129,8 +129,8 @@ impl PeerProxy {
         member_dirs: Vec<PathBuf>,
     ) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
-        let (faults, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
-        let backend = Arc::new(ProxyBackend { target, data_dir: own, member_dirs, faults: Arc::clone(&faults) });
+        let (errors, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
+        let backend = Arc::new(ProxyBackend { target, data_dir: own, member_dirs, faults: Arc::clone(&errors) });
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = listener.accept().await {
@@ -145,7 +145,7 @@ impl PeerProxy {
                 while connections.try_join_next().is_some() {}
             }
         });
-        Ok(Self { address, faults, resets, task })
+        Ok(Self { address, faults: errors, resets, task })
     }
 
     /// Returns the listening address.
@@ -275,12 +275,12 @@ impl ProxyBackend {
         to.send((Instant::now(), preface)).await?;
         loop {
             let (kind, header, mut payload) = read_frame(&mut from).await?;
-            let faults = self.faults.caller_faults(source);
-            let is_exempt = has_backlog.load(Ordering::Relaxed) && (kind == PING || faults.drain_gap.is_none());
-            if faults.drops_requests && !is_exempt {
+            let errors = self.faults.caller_faults(source);
+            let is_exempt = has_backlog.load(Ordering::Relaxed) && (kind == PING || errors.drain_gap.is_none());
+            if errors.drops_requests && !is_exempt {
                 continue;
             }
-            has_backlog.fetch_or(kind == DATA && faults.starts_backlog(&payload), Ordering::Relaxed);
+            has_backlog.fetch_or(kind == DATA && errors.starts_backlog(&payload), Ordering::Relaxed);
             if kind == DATA {
                 self.faults.corrupt(&mut payload);
             }

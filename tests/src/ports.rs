@@ -12,7 +12,7 @@ use std::sync::{Mutex, PoisonError};
 /// it never connects to itself. It is also below the ports that `woadctl demo` uses.
 const RANGE: std::ops::Range<u16> = 12_000..20_000;
 /// The number of ports that a process tries before it gives up.
-const TRIES: usize = 2_000;
+const MAX_ATTEMPTS: usize = 2_000;
 /// A stride that visits the whole range, so that processes with neighbouring IDs don't try the same ports in sequence.
 const STRIDE: u32 = 7_919;
 
@@ -36,7 +36,7 @@ fn reserve(port: u16) -> Option<()> {
 /// When no free port is found.
 pub fn free() -> io::Result<SocketAddr> {
     let start = std::process::id().wrapping_mul(STRIDE);
-    (0..TRIES)
+    (0..MAX_ATTEMPTS)
         .find_map(|_| {
             let offset = start.wrapping_add(NEXT.fetch_add(1, Ordering::Relaxed)) % u32::from(RANGE.end - RANGE.start);
             let port = RANGE.start + u16::try_from(offset).ok()?;

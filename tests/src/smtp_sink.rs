@@ -70,7 +70,7 @@ pub struct SmtpSink {
     /// The number of emails that were received but not yet acknowledged to their senders.
     unacknowledged: Arc<AtomicUsize>,
     /// Whether responses are held back.
-    held: watch::Sender<bool>,
+    responses_held: watch::Sender<bool>,
 }
 
 impl SmtpSink {
@@ -83,8 +83,9 @@ impl SmtpSink {
     /// When the address is in use.
     pub async fn start(address: SocketAddr, delay: Duration) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
-        let sink = Self { emails: Arc::default(), unacknowledged: Arc::default(), held: watch::Sender::new(false) };
-        let held = sink.held.subscribe();
+        let sink =
+            Self { emails: Arc::default(), unacknowledged: Arc::default(), responses_held: watch::Sender::new(false) };
+        let held = sink.responses_held.subscribe();
         let (emails, unacknowledged) = (Arc::clone(&sink.emails), Arc::clone(&sink.unacknowledged));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -116,7 +117,7 @@ impl SmtpSink {
 
     /// While this is on, no sender learns that its email has arrived.
     pub fn hold_responses(&self, on: bool) {
-        self.held.send_replace(on);
+        self.responses_held.send_replace(on);
     }
 
     /// Returns the number of emails that were received but not yet acknowledged to their senders.

@@ -17,7 +17,7 @@ pub(super) struct BackupDir {
 /// The duration and size of a completed backup.
 pub(super) struct BackupStats {
     pub(super) elapsed: Duration,
-    pub(super) sealed_bytes: u64,
+    pub(super) encrypted_bytes: u64,
     pub(super) plain_bytes: u64,
 }
 
@@ -49,7 +49,7 @@ impl BackupDir {
         let response: Value = serde_json::from_slice(&output.stdout)?;
         let bytes = |name: &str| response.pointer(name).and_then(Value::as_u64).with_context(|| format!("no {name}"));
         let (sealed_bytes, plain_bytes) = (bytes("/backup/sealed_bytes")?, bytes("/backup/plain_bytes")?);
-        Ok(BackupStats { elapsed, sealed_bytes, plain_bytes })
+        Ok(BackupStats { elapsed, encrypted_bytes: sealed_bytes, plain_bytes })
     }
 
     /// Returns the ID of the cluster that created the backup. After a restore, the node belongs to a different cluster.

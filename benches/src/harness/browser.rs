@@ -14,8 +14,8 @@ pub(crate) type Browser = woad_tests::Browser<KeepAliveTransport>;
 
 /// A keep-alive connection with its own source address.
 pub(crate) struct KeepAliveTransport {
-    to: SocketAddr,
-    from: Ipv4Addr,
+    server_address: SocketAddr,
+    source_ip: Ipv4Addr,
     host: String,
     /// `None` while disconnected.
     connection: Option<HttpConnection>,
@@ -41,7 +41,7 @@ impl KeepAliveTransport {
         let request = request.body(Bytes::from(form.unwrap_or_default()).into())?;
         let open = match self.connection.take().filter(|open| !open.is_closed()) {
             Some(open) => open,
-            None => HttpConnection::open(self.from, self.to, None).await?,
+            None => HttpConnection::open(self.source_ip, self.server_address, None).await?,
         };
         let (head, body) = self.connection.insert(open).send(request).await?.into_parts();
         let body = String::from_utf8_lossy(&body).into_owned();
@@ -67,8 +67,12 @@ impl BrowserTransport for KeepAliveTransport {
 
 /// Opens a browser that connects to this node from this address.
 pub(crate) fn open_browser(node: &Node, from: Ipv4Addr, realm: &Realm) -> Browser {
-    let transport =
-        KeepAliveTransport { to: node.https_address, from, host: realm.host().to_owned(), connection: None };
+    let transport = KeepAliveTransport {
+        server_address: node.https_address,
+        source_ip: from,
+        host: realm.host().to_owned(),
+        connection: None,
+    };
     Browser::with_transport(transport, &realm.issuer)
 }
 

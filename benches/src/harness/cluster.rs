@@ -61,7 +61,7 @@ impl BenchCluster {
             node.write_config()?;
             node.start(None)?;
         }
-        let plain = self.nodes().iter().all(|node| node.spec.plain);
+        let plain = self.nodes().iter().all(|node| node.spec.plain_http);
         self.tls = (!plain).then(|| ClientTls::new(&self.processes.ca)).transpose()?;
         self.settle().await
     }

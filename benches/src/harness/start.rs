@@ -18,7 +18,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// Returns a site on loopback without TLS.
 pub(crate) fn plain_site() -> anyhow::Result<NodeSpec> {
-    Ok(NodeSpec { plain: true, ..NodeSpec::loopback()? })
+    Ok(NodeSpec { plain_http: true, ..NodeSpec::loopback()? })
 }
 
 /// Starts a cluster of `count` plain HTTP nodes, which run the current binary unless another is given. If the benchmark

@@ -6,7 +6,7 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use woad_tests::TestCa;
-use woad_tests::raw::build_connector;
+use woad_tests::raw_connection::build_connector;
 
 /// The host name that server certificates are issued for.
 pub(crate) const SERVER_NAME: &str = "localhost";

@@ -5,7 +5,7 @@ use crate::harness::{BenchCluster, token_request};
 use crate::load::{self, CountedWorkload};
 use crate::report::{Report, ResultRow, print_progress};
 
-use super::disk::used_mib;
+use super::disk_usage::used_mib;
 
 /// The number of clients, spread over all nodes.
 const CONNECTIONS: usize = 96;

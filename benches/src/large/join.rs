@@ -8,7 +8,7 @@ use crate::bottleneck::{CpuMeter, WaitCause};
 use crate::harness::{BenchCluster, MetricsSample, count_voters, plain_site, wait_until_ready};
 use crate::report::{Report, ResultRow};
 
-use super::disk::used_mib;
+use super::disk_usage::used_mib;
 
 /// A join that takes longer than this has failed.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(1200);

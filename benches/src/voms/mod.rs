@@ -15,11 +15,11 @@ use tokio::process::Child;
 use woad_tests::{Cluster, NodeSpec, Realm, TestUser, TestVo, eventually, free_address};
 
 use crate::bottleneck;
+use crate::compared_systems;
 use crate::harness::ProcessWrapper;
 use crate::load::{RunSeries, RunStats};
 use crate::machine::{self, cpu_time};
 use crate::measure::RUNS;
-use crate::peers;
 use crate::report::{CpuShare, Report, ResultRow, format_duration};
 use client::VomsClient;
 
@@ -53,7 +53,7 @@ async fn start_vo_cluster(
     dir: &Path,
 ) -> anyhow::Result<(Cluster, Realm, TestUser)> {
     let site = |port: &u16| {
-        Ok(NodeSpec { sections: vo.config_sections(*port), wrapper: wrapper.args(), ..NodeSpec::loopback()? })
+        Ok(NodeSpec { config_sections: vo.config_sections(*port), wrapper: wrapper.args(), ..NodeSpec::loopback()? })
     };
     let sites = ports.iter().map(site).collect::<anyhow::Result<Vec<_>>>()?;
     let mut cluster = Cluster::start_from_specs(sites, ports.len(), dir).await?;
@@ -105,22 +105,24 @@ async fn compare_with_peers(dir: &Path, cpu: Option<usize>, report: &mut Report)
 
 async fn start_bare_signer(dir: &Path, wrapper: ProcessWrapper) -> anyhow::Result<(Child, u16)> {
     let address = free_address()?;
-    let mut command = peers::build_command(&std::env::current_exe()?, wrapper);
+    let mut command = compared_systems::build_command(&std::env::current_exe()?, wrapper);
     command.args(["voms-signer", &address.port().to_string()]);
-    let process = peers::start(&mut command, &dir.join("voms-signer.log"))?;
-    peers::wait_until_listening(address).await?;
+    let process = compared_systems::start(&mut command, &dir.join("voms-signer.log"))?;
+    compared_systems::wait_until_listening(address).await?;
     Ok((process, address.port()))
 }
 
 /// Starts Debian's server, if it is installed.
 async fn start_debian_server(dir: &Path, wrapper: ProcessWrapper) -> anyhow::Result<Option<(Child, u16)>> {
-    let (Some(script), Some(_)) = (peers::find("voms-server.sh"), peers::find("voms")) else { return Ok(None) };
+    let (Some(script), Some(_)) = (compared_systems::find("voms-server.sh"), compared_systems::find("voms")) else {
+        return Ok(None);
+    };
     let (server, database) = (free_address()?, free_address()?);
-    let mut command = peers::build_command(&script, wrapper);
+    let mut command = compared_systems::build_command(&script, wrapper);
     command.args([server.port().to_string(), database.port().to_string()]);
     command.arg(dir.join("voms-server")).arg(TestVo::test_data_dir());
-    let process = peers::start(command.stdin(Stdio::piped()), &dir.join("voms-server.log"))?;
-    peers::wait_until_listening(server).await?;
+    let process = compared_systems::start(command.stdin(Stdio::piped()), &dir.join("voms-server.log"))?;
+    compared_systems::wait_until_listening(server).await?;
     let client = VomsClient::new()?;
     eventually("Debian's server responds", STARTUP_TIMEOUT, async || {
         client.request_certificate(server.port()).await.ok()

@@ -135,7 +135,7 @@ impl ApiCall {
 pub(crate) struct AdminClient {
     transport: Transport,
     /// Whether the node responds from its local state, without consulting the other nodes (`--stale`).
-    stale: bool,
+    reads_stale: bool,
 }
 
 enum Transport {
@@ -150,7 +150,7 @@ struct RawResponse {
     status: u16,
     body: Bytes,
     /// The age in seconds of the state that the response was read from, if a stale read was requested.
-    age: Option<u64>,
+    stale_age_seconds: Option<u64>,
 }
 
 /// Parses the `Age` header of a response (RFC 9111 §5.1).
@@ -163,7 +163,7 @@ struct TransportError {
     target: String,
     reason: String,
     /// Whether the node may have received the request.
-    sent: bool,
+    may_have_been_sent: bool,
 }
 
 impl AdminClient {
@@ -173,12 +173,12 @@ impl AdminClient {
             Some(url) => Transport::Remote(RemoteTransport::new(url, connection)?),
             None => Transport::Unix(connection.socket.clone()),
         };
-        Ok(Self { transport, stale: connection.stale })
+        Ok(Self { transport, reads_stale: connection.stale })
     }
 
     /// Creates a client for an operations socket.
     pub(crate) const fn unix(socket: PathBuf) -> Self {
-        Self { transport: Transport::Unix(socket), stale: false }
+        Self { transport: Transport::Unix(socket), reads_stale: false }
     }
 
     /// Returns the socket path if the node runs on this machine.
@@ -196,17 +196,17 @@ impl AdminClient {
 
     /// Sends a request and returns the JSON response, or `null` if the response has no body.
     pub(crate) async fn call(&self, call: ApiCall) -> Result<Value, CliError> {
-        if self.stale && !call.allows_stale {
+        if self.reads_stale && !call.allows_stale {
             return Err(CliError::Usage("--stale is not supported here: this command needs current data".to_owned()));
         }
-        let call = if self.stale { call.query(STALE_PARAMETER, "true") } else { call };
+        let call = if self.reads_stale { call.query(STALE_PARAMETER, "true") } else { call };
         let is_read = call.method == Method::GET;
         let result = match &self.transport {
             Transport::Unix(path) => unix::send(path, &call).await,
             Transport::Remote(remote) => remote.send(&call).await,
         };
         let response = result.map_err(|error| {
-            if error.sent && !is_read {
+            if error.may_have_been_sent && !is_read {
                 CliError::OutcomeUnknown(format!("{}: {}", error.target, error.reason))
             } else {
                 CliError::Unreachable { endpoint: error.target, reason: error.reason }
@@ -222,7 +222,7 @@ impl AdminClient {
             }
             return Err(failure.with_subject(RequestSubject::from_call(&call)));
         }
-        if let Some(age) = response.age {
+        if let Some(age) = response.stale_age_seconds {
             report_stale_age(age);
         }
         if response.body.is_empty() {

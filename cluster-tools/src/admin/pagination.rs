@@ -12,7 +12,7 @@ const MAX_PAGE_SIZE: u32 = 500;
 pub(crate) struct PartialList {
     pub(crate) entries: Vec<Value>,
     /// The cursor of the following entries; `None` if these are the last.
-    pub(crate) next: Option<String>,
+    pub(crate) next_cursor: Option<String>,
     /// The total number of entries, if the node reports it.
     pub(crate) total: Option<u64>,
 }
@@ -90,7 +90,7 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
             };
             entries.extend(page);
         }
-        Ok(PartialList { entries, next: self.after, total: self.total })
+        Ok(PartialList { entries, next_cursor: self.after, total: self.total })
     }
 
     /// Returns the entries of all pages.

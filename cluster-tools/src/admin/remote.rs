@@ -89,16 +89,17 @@ impl RemoteTransport {
         let response = self.execute(call, call.timeout).await?;
         let (status, age) = (response.status().as_u16(), parse_age(response.headers()));
         let location = self.base_url();
-        let read_error = |_| TransportError { target: location.clone(), reason: "no response".to_owned(), sent: true };
+        let read_error =
+            |_| TransportError { target: location.clone(), reason: "no response".to_owned(), may_have_been_sent: true };
         let body = response.bytes().await.map_err(read_error)?;
         if body.len() > MAX_RESPONSE_BYTES {
             return Err(TransportError {
                 target: location,
                 reason: "the response is too large".to_owned(),
-                sent: true,
+                may_have_been_sent: true,
             });
         }
-        Ok(RawResponse { status, body, age })
+        Ok(RawResponse { status, body, stale_age_seconds: age })
     }
 
     pub(super) fn base_url(&self) -> String {
@@ -109,7 +110,11 @@ impl RemoteTransport {
         let location = self.base_url();
         let to_error = |error: &reqwest::Error| {
             let reason = if error.is_connect() { self.describe_connect_error(error) } else { "no response".to_owned() };
-            TransportError { target: location.clone(), reason, sent: !error.is_connect() && !error.is_builder() }
+            TransportError {
+                target: location.clone(),
+                reason,
+                may_have_been_sent: !error.is_connect() && !error.is_builder(),
+            }
         };
         loop {
             match self.build_request(call).timeout(timeout).send().await {
@@ -251,7 +256,7 @@ mod tests {
         let url = format!("{scheme}://{}", listener.local_addr().unwrap());
         std::thread::spawn(move || response(listener.accept().unwrap().0));
         let transport = super::super::Transport::Remote(new_transport(&url, "t0ken").unwrap());
-        let admin = super::super::AdminClient { transport, stale: false };
+        let admin = super::super::AdminClient { transport, reads_stale: false };
         admin.call(ApiCall::new(&woad_admin_api::cluster::STATUS, &[])).await.unwrap_err().to_string()
     }
 

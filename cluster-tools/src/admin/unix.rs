@@ -33,7 +33,8 @@ impl Drop for AbortOnDrop {
 
 async fn execute(path: &Path, call: &ApiCall) -> Result<OpenResponse, TransportError> {
     let target = path.display().to_string();
-    let to_error = |sent: bool, reason: String| TransportError { target: target.clone(), reason, sent };
+    let to_error =
+        |sent: bool, reason: String| TransportError { target: target.clone(), reason, may_have_been_sent: sent };
     let timed_out = |sent: bool| to_error(sent, "the request timed out".to_owned());
 
     let stream = timeout(CONNECT_TIMEOUT, UnixStream::connect(path)).await.map_err(|_| timed_out(false))?;
@@ -52,13 +53,14 @@ async fn execute(path: &Path, call: &ApiCall) -> Result<OpenResponse, TransportE
 }
 
 pub(super) async fn send(path: &Path, call: &ApiCall) -> Result<RawResponse, TransportError> {
-    let to_error = |reason: String| TransportError { target: path.display().to_string(), reason, sent: true };
+    let to_error =
+        |reason: String| TransportError { target: path.display().to_string(), reason, may_have_been_sent: true };
     let opened = execute(path, call).await?;
     let (status, age) = (opened.response.status().as_u16(), parse_age(opened.response.headers()));
     let body = Limited::new(opened.response.into_body(), MAX_RESPONSE_BYTES).collect();
     let body = timeout(RESPONSE_TIMEOUT, body).await.map_err(|_| to_error("the request timed out".to_owned()))?;
     let body = body.map_err(|error| to_error(error.to_string()))?;
-    Ok(RawResponse { status, body: body.to_bytes(), age })
+    Ok(RawResponse { status, body: body.to_bytes(), stale_age_seconds: age })
 }
 
 /// Sends a request and streams the response, without an overall timeout.

@@ -3,10 +3,10 @@
 use super::{Cli, CliCommand, completion};
 use crate::admin::AdminClient;
 use crate::commands::{
-    OperatorContext, app_policy, app_role, audit, aup, backup, client, cluster, compare, config, email, email_template,
-    exchange, explain, export, group, import, invitation, key, lifecycle, log, member, organisation, policy, realm,
-    registration, report, restore, review, role, scope, settings, setup, source, subscription, support, token, top,
-    upgrade, user, voms,
+    OperatorContext, access_review, app_policy, app_role, audit, aup, backup, client, cluster, compare, config, email,
+    email_template, exchange_policy, explain, export, group, import, invitation, join_token, key, lifecycle, log,
+    member, organisation, realm, registration, report, restore, role, scope, scope_policy, settings, setup, source,
+    subscription, support, top, upgrade, user, voms,
 };
 use crate::demo;
 use crate::error::CliError;
@@ -26,7 +26,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Cluster(command) => cluster::run(&operator, command).await,
         CliCommand::Backup(command) => backup::run(&operator, command).await,
         CliCommand::Restore(command) => restore::run(&operator, command).await,
-        CliCommand::Token(command) => token::run(&operator, command).await,
+        CliCommand::Token(command) => join_token::run(&operator, command).await,
         CliCommand::Upgrade(command) => upgrade::run(&operator, command).await,
         CliCommand::Settings(command) => settings::run(&operator, command).await,
         CliCommand::Realm(command) => realm::run(&operator, command).await,
@@ -41,7 +41,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::AppPolicy(command) => app_policy::run(&operator, command).await,
         CliCommand::Access(args) => report::run_access(&operator, args).await,
         CliCommand::Report(command) => report::run(&operator, command).await,
-        CliCommand::Review(command) => review::run(&operator, command).await,
+        CliCommand::Review(command) => access_review::run(&operator, command).await,
         CliCommand::Subscription(command) => subscription::run(&operator, command).await,
         CliCommand::Organisation(command) => organisation::run(&operator, command).await,
         CliCommand::Lifecycle(command) => lifecycle::run(&operator, command).await,
@@ -49,9 +49,9 @@ pub(crate) async fn run(cli: Cli) -> Result<(), CliError> {
         CliCommand::Invitation(command) => invitation::run(&operator, command).await,
         CliCommand::Aup(command) => aup::run(&operator, *command).await,
         CliCommand::Source(command) => source::run(&operator, command).await,
-        CliCommand::Policy(command) => policy::run(&operator, command).await,
+        CliCommand::Policy(command) => scope_policy::run(&operator, command).await,
         CliCommand::Scope(command) => scope::run(&operator, command).await,
-        CliCommand::Exchange(command) => exchange::run(&operator, command).await,
+        CliCommand::Exchange(command) => exchange_policy::run(&operator, command).await,
         CliCommand::Voms(command) => voms::run(&operator, command).await,
         CliCommand::Explain(command) => explain::run(&operator, command).await,
         CliCommand::Import(args) => import::run(&operator, *args).await,

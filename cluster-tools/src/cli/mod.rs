@@ -12,9 +12,10 @@ mod tree;
 use clap::{Parser, Subcommand};
 
 use crate::commands::{
-    app_policy, app_role, audit, aup, backup, client, cluster, config, email, email_template, exchange, explain,
-    export, group, import, invitation, key, lifecycle, log, member, organisation, policy, realm, registration, report,
-    restore, review, role, scope, settings, setup, source, subscription, support, token, top, upgrade, user, voms,
+    access_review, app_policy, app_role, audit, aup, backup, client, cluster, config, email, email_template,
+    exchange_policy, explain, export, group, import, invitation, join_token, key, lifecycle, log, member, organisation,
+    realm, registration, report, restore, role, scope, scope_policy, settings, setup, source, subscription, support,
+    top, upgrade, user, voms,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -72,7 +73,7 @@ pub(crate) enum CliCommand {
     Restore(restore::RestoreCommand),
     /// Manage the tokens with which nodes join the cluster.
     #[command(subcommand)]
-    Token(token::TokenCommand),
+    Token(join_token::TokenCommand),
     /// Upgrade the cluster, and raise the cluster level once its nodes run a newer version.
     #[command(subcommand)]
     Upgrade(upgrade::UpgradeCommand),
@@ -116,7 +117,7 @@ pub(crate) enum CliCommand {
     Report(report::ReportCommand),
     /// Manage access reviews, in which reviewers confirm or revoke each access.
     #[command(subcommand)]
-    Review(review::ReviewCommand),
+    Review(access_review::ReviewCommand),
     /// Manage event subscriptions: webhooks, Shared Signals streams and SCIM targets.
     #[command(subcommand, alias = "receiver")]
     Subscription(subscription::SubscriptionCommand),
@@ -140,13 +141,13 @@ pub(crate) enum CliCommand {
     Source(source::SourceCommand),
     /// Manage scope policies, which control the scopes that users can get in their tokens.
     #[command(subcommand)]
-    Policy(policy::PolicyCommand),
+    Policy(scope_policy::PolicyCommand),
     /// Manage the custom scopes of a realm.
     #[command(subcommand)]
     Scope(scope::ScopeCommand),
     /// Manage token exchange policies, which control which clients may exchange which tokens.
     #[command(subcommand)]
-    Exchange(exchange::ExchangeCommand),
+    Exchange(exchange_policy::ExchangeCommand),
     /// Manage virtual organisations (VOs) for the users and sites of research grids.
     #[command(subcommand)]
     Voms(voms::VomsCommand),

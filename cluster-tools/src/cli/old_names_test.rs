@@ -3,6 +3,8 @@
 use std::ffi::{OsStr, OsString};
 
 use clap::{ArgMatches, Command};
+use serde_json::Value;
+use woad_admin_api::role::RoleName;
 
 use super::realm_arg::match_args;
 use super::tree::build_command;
@@ -67,6 +69,38 @@ const ALIASES: &[(&str, &str)] = &[
     ("application list vo", "client list vo"),
 ];
 
+/// Renamed options: the command, the earlier option, the current option, and a value.
+const OPTIONS: &[(&str, &str, &str, &str)] = &[
+    ("realm update vo", "--person-tokens-per-minute", "--user-tokens-per-minute", "9"),
+    ("realm update vo", "--support-mail", "--support-email", "a@example.org"),
+    ("realm update vo", "--requests-mail", "--requests-email", "a@example.org"),
+    ("realm update vo", "--mail-language", "--email-language", "en"),
+    ("realm update vo", "--second-factor-for", "--mfa-required-for", "roles"),
+    ("realm update vo", "--second-factor-groups", "--mfa-required-groups", "g"),
+    ("realm update vo", "--end-grace-days", "--expiry-grace-days", "7"),
+    ("client update vo c", "--require-second-factor", "--require-mfa", "true"),
+    ("source update vo corp", "--base", "--base-dn", "o=x"),
+    ("source update vo corp", "--group-base", "--group-base-dn", "o=x"),
+    ("source update vo corp", "--newcomers", "--jit", "create"),
+    ("source update vo corp", "--institutes", "--idps", "urn:x"),
+    ("source update vo corp", "--second-factor", "--mfa", "otp"),
+    ("source update vo corp", "--trust-addresses", "--trust-emails", "true"),
+    ("source update vo corp", "--equal-addresses", "--equal-emails", "omit"),
+    ("source update vo corp", "--secret-ends", "--secret-expires", "2099-01-31"),
+    ("source update vo corp", "--vouches-for", "--reauth-interval", "1d"),
+    ("access vo", "--application", "--client", "wiki"),
+    ("app-role list vo", "--application", "--client", "wiki"),
+    ("app-role assignments vo", "--application", "--client", "wiki"),
+    ("review create vo --name n --ends 2099-03-31", "--application", "--client", "wiki"),
+    ("subscription create vo crm --to https://a.example", "--application", "--client", "wiki"),
+    ("subscription update vo crm", "--application", "--client", "wiki"),
+    ("group request list vo", "--state", "--status", "pending"),
+    ("email list", "--state", "--status", "sent"),
+    ("webhook list", "--state", "--status", "sent"),
+    ("audit list vo", "--address", "--ip", "192.0.2.1"),
+    ("backup extract --bundle b --group g --out f", "--leave-out", "--exclude-author", "ann"),
+];
+
 /// Command lines of superseded commands, each with the hidden command that still runs it.
 const HIDDEN_COMMANDS: &[(&str, [&str; 2])] = &[
     ("receiver set vo crm --to https://a.example", ["subscription", "set"]),
@@ -93,5 +127,54 @@ fn old_spellings_are_aliases_or_hidden_commands() {
         let (name, inner) = matches.subcommand().unwrap();
         assert_eq!((name, inner.subcommand_name()), (*noun, Some(*verb)), "{old}");
         assert!(root.find_subcommand(noun).unwrap().find_subcommand(verb).unwrap().is_hide_set(), "{old}");
+    }
+}
+
+#[test]
+fn old_options_are_aliases() {
+    let root = build_command();
+    for (command, old, new, value) in OPTIONS {
+        let parse = |option: &str| match_line(&root, &format!("{command} {option} {value}"));
+        assert_eq!(parse(old), parse(new), "{command} {old}");
+    }
+}
+
+/// Returns the parsed value of an argument of a command that consists of a noun and a verb.
+fn parsed_value<T: Clone + Send + Sync + 'static>(root: &Command, line: &str, id: &str) -> T {
+    let matches = match_line(root, line);
+    let (_, verb) = matches.subcommand().and_then(|(_, noun)| noun.subcommand()).unwrap();
+    verb.get_one::<T>(id).unwrap().clone()
+}
+
+#[test]
+fn value_aliases_map_to_the_released_values() {
+    let root = build_command();
+    for (option, field, expected) in [
+        ("--client-registration users", "client_registration", "people"),
+        ("--client-registration people", "client_registration", "people"),
+        ("--mfa-required-for all-users", "second_factor_for", "everybody"),
+        ("--mfa-required-for none", "second_factor_for", "nobody"),
+        ("--editable-fields none", "editable_fields", "none"),
+    ] {
+        assert_eq!(parsed_value::<Value>(&root, &format!("realm update vo {option}"), field), expected, "{option}");
+    }
+    assert_eq!(parsed_value::<String>(&root, "source update vo corp --jit reject", "newcomers"), "refuse");
+    let role: RoleName = parsed_value(&root, "role grant vo user-administrator --user u", "role");
+    assert_eq!(role.name(), "people-administrator");
+}
+
+#[test]
+fn needs_approval_does_not_take_the_role_for_its_value() {
+    let root = build_command();
+    for (line, expected) in [
+        ("app-role update --needs-approval wiki/editor", true),
+        ("app-role update --needs-approval vo wiki/editor", true),
+        ("app-role update vo wiki/editor --needs-approval", true),
+        ("app-role update --needs-approval false wiki/editor", false),
+        ("app-role update vo wiki/editor --needs-approval false", false),
+        ("app-role create --needs-approval wiki/editor", true),
+    ] {
+        assert_eq!(parsed_value::<bool>(&root, line, "needs_approval"), expected, "{line}");
+        assert_eq!(parsed_value::<String>(&root, line, "role"), "wiki/editor", "{line}");
     }
 }

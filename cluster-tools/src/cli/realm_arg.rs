@@ -74,6 +74,7 @@ pub(super) fn match_args(
     default_realm: Option<&OsStr>,
 ) -> Result<MatchedLine, Error> {
     let (argv, command, slot) = locate_realm(root, normalise_word_order(root, argv));
+    let argv = complete_approval_switch(command, argv);
     let parse = |argv: &[OsString]| root.clone().try_get_matches_from(argv);
     let complete = |matches| MatchedLine { matches, pending: None, realm_hint: None };
     let Some(slot) = slot else { return parse(&argv).map(complete) };
@@ -181,6 +182,22 @@ fn find_realm_option(matches: &ArgMatches) -> Option<OsString> {
         Some((_, subcommand)) => find_realm_option(subcommand),
         None => matches.try_get_one::<String>(REALM_OPTION).ok().flatten().map(OsString::from),
     }
+}
+
+/// Makes the optional value of `--needs-approval` explicit if the next argument is the realm or the role, which the
+/// parser would otherwise take for that value.
+fn complete_approval_switch(command: &Command, mut argv: Vec<OsString>) -> Vec<OsString> {
+    const SWITCH: &str = "--needs-approval";
+    // Only the first two are valid. The others must remain an error instead of meaning "true".
+    const BOOLEANS: [&str; 8] = ["true", "false", "yes", "no", "on", "off", "1", "0"];
+    let mut words = argv.iter_mut().skip_while(|word| word.as_os_str() != SWITCH);
+    if let (Some(switch), Some(next)) = (words.next(), words.next())
+        && takes_separate_value(command, SWITCH)
+        && !BOOLEANS.iter().any(|value| next.eq_ignore_ascii_case(value))
+    {
+        switch.push("=true");
+    }
+    argv
 }
 
 /// The subcommands of `cluster` that can be used without that noun.

@@ -99,7 +99,7 @@ pub(crate) struct ListAppRolesArgs {
     /// Realm ID.
     realm: String,
     /// Only the roles of this client.
-    #[arg(long, value_name = "CLIENT")]
+    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
     application: Option<String>,
 }
 

@@ -8,6 +8,13 @@ use serde_json::{Map, Value};
 use woad_admin_api::duration;
 use woad_settings::{CLIENT_FIELDS, FieldDescriptor, FieldType as Kind, REALM_SETTINGS};
 
+/// Other spellings of values: the field, the spelling, and the value that the API expects.
+const VALUE_ALIASES: [(&str, &str, &str); 3] = [
+    ("client_registration", "users", "people"),
+    ("second_factor_for", "all-users", "everybody"),
+    ("second_factor_for", "none", "nobody"),
+];
+
 /// A set of fields that `woad_settings` declares.
 pub(crate) trait DeclaredFields {
     const FIELDS: &'static [FieldDescriptor];
@@ -58,7 +65,7 @@ impl<D: DeclaredFields> FromArgMatches for DeclaredArgs<D> {
 fn build_arg(field: &'static FieldDescriptor) -> Arg {
     let help = field.help.strip_suffix('.').unwrap_or(field.help);
     let option = Arg::new(field.name).long(field.option).aliases(field.aliases).help(help);
-    let text = || StringValueParser::new().map(Value::from);
+    let text = || StringValueParser::new().map(move |text: String| to_api_value(field, &text));
     match field.value {
         Kind::Switch => {
             let parser = BoolValueParser::new().map(Value::from);
@@ -74,6 +81,11 @@ fn build_arg(field: &'static FieldDescriptor) -> Arg {
         Kind::Text(name) => option.value_name(name).value_parser(text()),
         Kind::Texts(name) => option.value_name(name).value_parser(text()).action(ArgAction::Append),
     }
+}
+
+fn to_api_value(field: &FieldDescriptor, text: &str) -> Value {
+    let alias = VALUE_ALIASES.iter().find(|(name, alias, _)| *name == field.name && alias.eq_ignore_ascii_case(text));
+    Value::from(alias.map_or(text, |(_, _, value)| *value))
 }
 
 /// Returns the value of an option. A single empty value for a list gives the empty list, which unsets the field.
@@ -116,7 +128,7 @@ mod tests {
             "--session-idle-seconds=60",
             "--session-lifetime=1h",
             "--password-min-length=9",
-            "--support-mail=",
+            "--support-email=",
             "--email-unique=false",
             "--hide-statistics",
         ];
@@ -126,7 +138,7 @@ mod tests {
         });
         assert_eq!(parse_settings(&argv).unwrap(), expected);
         assert_eq!(parse_settings(&[]).unwrap(), json!({}));
-        for bad in ["--grace=soon", "--email-unique=maybe", "--password-min-length=-1", "--support-mail"] {
+        for bad in ["--grace=soon", "--email-unique=maybe", "--password-min-length=-1", "--support-email"] {
             assert!(parse_settings(&[bad]).is_err(), "{bad}");
         }
     }

@@ -7,10 +7,10 @@ use clap::Args;
 
 use super::OperatorContext;
 use crate::error::CliError;
-use crate::export::{ExportError, export_realm};
 use crate::import::records::Progress;
 use crate::output::print_note;
 use crate::private_file;
+use crate::user_export::{ExportError, export_realm};
 
 #[derive(Args)]
 pub(crate) struct ExportRealmArgs {

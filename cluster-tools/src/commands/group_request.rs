@@ -12,7 +12,7 @@ use crate::timestamp::{EpochMillis, parse_end};
 
 #[derive(Subcommand)]
 pub(crate) enum GroupRequestCommand {
-    /// List the pending requests, or all requests of a user, for a group, or in a state.
+    /// List the pending requests, or all requests of a user, for a group, or with a status.
     List(ListGroupRequestsArgs),
     /// Approve a request. The user joins the group and all its parent groups, and is notified by email.
     Approve(ApproveGroupRequestArgs),
@@ -28,7 +28,8 @@ enum GroupRequestState {
     Pending,
     /// Approved: the user was added to the group.
     Approved,
-    /// Rejected.
+    /// Rejected. Can also be given as `rejected`.
+    #[value(alias = "rejected")]
     Refused,
 }
 
@@ -42,8 +43,8 @@ pub(crate) struct ListGroupRequestsArgs {
     /// Only the requests for this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// Only the requests in this state.
-    #[arg(long, value_enum)]
+    /// Only the requests with this status.
+    #[arg(long = "status", alias = "state", value_enum, value_name = "STATUS")]
     state: Option<GroupRequestState>,
 }
 
@@ -112,5 +113,16 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupRequestCommand
                 )
                 .await
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejected_is_sent_as_refused() {
+        let status = GroupRequestState::from_str("rejected", false).unwrap();
+        assert_eq!(status.to_possible_value().unwrap().get_name(), "refused");
     }
 }

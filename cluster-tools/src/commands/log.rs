@@ -7,7 +7,7 @@ use serde_json::Value;
 use woad_admin_api::cluster::{LOG_LEVELS, SET_LOG_LEVEL, SetLogLevelRequest};
 
 use super::OperatorContext;
-use super::token::parse_whole_seconds;
+use super::duration_parsers::parse_whole_seconds;
 use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::table::{extract_rows, render_columns};

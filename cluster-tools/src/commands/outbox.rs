@@ -20,8 +20,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Args)]
 pub(crate) struct ListMessagesArgs {
-    /// Only the messages in this state.
-    #[arg(long, value_enum, value_name = "STATE")]
+    /// Only the messages with this status.
+    #[arg(long = "status", alias = "state", value_enum, value_name = "STATUS")]
     state: Option<MessageState>,
     /// Number of latest messages to list, at most 100.
     #[arg(long, value_name = "NUMBER", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=100))]

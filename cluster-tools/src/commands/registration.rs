@@ -41,7 +41,8 @@ enum RegistrationStatus {
     Confirmed,
     /// Approved: the applicant has an account.
     Approved,
-    /// Rejected.
+    /// Rejected. Can also be given as `rejected`.
+    #[value(alias = "rejected")]
     Refused,
 }
 
@@ -210,5 +211,16 @@ pub(crate) async fn run(operator: &OperatorContext, command: RegistrationCommand
                 )
                 .await
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejected_is_sent_as_refused() {
+        let status = RegistrationStatus::from_str("rejected", false).unwrap();
+        assert_eq!(status.to_possible_value().unwrap().get_name(), "refused");
     }
 }

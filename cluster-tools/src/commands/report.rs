@@ -29,7 +29,7 @@ struct AccessSubjectArgs {
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
     /// Show all users with a role in this client.
-    #[arg(long, value_name = "CLIENT")]
+    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
     application: Option<String>,
     /// Show all users with this role, such as wiki/editor.
     #[arg(long, value_name = "ROLE")]

@@ -83,7 +83,7 @@ pub(crate) struct CreateSubscriptionArgs {
     events: Vec<String>,
     /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
     /// client.
-    #[arg(long, value_name = "CLIENT")]
+    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
     application: Option<String>,
     /// For a SCIM target: send the members of this group; can be repeated.
     #[arg(long = "group", value_name = "GROUP")]
@@ -115,7 +115,7 @@ pub(crate) struct UpdateSubscriptionArgs {
     events: Vec<String>,
     /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
     /// client; an empty value removes it.
-    #[arg(long, value_name = "CLIENT")]
+    #[arg(long = "client", alias = "application", value_name = "CLIENT")]
     application: Option<String>,
     /// For a SCIM target: send the members of this group; can be repeated. Replaces the current list; an empty value
     /// clears it.

@@ -45,7 +45,7 @@ pub(super) struct DemoCluster {
     pub(super) ca: DemoCa,
     pub(super) grid: GridFiles,
     reporter: Reporter,
-    keep: bool,
+    keep_dir: bool,
     /// The processes' CPU usage at the start of the current step.
     step_start_cpu: CpuSnapshot,
     _reservation: PortReservation,
@@ -103,7 +103,7 @@ impl DemoCluster {
             ca,
             grid,
             reporter,
-            keep,
+            keep_dir: keep,
             step_start_cpu: CpuSnapshot::default(),
             _reservation: reservation,
         })
@@ -258,7 +258,7 @@ impl DemoCluster {
         for (number, status) in self.processes.stop().await {
             reporter.print_line(&format!("node {number} did not stop cleanly: {status}"));
         }
-        if self.keep {
+        if self.keep_dir {
             reporter.print_line(&format!("The demo's files are kept in {}", self.path().display()));
         }
     }

@@ -15,7 +15,9 @@ pub enum RoleName {
     Reader,
     /// View everything, including the audit log.
     Auditor,
-    /// Create, update and approve users, help with their passwords, and manage groups.
+    /// Create, update and approve users, help with their passwords, and manage groups. Can also be given as
+    /// `user-administrator`.
+    #[value(alias = "user-administrator")]
     PeopleAdministrator,
     /// Manage clients.
     ClientAdministrator,

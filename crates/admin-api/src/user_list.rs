@@ -42,7 +42,7 @@ macro_rules! impl_value_names {
 
             /// Returns the value with the given name, ignoring case and treating `_` as `-`.
             #[must_use]
-            pub fn by_name(name: &str) -> Option<Self> {
+            pub fn from_name(name: &str) -> Option<Self> {
                 Self::from_str(&name.replace('_', "-"), true).ok()
             }
 

@@ -28,7 +28,7 @@ pub struct ConnectionCaps {
     /// The limit for connections from one [`SourceAddress`].
     pub per_source: usize,
     /// The limit for connections from one source that have not sent a request yet.
-    pub fresh: usize,
+    pub fresh_per_source: usize,
 }
 
 /// The reason a connection was rejected.
@@ -289,7 +289,7 @@ mod tests {
     fn new_limiter(total: usize, per_source: usize, fresh: usize) -> Arc<ConnectionLimiter> {
         let exempt: [IpNetwork; 1] = ["10.9.0.0/16".parse().unwrap()];
         ConnectionLimiter::new(
-            ConnectionCaps { total, per_source, fresh },
+            ConnectionCaps { total, per_source, fresh_per_source: fresh },
             exempt,
             ConnectionMetrics::new("test").unwrap(),
         )
@@ -410,7 +410,7 @@ mod tests {
     /// Opens and closes connections at random. The eviction queues must always match the open connections.
     #[test]
     fn counts_return_to_zero() {
-        let caps = ConnectionCaps { total: 20, per_source: 5, fresh: 10 };
+        let caps = ConnectionCaps { total: 20, per_source: 5, fresh_per_source: 10 };
         let mut ledger = ConnectionTable::default();
         let mut ids: Vec<u64> = Vec::new();
         let mut seed = 7u64;

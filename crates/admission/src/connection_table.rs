@@ -24,7 +24,7 @@ struct TrackedConnection {
     privileged: bool,
     state: ConnectionState,
     /// When the connection entered its current state, as a value of the event counter.
-    since: u64,
+    state_entered_at_event: u64,
 }
 
 #[derive(Default)]
@@ -39,7 +39,7 @@ struct SourceConnections {
 /// The connections of one limiter, by ID.
 #[derive(Default)]
 pub(crate) struct ConnectionTable {
-    events: u64,
+    event_counter: u64,
     connections: HashMap<u64, TrackedConnection>,
     by_source: HashMap<SourceAddress, SourceConnections>,
     /// The number of fresh connections of each unprivileged source. The last entry has the most.
@@ -82,7 +82,7 @@ impl ConnectionTable {
         let evicted = if !privileged && source_total >= caps.per_source {
             let oldest = group.and_then(|group| group.fresh.first().copied().or(group.idle.first().map(|(_, id)| *id)));
             Some(oldest.ok_or(AdmissionError::SourceLimitReached)?)
-        } else if self.fresh >= caps.fresh {
+        } else if self.fresh >= caps.fresh_per_source {
             Some(self.oldest_fresh(privileged).ok_or(AdmissionError::ListenerFull)?)
         } else if self.connections.len() >= caps.total {
             let idle = self.idle.first().map(|(_, id)| *id);
@@ -91,9 +91,12 @@ impl ConnectionTable {
             None
         };
         let evicted = evicted.and_then(|id| self.remove(id).map(|state| (id, state)));
-        self.events += 1;
-        let id = self.events;
-        self.connections.insert(id, TrackedConnection { source, privileged, state: ConnectionState::Fresh, since: id });
+        self.event_counter += 1;
+        let id = self.event_counter;
+        self.connections.insert(
+            id,
+            TrackedConnection { source, privileged, state: ConnectionState::Fresh, state_entered_at_event: id },
+        );
         self.by_source.entry(source).or_default().total += 1;
         self.enqueue(id);
         Ok(Admission { id, evicted })
@@ -118,10 +121,10 @@ impl ConnectionTable {
             return;
         }
         self.dequeue(id);
-        self.events += 1;
-        let now = self.events;
+        self.event_counter += 1;
+        let now = self.event_counter;
         if let Some(connection) = self.connections.get_mut(&id) {
-            (connection.state, connection.since) = (state, now);
+            (connection.state, connection.state_entered_at_event) = (state, now);
         }
         self.enqueue(id);
     }
@@ -150,7 +153,7 @@ impl ConnectionTable {
 
     fn update_queues(&mut self, id: u64, add: bool) {
         let Some(connection) = self.connections.get(&id) else { return };
-        let (source, privileged, since) = (connection.source, connection.privileged, connection.since);
+        let (source, privileged, since) = (connection.source, connection.privileged, connection.state_entered_at_event);
         let Some(group) = self.by_source.get_mut(&source) else { return };
         match connection.state {
             ConnectionState::Fresh => {

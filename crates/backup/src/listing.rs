@@ -69,7 +69,7 @@ impl BackupTarget {
         let mut incarnation = IncarnationBackups { cluster, modified_ms, ..IncarnationBackups::default() };
         for (name, object) in found.log {
             match SegmentName::parse(&name) {
-                Some(SegmentName { last_ms, first_index, last_index }) => {
+                Some(SegmentName { last_entry_at_ms: last_ms, first_index, last_index }) => {
                     let (cluster, sealed_bytes) = (incarnation.cluster.clone(), object.bytes);
                     incarnation.segments.push(LogSegment {
                         cluster,

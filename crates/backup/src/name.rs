@@ -23,7 +23,7 @@ pub(crate) struct BackupName {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SegmentName {
     /// The cluster time of the last entry, truncated to whole seconds.
-    pub(crate) last_ms: u64,
+    pub(crate) last_entry_at_ms: u64,
     pub(crate) first_index: u64,
     pub(crate) last_index: u64,
 }
@@ -45,7 +45,7 @@ impl BackupName {
 impl SegmentName {
     /// Formats a name such as `2026-12-18T10-00-04Z-0000000000012346-0000000000012400-kdwqmzab`.
     pub(crate) fn format(self, random: [u8; 8]) -> Option<String> {
-        let Self { last_ms, first_index, last_index } = self;
+        let Self { last_entry_at_ms: last_ms, first_index, last_index } = self;
         Some(format!("{}-{first_index:016}-{last_index:016}-{}", format_timestamp(last_ms)?, format_suffix(random)))
     }
 
@@ -53,7 +53,7 @@ impl SegmentName {
         let (last_ms, rest) = parse_timestamp(text)?;
         let (first, rest) = rest.split_once('-')?;
         let (last, suffix) = rest.split_once('-')?;
-        let name = Self { last_ms, first_index: parse_index(first)?, last_index: parse_index(last)? };
+        let name = Self { last_entry_at_ms: last_ms, first_index: parse_index(first)?, last_index: parse_index(last)? };
         Some(name).filter(|name| name.first_index <= name.last_index && is_valid_suffix(suffix))
     }
 }
@@ -103,7 +103,7 @@ mod tests {
         assert_eq!(BackupName::parse(&text), Some(backup));
         assert!(BackupName { time_ms: 1_797_588_005_000, index: 1 }.format([0; 8]).unwrap() > text);
 
-        let segment = SegmentName { last_ms: 1_797_588_004_000, first_index: 7, last_index: 1 << 60 };
+        let segment = SegmentName { last_entry_at_ms: 1_797_588_004_000, first_index: 7, last_index: 1 << 60 };
         assert_eq!(SegmentName::parse(&segment.format([9; 8]).unwrap()), Some(segment));
         assert_eq!(BackupName::parse(&segment.format([9; 8]).unwrap()), None);
         assert_eq!(BackupName { time_ms: u64::MAX, index: 1 }.format([0; 8]), None);

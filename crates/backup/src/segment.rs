@@ -105,8 +105,9 @@ pub fn pack_segment(
     if plain.is_empty() || first_index > last_index {
         return Err(PackError::Empty);
     }
-    let name =
-        SegmentName { last_ms, first_index, last_index }.format(random).ok_or(PackError::TimeOutOfRange(last_ms))?;
+    let name = SegmentName { last_entry_at_ms: last_ms, first_index, last_index }
+        .format(random)
+        .ok_or(PackError::TimeOutOfRange(last_ms))?;
     let key = &keys.current;
     let recipients = collect_recipients(key, recipients)?;
     let mut sealer = PartSealer::new(&recipients)?;

@@ -59,9 +59,9 @@ pub(crate) enum DocumentKind {
 #[derive(Clone)]
 pub(crate) struct DocumentSignature {
     kind: DocumentKind,
-    line: Bytes,
+    signed_line: Bytes,
     bytes: Vec<u8>,
-    key: String,
+    key_id: String,
 }
 
 #[derive(Deserialize)]
@@ -104,7 +104,11 @@ pub(crate) fn read<T: DeserializeOwned>(
     let value = serde_json::from_slice(&line).map_err(malformed)?;
     let (signature, rest) = split_first_line(&rest)?;
     let signature_bytes = BASE64.decode(&signature).map_err(|_| SignedDocumentError::InvalidSignature)?;
-    Ok((value, DocumentSignature { kind, line, bytes: signature_bytes, key: preamble.key.unwrap_or_default() }, rest))
+    Ok((
+        value,
+        DocumentSignature { kind, signed_line: line, bytes: signature_bytes, key_id: preamble.key.unwrap_or_default() },
+        rest,
+    ))
 }
 
 fn split_first_line(bytes: &Bytes) -> Result<(Bytes, Bytes), SignedDocumentError> {
@@ -115,18 +119,18 @@ fn split_first_line(bytes: &Bytes) -> Result<(Bytes, Bytes), SignedDocumentError
 impl DocumentSignature {
     /// Verifies that one of `keys` signed the line.
     pub(crate) fn verify(&self, keys: &BackupKeyRing) -> Result<(), SignedDocumentError> {
-        let key = keys.find(&self.key).ok_or_else(|| SignedDocumentError::UnknownKey {
+        let key = keys.find(&self.key_id).ok_or_else(|| SignedDocumentError::UnknownKey {
             // Sanitise the key ID: it is not verified yet and may come from an attacker.
-            key: self.key.chars().filter(char::is_ascii_alphanumeric).take(16).collect(),
+            key: self.key_id.chars().filter(char::is_ascii_alphanumeric).take(16).collect(),
             available: keys.all().map(BackupKey::id).collect::<Vec<_>>().join(", "),
         })?;
-        let is_valid = key.has_signed(&self.kind.signed_message(&self.line), &self.bytes);
+        let is_valid = key.has_signed(&self.kind.signed_message(&self.signed_line), &self.bytes);
         is_valid.then_some(()).ok_or(SignedDocumentError::InvalidSignature)
     }
 }
 
 impl fmt::Debug for DocumentSignature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("DocumentSignature").field("key", &self.key).finish_non_exhaustive()
+        f.debug_struct("DocumentSignature").field("key", &self.key_id).finish_non_exhaustive()
     }
 }

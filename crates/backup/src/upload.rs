@@ -16,7 +16,7 @@ use crate::target::{BackupTarget, TargetError};
 #[derive(Debug)]
 pub struct BackupUpload {
     target: BackupTarget,
-    cluster: String,
+    cluster_id: String,
     /// The size and hash of each object that was written and read back. `None` means that the write was started, so the
     /// object may exist.
     written: HashMap<String, Option<(u64, Sha256)>>,
@@ -54,7 +54,7 @@ impl BackupUpload {
             return Err(UploadError::InvalidClusterId(cluster.to_owned()));
         }
         target.prepare_for_write().await?;
-        Ok(Self { target: target.clone(), cluster: cluster.to_owned(), written: HashMap::new() })
+        Ok(Self { target: target.clone(), cluster_id: cluster.to_owned(), written: HashMap::new() })
     }
 
     /// Writes a part, reads it back, and compares it.
@@ -72,7 +72,7 @@ impl BackupUpload {
     async fn write(&mut self, object: BackupObject) -> Result<(), UploadError> {
         let BackupObject { name, bytes } = object;
         self.written.insert(name.clone(), None);
-        self.target.put(&format!("{}/{name}", self.cluster), bytes.clone()).await?;
+        self.target.put(&format!("{}/{name}", self.cluster_id), bytes.clone()).await?;
         let size_and_hash = move || (bytes.len() as u64, Sha256::digest(&bytes));
         // The task fails only when the runtime shuts down.
         let size_and_hash =
@@ -87,7 +87,7 @@ impl BackupUpload {
         // Delete the manifest first: without its parts it would look like a damaged backup.
         names.sort_by_key(|name| !name.ends_with("/manifest"));
         for name in names {
-            if self.target.delete(&format!("{}/{name}", self.cluster)).await.is_err() {
+            if self.target.delete(&format!("{}/{name}", self.cluster_id)).await.is_err() {
                 // `prune` cleans up the rest.
                 return;
             }
@@ -110,11 +110,11 @@ impl BackupUpload {
 
     async fn publish(&mut self, manifest: BackupObject) -> Result<Backup, UploadError> {
         let parsed = BackupManifest::parse(&manifest.bytes)?;
-        if parsed.about.cluster != self.cluster {
+        if parsed.about.cluster != self.cluster_id {
             return Err(UploadError::ClusterMismatch(parsed.about.cluster));
         }
         self.target.prepare_for_write().await?;
-        let dir = format!("{}/{}", self.cluster, parsed.dir_name());
+        let dir = format!("{}/{}", self.cluster_id, parsed.dir_name());
         let stored = self.target.list(&dir).await?;
         let stored: HashMap<_, _> = stored.iter().map(|object| (object.name.as_str(), object.bytes)).collect();
         for part in &parsed.parts {
@@ -125,7 +125,7 @@ impl BackupUpload {
             }
         }
         self.written.insert(manifest.name.clone(), None);
-        self.target.put(&format!("{}/{}", self.cluster, manifest.name), manifest.bytes).await?;
+        self.target.put(&format!("{}/{}", self.cluster_id, manifest.name), manifest.bytes).await?;
         Ok(Backup { sealed_bytes: parsed.sealed_bytes(), manifest: parsed })
     }
 }

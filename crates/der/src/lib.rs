@@ -135,7 +135,7 @@ impl<'a> DerReader<'a> {
 
 /// Strips redundant leading zeros from an integer, so that each number has a single representation.
 #[must_use]
-pub fn normalize_integer(mut content: &[u8]) -> &[u8] {
+pub fn normalise_integer(mut content: &[u8]) -> &[u8] {
     while let [0, rest @ ..] = content {
         if rest.first().is_none_or(|next| *next >= 0x80) {
             break;
@@ -186,7 +186,7 @@ mod tests {
             (b"\x00\x00\x80", b"\x00\x80"),
             (b"\x80", b"\x80"),
         ] {
-            assert_eq!(normalize_integer(input), expected);
+            assert_eq!(normalise_integer(input), expected);
         }
     }
 

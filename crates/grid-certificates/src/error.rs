@@ -27,20 +27,20 @@ pub enum CertificateValidationError {
         cause: MalformedCertificateError,
     },
     /// A certificate has expired.
-    #[error("{role} expired on {}", DisplayTime(*at))]
+    #[error("{role} expired on {}", DisplayTime(*not_after))]
     Expired {
         /// The affected certificate.
         role: CertificateRole,
         /// The last second in which it was valid, since the Unix epoch.
-        at: i64,
+        not_after: i64,
     },
     /// A certificate is not valid yet.
-    #[error("{role} is not valid until {}: are the clocks correct?", DisplayTime(*from))]
+    #[error("{role} is not valid until {}: are the clocks correct?", DisplayTime(*not_before))]
     NotYetValid {
         /// The affected certificate.
         role: CertificateRole,
         /// The first second in which it is valid, since the Unix epoch.
-        from: i64,
+        not_before: i64,
     },
     /// The issuer is not installed, and none of the presented certificates leads to an installed CA.
     #[error("unknown CA {0}")]
@@ -257,10 +257,10 @@ impl Certificate {
     pub(crate) fn check_validity(&self, role: CertificateRole, now: i64) -> Result<(), CertificateValidationError> {
         let (from, until) = self.validity;
         if now > until {
-            return Err(CertificateValidationError::Expired { role, at: until });
+            return Err(CertificateValidationError::Expired { role, not_after: until });
         }
         if now.saturating_add(MAX_CLOCK_SKEW_SECS) < from || from > until {
-            return Err(CertificateValidationError::NotYetValid { role, from });
+            return Err(CertificateValidationError::NotYetValid { role, not_before: from });
         }
         Ok(())
     }

@@ -76,7 +76,7 @@ impl ClientCertVerifier for KeyPossessionVerifier {
         if intermediates.len() >= MAX_CERTIFICATES || bytes > MAX_CHAIN_BYTES {
             return Err(to_tls_error(CertificateValidationError::TooLarge));
         }
-        match extract_key(end_entity)?.problem() {
+        match extract_key(end_entity)?.unusable_reason() {
             Some(error) => Err(to_tls_error(CertificateValidationError::UnusableKey {
                 role: CertificateRole::Presented,
                 cause: error,
@@ -92,7 +92,7 @@ impl ClientCertVerifier for KeyPossessionVerifier {
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         let key = extract_key(certificate)?;
-        let info = key.info();
+        let info = key.spki();
         let key = RawPublicKeyEntity::try_from(&info).map_err(|_| CertificateError::BadEncoding)?;
         let algorithms = self.algorithms.mapping.iter().find(|(scheme, _)| *scheme == signed.scheme);
         let (_, algorithms) = algorithms.ok_or(PeerMisbehaved::SignedHandshakeWithUnadvertisedSigScheme)?;
@@ -109,7 +109,7 @@ impl ClientCertVerifier for KeyPossessionVerifier {
     ) -> Result<HandshakeSignatureValid, Error> {
         // The built-in certificate check of rustls would reject proxies, because it does not know their critical
         // extension.
-        verify_tls13_signature_with_raw_key(message, &extract_key(certificate)?.info(), signed, &self.algorithms)
+        verify_tls13_signature_with_raw_key(message, &extract_key(certificate)?.spki(), signed, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

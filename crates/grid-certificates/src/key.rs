@@ -41,10 +41,10 @@ static ALGORITHMS: [&dyn SignatureVerificationAlgorithm; 16] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CertificateKey {
     /// The encoded `SubjectPublicKeyInfo`.
-    info: Vec<u8>,
+    spki: Vec<u8>,
     /// The key bits inside the `SubjectPublicKeyInfo`.
-    bits: Vec<u8>,
-    problem: Option<UnusableKeyError>,
+    key_bytes: Vec<u8>,
+    unusable_reason: Option<UnusableKeyError>,
 }
 
 /// The reason a public key is not accepted.
@@ -94,7 +94,7 @@ impl CertificateKey {
             }
             _ => Some(UnusableKeyError::Unsupported),
         };
-        Self { info: info.raw.to_vec(), bits: info.subject_public_key.data.to_vec(), problem: error }
+        Self { spki: info.raw.to_vec(), key_bytes: info.subject_public_key.data.to_vec(), unusable_reason: error }
     }
 
     /// Extracts the key from a certificate without examining its other fields.
@@ -108,21 +108,21 @@ impl CertificateKey {
     }
 
     /// Returns the reason this key is not accepted, if there is one.
-    pub(crate) fn problem(&self) -> Option<UnusableKeyError> {
-        self.problem
+    pub(crate) fn unusable_reason(&self) -> Option<UnusableKeyError> {
+        self.unusable_reason
     }
 
     /// Returns the `SubjectPublicKeyInfo`.
-    pub(crate) fn info(&self) -> SubjectPublicKeyInfoDer<'_> {
-        SubjectPublicKeyInfoDer::from(self.info.as_slice())
+    pub(crate) fn spki(&self) -> SubjectPublicKeyInfoDer<'_> {
+        SubjectPublicKeyInfoDer::from(self.spki.as_slice())
     }
 
     /// Verifies that the data was signed with this key.
     pub(crate) fn verify(&self, signed: SignedData<'_>) -> Result<(), SignatureError> {
-        if let Some(error) = self.problem {
+        if let Some(error) = self.unusable_reason {
             return Err(SignatureError::UnusableKey(error));
         }
-        let info = self.info();
+        let info = self.spki();
         let key = RawPublicKeyEntity::try_from(&info)
             .map_err(|_| SignatureError::UnusableKey(UnusableKeyError::Unsupported))?;
         let mut error = SignatureError::UnsupportedAlgorithm;
@@ -142,10 +142,10 @@ impl CertificateKey {
     /// Like [`Self::verify`], but also accepts SHA-1. Use it only for data that the operator installed and that can
     /// only restrict access.
     pub(crate) fn verify_allowing_sha1(&self, signed: SignedData<'_>) -> Result<(), SignatureError> {
-        if signed.algorithm != SHA1_WITH_RSA || self.problem.is_some() {
+        if signed.algorithm != SHA1_WITH_RSA || self.unusable_reason.is_some() {
             return self.verify(signed);
         }
-        UnparsedPublicKey::new(&RSA_PKCS1_2048_8192_SHA1_FOR_LEGACY_USE_ONLY, &self.bits)
+        UnparsedPublicKey::new(&RSA_PKCS1_2048_8192_SHA1_FOR_LEGACY_USE_ONLY, &self.key_bytes)
             .verify(signed.message, signed.signature)
             .map_err(|_| SignatureError::Mismatch)
     }

@@ -81,7 +81,7 @@ impl CertificateName {
             part(&mut rdn.iter().map(|attribute| NameAttribute {
                 oid: attribute.attr_type().to_id_string(),
                 value: match decode_text(attribute.attr_value()) {
-                    Some(text) => AttributeValue::Text(normalize(&text)),
+                    Some(text) => AttributeValue::Text(normalise(&text)),
                     None => AttributeValue::Other(attribute.attr_value().tag().0, attribute.attr_value().data.to_vec()),
                 },
             }))
@@ -167,7 +167,7 @@ impl fmt::Display for CertificateName {
         if self.is_empty() {
             return f.write_str("(no name)");
         }
-        write_sanitized(&self.to_slash_format(), f)
+        write_sanitised(&self.to_slash_format(), f)
     }
 }
 
@@ -178,7 +178,7 @@ impl fmt::Debug for CertificateName {
 }
 
 /// Writes untrusted text into a message, escaped and truncated.
-pub(crate) fn write_sanitized(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+pub(crate) fn write_sanitised(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     for (index, c) in text.chars().enumerate() {
         match c {
             _ if index == MAX_DISPLAY_CHARS => return f.write_str("…"),
@@ -215,7 +215,7 @@ fn decode_text(value: &Any<'_>) -> Option<String> {
 }
 
 /// Normalizes text for comparison.
-fn normalize(text: &str) -> String {
+fn normalise(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for word in text.split_ascii_whitespace() {
         if !out.is_empty() {

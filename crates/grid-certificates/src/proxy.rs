@@ -38,9 +38,9 @@ enum PolicyLanguage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ProxyChain {
     /// The index of the end-entity certificate in the chain.
-    pub(crate) end_entity: usize,
+    pub(crate) end_entity_index: usize,
     /// The indexes of the proxies, starting with the presented one.
-    pub(crate) proxies: Vec<usize>,
+    pub(crate) proxy_indexes: Vec<usize>,
     pub(crate) limited: bool,
 }
 
@@ -71,7 +71,7 @@ impl ProxyCertInfo {
 
 /// Parses a path length. A value too large for `u64` means no limit.
 fn parse_path_length(content: &[u8]) -> Result<u64, DerError> {
-    match woad_der::normalize_integer(content) {
+    match woad_der::normalise_integer(content) {
         [] | [0x80..=0xff, ..] => Err(DerError),
         digits if digits.len() > 8 => Ok(u64::MAX),
         digits => Ok(digits.iter().fold(0, |number, digit| number << 8 | u64::from(*digit))),
@@ -97,29 +97,29 @@ pub(crate) fn parse_attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>,
 /// host.
 pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyChain, CertificateValidationError> {
     let mut current = chain.first().ok_or(CertificateValidationError::NoCertificate)?;
-    let mut proxy_chain = ProxyChain { end_entity: 0, proxies: Vec::new(), limited: false };
+    let mut proxy_chain = ProxyChain { end_entity_index: 0, proxy_indexes: Vec::new(), limited: false };
     while let Some(info) = &current.proxy {
-        let below = proxy_chain.proxies.len();
+        let below = proxy_chain.proxy_indexes.len();
         let error = |error| CertificateValidationError::InvalidProxy { subject: current.subject.clone(), cause: error };
         if below == MAX_PROXIES {
             return Err(error(InvalidProxyError::TooMany));
         }
         current.check_validity(CertificateRole::Proxy, now)?;
-        if let Some(error) = current.key.problem() {
+        if let Some(error) = current.key.unusable_reason() {
             return Err(CertificateValidationError::UnusableKey { role: CertificateRole::Proxy, cause: error });
         }
         check_form(current, info).map_err(error)?;
         if info.path_length.is_some_and(|max| (below as u64) > max) {
             return Err(error(InvalidProxyError::PathTooLong));
         }
-        let (index, issuer) = find_issuer(chain, current, &proxy_chain.proxies)?;
+        let (index, issuer) = find_issuer(chain, current, &proxy_chain.proxy_indexes)?;
         check_issuer(issuer).map_err(error)?;
         if !is_proxy_subject(&current.subject, &issuer.subject) {
             return Err(error(InvalidProxyError::SubjectMismatch { issuer: issuer.subject.clone() }));
         }
         proxy_chain.limited |= info.language == PolicyLanguage::Limited;
-        proxy_chain.proxies.push(proxy_chain.end_entity);
-        proxy_chain.end_entity = index;
+        proxy_chain.proxy_indexes.push(proxy_chain.end_entity_index);
+        proxy_chain.end_entity_index = index;
         current = issuer;
     }
     Ok(proxy_chain)

@@ -1,6 +1,6 @@
 //! Certificate revocation lists. Each is parsed and verified once, so a request only looks up a serial number.
 
-use woad_der::{DerError, DerReader, normalize_integer, tag};
+use woad_der::{DerError, DerReader, normalise_integer, tag};
 use x509_parser::prelude::{AlgorithmIdentifier, FromDer, X509Name};
 use x509_parser::time::ASN1Time;
 
@@ -23,7 +23,7 @@ pub(crate) struct RevocationList {
     /// The time by which a newer list is due, if the list specifies one.
     pub(crate) next_update: Option<i64>,
     /// The revoked serial numbers, sorted.
-    revoked: Vec<Box<[u8]>>,
+    revoked_serials: Vec<Box<[u8]>>,
 }
 
 /// The reason a revocation list cannot be loaded.
@@ -75,12 +75,12 @@ impl RevocationList {
         if !is_complete(inner).map_err(unreadable)? {
             return Err(invalid("it covers only some certificates"));
         }
-        Ok(Self { issuer, signer, this_update, next_update, revoked })
+        Ok(Self { issuer, signer, this_update, next_update, revoked_serials: revoked })
     }
 
     /// Returns the number of revoked certificates.
     pub(crate) fn len(&self) -> usize {
-        self.revoked.len()
+        self.revoked_serials.len()
     }
 
     /// Returns whether both are copies of the same list.
@@ -88,12 +88,12 @@ impl RevocationList {
         (self.this_update, self.next_update) == (other.this_update, other.next_update)
             && self.signer == other.signer
             && self.issuer == other.issuer
-            && self.revoked == other.revoked
+            && self.revoked_serials == other.revoked_serials
     }
 
     /// Returns whether the certificate with this serial number is revoked.
     pub(crate) fn contains(&self, serial: &[u8]) -> bool {
-        self.revoked.binary_search_by(|item| item.as_ref().cmp(normalize_integer(serial))).is_ok()
+        self.revoked_serials.binary_search_by(|item| item.as_ref().cmp(normalise_integer(serial))).is_ok()
     }
 }
 
@@ -117,7 +117,7 @@ fn read_revoked_serials(mut entries: DerReader<'_>) -> Result<Option<Vec<Box<[u8
     let mut found = Vec::new();
     while !entries.is_empty() {
         let mut entry = entries.read_sequence()?;
-        found.push(Box::from(normalize_integer(entry.read_tagged(tag::INTEGER)?.content)));
+        found.push(Box::from(normalise_integer(entry.read_tagged(tag::INTEGER)?.content)));
         entry.read_any()?;
         if let Some(extensions) = entry.read_optional(tag::SEQUENCE)? {
             let mut extensions = DerReader::lenient(extensions);

@@ -90,7 +90,7 @@ mod tests {
         copy("pki/ca.cert.pem", "ca.pem");
         copy("pki/crl-revokes-user2.pem", "ca.r0");
         let trust = CaTrustStore::open(dir.path(), ExpiredCrlPolicy::Use, now).unwrap();
-        let list = || trust.trusted_cas().last_good.lists.values().next().cloned();
+        let list = || trust.trusted_cas().last_good.crls.values().next().cloned();
         let first = list().unwrap();
 
         copy("openssl/sha1-ca.pem", "other.pem");

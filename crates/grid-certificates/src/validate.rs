@@ -28,7 +28,7 @@ pub struct ValidatedChain {
     /// The last second in which all certificates from the presented one up to the CA are valid.
     pub chain_not_after: UnixTime,
     /// The number of proxies in the chain.
-    pub proxies: usize,
+    pub proxy_count: usize,
     /// Whether any of the proxies is limited. Each service decides what a limited proxy may not do.
     pub limited: bool,
     /// The unverified, DER-encoded attribute certificates that a VOMS client put into the proxies: one list for each
@@ -94,7 +94,7 @@ impl TrustedCas {
         now: i64,
     ) -> Result<ValidatedChain, CertificateValidationError> {
         let proxy_chain = proxy::validate_chain(chain, now)?;
-        let ProxyChain { end_entity, proxies, limited } = &proxy_chain;
+        let ProxyChain { end_entity_index: end_entity, proxy_indexes: proxies, limited } = &proxy_chain;
         let proxies: Vec<_> = proxies.iter().filter_map(|index| chain.get(*index)).collect();
         let leaf = chain.get(*end_entity).ok_or(CertificateValidationError::NoCertificate)?;
         check_end_entity(leaf, caller_kind, now)?;
@@ -108,7 +108,7 @@ impl TrustedCas {
             serial: leaf.serial.clone(),
             not_after: to_unix_time(leaf.validity.1),
             chain_not_after: to_unix_time(chain_not_after.unwrap_or(leaf.validity.1)),
-            proxies: proxies.len(),
+            proxy_count: proxies.len(),
             limited: *limited,
             attribute_certificates: proxies
                 .iter()
@@ -188,7 +188,7 @@ impl<'a> CertificationPath<'a> {
     /// installed CAs above it.
     fn validate(&self, cas: &TrustedCas, now: i64) -> Result<(), CertificateValidationError> {
         let Some(nearest) = self.chain.last() else { return Ok(()) };
-        if !self.trusted_ca.may_certify(&nearest.subject) {
+        if !self.trusted_ca.can_certify(&nearest.subject) {
             let ca = self.trusted_ca.certificate.subject.clone();
             return Err(CertificateValidationError::SigningPolicyViolation { subject: nearest.subject.clone(), ca });
         }
@@ -245,7 +245,7 @@ fn check_end_entity(leaf: &Certificate, caller_kind: CallerKind, now: i64) -> Re
         });
     }
     leaf.check_validity(CertificateRole::EndEntity, now)?;
-    if let Some(error) = leaf.key.problem() {
+    if let Some(error) = leaf.key.unusable_reason() {
         return Err(CertificateValidationError::UnusableKey { role: CertificateRole::EndEntity, cause: error });
     }
     check_extensions(leaf, CertificateRole::EndEntity)?;

@@ -20,9 +20,9 @@ use url::{Host, Url};
 use woad_admission::IpNetwork;
 
 use crate::address::classify_address;
+use crate::concurrency_limits::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester, SlotPool};
 use crate::error::FetchError;
-use crate::exchange::{BodyMode, OutgoingResponse, PreparedRequest, connect, load_client_config, send_request};
-use crate::slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester, SlotPool};
+use crate::round_trip::{BodyMode, OutgoingResponse, PreparedRequest, connect, load_client_config, send_request};
 use crate::tls::TlsOverrides;
 
 /// The only port allowed for HTTPS servers on the public internet.
@@ -41,12 +41,12 @@ pub struct OutgoingRequest<'a> {
     /// The maximum size of the response body, in bytes.
     pub max_response_bytes: usize,
     /// The server certificates to trust and the client certificate to present.
-    pub trust: TlsOverrides<'a>,
+    pub tls_overrides: TlsOverrides<'a>,
 }
 
 /// Sends requests to servers that third parties specify. Cheap to share.
 pub struct OutgoingClient {
-    allowed: Box<[IpNetwork]>,
+    allowed_networks: Box<[IpNetwork]>,
     ca_file: Option<PathBuf>,
     tls: OnceCell<Arc<ClientConfig>>,
     slots: SlotPool,
@@ -57,7 +57,12 @@ impl OutgoingClient {
     /// to trust in addition to the system's.
     #[must_use]
     pub fn new(allowed: impl Into<Box<[IpNetwork]>>, ca_file: Option<PathBuf>) -> Self {
-        Self { allowed: allowed.into(), ca_file, tls: OnceCell::new(), slots: SlotPool::new(MIN_DELIVERY_CONNECTIONS) }
+        Self {
+            allowed_networks: allowed.into(),
+            ca_file,
+            tls: OnceCell::new(),
+            slots: SlotPool::new(MIN_DELIVERY_CONNECTIONS),
+        }
     }
 
     /// Sets the number of connections for [`RequestPurpose::Webhooks`], and the same number for
@@ -70,7 +75,7 @@ impl OutgoingClient {
     /// Returns the concurrency limits for a purpose.
     #[must_use]
     pub const fn limits(&self, purpose: RequestPurpose) -> ConcurrencyLimits {
-        purpose.limits(self.slots.deliveries)
+        purpose.limits(self.slots.delivery_connections)
     }
 
     /// Fetches a document of at most `limit` bytes.
@@ -82,8 +87,11 @@ impl OutgoingClient {
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
         let (body_mode, is_success) = (BodyMode::Collect(limit), |status: StatusCode| status == StatusCode::OK);
         let (method, body, trust) = (Method::GET, Bytes::new(), TlsOverrides::default());
-        self.send(purpose.into(), PreparedRequest { method, url: &url, headers, body, body_mode, is_success, trust })
-            .await
+        self.send(
+            purpose.into(),
+            PreparedRequest { method, url: &url, headers, body, body_mode, is_success, tls_overrides: trust },
+        )
+        .await
     }
 
     /// Fetches SAML metadata and forwards it in chunks. The receiver enforces the size limit: once it closes, the rest
@@ -108,7 +116,7 @@ impl OutgoingClient {
             body: Bytes::new(),
             body_mode,
             is_success,
-            trust,
+            tls_overrides: trust,
         };
         self.send(RequestPurpose::Metadata.into(), prepared).await.map(drop)
     }
@@ -136,9 +144,10 @@ impl OutgoingClient {
         request: OutgoingRequest<'_>,
         is_still_wanted: impl Future<Output = bool>,
     ) -> Result<OutgoingResponse, FetchError> {
-        let OutgoingRequest { method, url, headers, body, max_response_bytes: limit, trust } = request;
+        let OutgoingRequest { method, url, headers, body, max_response_bytes: limit, tls_overrides: trust } = request;
         let (url, body_mode) = (Url::parse(url).map_err(|_| FetchError::InvalidUrl)?, BodyMode::Collect(limit));
-        let prepared = PreparedRequest { method, url: &url, headers, body, body_mode, is_success: |_| true, trust };
+        let prepared =
+            PreparedRequest { method, url: &url, headers, body, body_mode, is_success: |_| true, tls_overrides: trust };
         self.send_if(requester, prepared, is_still_wanted).await
     }
 
@@ -188,7 +197,7 @@ impl OutgoingClient {
             body,
             body_mode: BodyMode::Discard,
             is_success,
-            trust: TlsOverrides::default(),
+            tls_overrides: TlsOverrides::default(),
         };
         self.send(requester, prepared).await.map(drop)
     }
@@ -231,7 +240,7 @@ impl OutgoingClient {
             Host::Ipv4(address) => ServerName::from(IpAddr::from(*address)),
             Host::Ipv6(address) => ServerName::from(IpAddr::from(*address)),
         };
-        let stream = TlsConnector::from(self.tls_config(prepared.trust).await?).connect(name, stream).await?;
+        let stream = TlsConnector::from(self.tls_config(prepared.tls_overrides).await?).connect(name, stream).await?;
         if is_still_wanted.await { send_request(stream, prepared).await } else { Err(FetchError::Cancelled) }
     }
 
@@ -274,7 +283,7 @@ impl OutgoingClient {
 
     fn check_address(&self, host: &Host<&str>, socket: SocketAddr, standard_ports: &[u16]) -> Result<(), FetchError> {
         let (address, port) = (socket.ip(), socket.port());
-        if self.allowed.iter().any(|network| network.contains(address)) {
+        if self.allowed_networks.iter().any(|network| network.contains(address)) {
             return Ok(());
         }
         match classify_address(address) {

@@ -20,7 +20,7 @@ async fn start_server(replies: ScriptedReplies) -> (SmtpClient, Arc<Mutex<String
         host: "127.0.0.1".to_owned(),
         port: listener.local_addr().unwrap().port(),
         security: SmtpTlsMode::None,
-        login: None,
+        credentials: None,
         from: "Example <iam@example.org>".to_owned(),
         ca_file: None,
     };
@@ -70,13 +70,13 @@ fn test_email(html: &str) -> OutgoingEmail<'_> {
 }
 
 async fn send_with_replies(replies: ScriptedReplies) -> Result<String, EmailDeliveryError> {
-    start_server(replies).await.0.offer(&test_email(""), || ()).await?.deliver().await
+    start_server(replies).await.0.prepare_delivery(&test_email(""), || ()).await?.deliver().await
 }
 
 #[tokio::test]
 async fn email_arrives_unchanged() {
     let (server, transcript) = start_server(&[(".", "250 2.0.0 queued")]).await;
-    let reply = server.offer(&test_email("<p>Hello</p>"), || ()).await.unwrap().deliver().await;
+    let reply = server.prepare_delivery(&test_email("<p>Hello</p>"), || ()).await.unwrap().deliver().await;
     assert_eq!(reply, Ok("250 2.0.0 queued".to_owned()));
     let transcript = transcript.lock().unwrap().clone();
     for part in [
@@ -125,7 +125,7 @@ async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
             tokio::time::pause();
         };
         let template = test_email("");
-        let (offered, ()) = tokio::join!(server.offer(&template, || ()), skip_timeout);
+        let (offered, ()) = tokio::join!(server.prepare_delivery(&template, || ()), skip_timeout);
         tokio::time::resume();
         let kind = if is_email_at_fault { EmailDeliveryError::Deferred } else { EmailDeliveryError::ServerUnavailable };
         assert_eq!(offered.err(), Some(kind("the mail server took longer than 30 s".to_owned())));
@@ -158,7 +158,7 @@ async fn credentials_are_sent_only_to_a_verified_server() {
             host: "127.0.0.1".to_owned(),
             port: listener.local_addr().unwrap().port(),
             security,
-            login: Some(("iam".to_owned(), "s3cret".to_owned().into())),
+            credentials: Some(("iam".to_owned(), "s3cret".to_owned().into())),
             from: "iam@example.org".to_owned(),
             ca_file: is_known.then(|| file.path().to_owned()),
         };
@@ -177,7 +177,7 @@ async fn credentials_are_sent_only_to_a_verified_server() {
             }
             serve(stream, SECURE, &received).await;
         });
-        let sent = match SmtpClient::new(settings).unwrap().offer(&test_email(""), || ()).await {
+        let sent = match SmtpClient::new(settings).unwrap().prepare_delivery(&test_email(""), || ()).await {
             Ok(offered) => offered.deliver().await,
             Err(error) => Err(error),
         };
@@ -196,7 +196,7 @@ async fn credentials_are_sent_only_to_a_verified_server() {
 #[tokio::test]
 async fn dropped_offer_sends_nothing() {
     let (server, transcript) = start_server(&[]).await;
-    drop(server.offer(&test_email(""), || ()).await.unwrap());
+    drop(server.prepare_delivery(&test_email(""), || ()).await.unwrap());
     assert!(transcript.lock().unwrap().ends_with("DATA\r\n"));
 }
 
@@ -206,7 +206,7 @@ fn sender_must_be_an_email_address() {
         host: "127.0.0.1".to_owned(),
         port: 25,
         security: SmtpTlsMode::None,
-        login: None,
+        credentials: None,
         from: from.to_owned(),
         ca_file: None,
     };

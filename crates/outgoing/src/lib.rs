@@ -11,10 +11,10 @@
 
 mod address;
 mod client;
+mod concurrency_limits;
 mod email;
 mod error;
-mod exchange;
-mod slots;
+mod round_trip;
 mod tls;
 mod webhook;
 
@@ -27,11 +27,11 @@ mod test_server;
 
 pub use address::{SpecialAddressKind, classify_address};
 pub use client::{OutgoingClient, OutgoingRequest};
+pub use concurrency_limits::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
 pub use email::{
     EmailDeliveryError, InvalidSenderError, OutgoingEmail, PendingDelivery, SmtpClient, SmtpSettings, SmtpTlsMode,
 };
 pub use error::FetchError;
-pub use exchange::OutgoingResponse;
-pub use slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
+pub use round_trip::OutgoingResponse;
 pub use tls::TlsOverrides;
 pub use webhook::sign_webhook;

@@ -50,7 +50,7 @@ fn check_subject_confirmation(
     now: u64,
 ) -> Result<u64, SamlError> {
     let data = confirmation.required_child(ASSERTION, "SubjectConfirmationData")?;
-    SamlError::ensure_equal("Recipient", data.attribute_or_empty("Recipient"), &sp.consumer_url)?;
+    SamlError::ensure_equal("Recipient", data.attribute_or_empty("Recipient"), &sp.acs_url)?;
     SamlError::ensure_equal("InResponseTo", data.attribute("InResponseTo").ok_or(SamlError::Unsolicited)?, request)?;
     instant::check_window(data, now)?;
     instant::parse_required(data, "NotOnOrAfter")

@@ -26,7 +26,7 @@ const RELAY_STATE: &str = "RelayState";
 /// The signature of a message in a query string.
 struct QuerySignature {
     /// The signed parameters, encoded exactly as they were sent.
-    covered: String,
+    signed_query: String,
     algorithm: String,
     value: Vec<u8>,
 }
@@ -95,7 +95,7 @@ impl ReceivedMessage {
         let covered = pairs.into_iter().flatten().collect::<Vec<_>>().join("&");
         let value =
             find_parameter(query, "Signature")?.map(|pair| decode_base64(&decode_value(Some(pair)))).transpose()?;
-        let signature = value.map(|value| QuerySignature { covered, algorithm, value });
+        let signature = value.map(|value| QuerySignature { signed_query: covered, algorithm, value });
         Ok(Self { root: parse_message(&bytes)?, signature, relay_state })
     }
 
@@ -118,7 +118,7 @@ impl ReceivedMessage {
 
     /// Returns whether the whole message is signed, in the way its binding defines. An invalid signature is an error.
     pub(crate) fn verify_signature(&self, certificates: &[Vec<u8>]) -> Result<bool, SamlError> {
-        let Some(QuerySignature { covered, algorithm, value }) = &self.signature else {
+        let Some(QuerySignature { signed_query: covered, algorithm, value }) = &self.signature else {
             return signature::verify_enveloped(&self.root, certificates);
         };
         let is_valid =

@@ -35,8 +35,8 @@ pub enum KeyPairError {
 }
 
 struct SamlKeyPair {
-    signing: RsaKeyPair,
-    decrypting: PrivateDecryptingKey,
+    signing_key: RsaKeyPair,
+    decryption_key: PrivateDecryptingKey,
     certificate: Vec<u8>,
 }
 
@@ -55,7 +55,7 @@ impl SamlKeyPair {
         let matches_key =
             |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
         let certificate = certificates.iter().find(matches_key).ok_or(KeyPairError::NoCertificate)?.clone();
-        Ok(Self { signing, decrypting, certificate })
+        Ok(Self { signing_key: signing, decryption_key: decrypting, certificate })
     }
 }
 
@@ -95,8 +95,11 @@ impl SamlKeyPairs {
     /// Signs with RSA and SHA-256. If the library fails, the signature is empty and the receiver rejects it.
     pub(crate) fn sign(&self, message: &[u8]) -> Vec<u8> {
         let sign = |pair: &SamlKeyPair| {
-            let mut signature = vec![0; pair.signing.public_modulus_len()];
-            pair.signing.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), message, &mut signature).ok().map(|()| signature)
+            let mut signature = vec![0; pair.signing_key.public_modulus_len()];
+            pair.signing_key
+                .sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), message, &mut signature)
+                .ok()
+                .map(|()| signature)
         };
         self.0.first().and_then(sign).unwrap_or_default()
     }
@@ -104,7 +107,7 @@ impl SamlKeyPairs {
     /// Decrypts a key that was wrapped for one of these key pairs.
     pub(crate) fn unwrap_key(&self, algorithm: &'static OaepAlgorithm, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         self.0.iter().find_map(|pair| {
-            let key = OaepPrivateDecryptingKey::new(pair.decrypting.clone()).ok()?;
+            let key = OaepPrivateDecryptingKey::new(pair.decryption_key.clone()).ok()?;
             let mut buffer = Zeroizing::new(vec![0; key.min_output_size()]);
             Some(Zeroizing::new(key.decrypt(algorithm, wrapped, &mut buffer, None).ok()?.to_vec()))
         })

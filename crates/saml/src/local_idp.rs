@@ -45,7 +45,7 @@ pub struct AssertionContent {
     /// The time at which the user signed in.
     pub authn_instant: u64,
     /// The authentication context class of the sign-in.
-    pub context: String,
+    pub authn_context: String,
     /// The user's attributes, by name or URI.
     pub attributes: Vec<(String, Vec<String>)>,
 }
@@ -128,7 +128,7 @@ impl LocalIdp {
                 .attribute("SessionIndex", &content.session_index)
                 .child(
                     ElementBuilder::new("saml:AuthnContext")
-                        .child(ElementBuilder::new("saml:AuthnContextClassRef").text(&content.context)),
+                        .child(ElementBuilder::new("saml:AuthnContextClassRef").text(&content.authn_context)),
                 ),
         ];
         if !content.attributes.is_empty() {
@@ -175,7 +175,7 @@ impl LocalIdp {
         SingleLogout {
             local: (&self.entity_id, &self.logout_url),
             keys: &self.keys,
-            peer: &sp.entity_id,
+            peer_entity_id: &sp.entity_id,
             certificates: &sp.certificates,
             request_url: &sp.logout_url,
             response_url: &sp.logout_response_url,

@@ -15,7 +15,7 @@ pub struct LocalSp<'a> {
     /// Woad's entity ID.
     pub entity_id: String,
     /// The assertion consumer service URL, to which responses are posted.
-    pub consumer_url: String,
+    pub acs_url: String,
     /// The endpoint for logout messages.
     pub logout_url: String,
     /// The keys for signing and decryption.
@@ -28,11 +28,11 @@ pub struct AuthnRequest<'a> {
     /// The request ID, an `xs:ID`, which the response refers to.
     pub id: &'a str,
     /// Whether the user must authenticate again despite an existing session at the identity provider.
-    pub force: bool,
+    pub force_authn: bool,
     /// The requested `NameID` format. Empty means any.
-    pub name_format: &'a str,
+    pub name_id_format: &'a str,
     /// The authentication context classes, one of which must be used. Empty means any.
-    pub contexts: Vec<&'a str>,
+    pub authn_contexts: Vec<&'a str>,
     /// The value that is returned alongside the response.
     pub relay_state: &'a str,
 }
@@ -41,19 +41,20 @@ impl LocalSp<'_> {
     /// Builds the URL to which the browser is redirected to sign in.
     #[must_use]
     pub fn build_sign_in_url(&self, idp: &SamlIdp, request: &AuthnRequest<'_>, now: u64) -> String {
-        let classes = request.contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
+        let classes =
+            request.authn_contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
         let contexts =
             ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
         let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &idp.sign_in_url), now)
-            .attribute("AssertionConsumerServiceURL", &self.consumer_url)
+            .attribute("AssertionConsumerServiceURL", &self.acs_url)
             .attribute("ProtocolBinding", POST)
-            .attribute("ForceAuthn", if request.force { "true" } else { "" })
+            .attribute("ForceAuthn", if request.force_authn { "true" } else { "" })
             .child(
                 ElementBuilder::new("samlp:NameIDPolicy")
-                    .attribute("Format", request.name_format)
+                    .attribute("Format", request.name_id_format)
                     .attribute("AllowCreate", "true"),
             )
-            .children((!request.contexts.is_empty()).then_some(contexts));
+            .children((!request.authn_contexts.is_empty()).then_some(contexts));
         binding::build_redirect_url(&idp.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
     }
 
@@ -87,7 +88,7 @@ impl LocalSp<'_> {
                 [REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)),
             )
             .child(
-                build_service("md:AssertionConsumerService", POST, &self.consumer_url)
+                build_service("md:AssertionConsumerService", POST, &self.acs_url)
                     .attribute("index", "0")
                     .attribute("isDefault", "true"),
             )
@@ -101,7 +102,7 @@ impl LocalSp<'_> {
         SingleLogout {
             local: (&self.entity_id, &self.logout_url),
             keys: self.keys,
-            peer: &idp.entity_id,
+            peer_entity_id: &idp.entity_id,
             certificates: &idp.certificates,
             request_url: &idp.logout_url,
             response_url: &idp.logout_response_url,

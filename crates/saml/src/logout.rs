@@ -31,7 +31,7 @@ pub struct SingleLogout<'a> {
     /// Woad's entity ID and its logout endpoint.
     pub(crate) local: (&'a str, &'a str),
     pub(crate) keys: &'a SamlKeyPairs,
-    pub(crate) peer: &'a str,
+    pub(crate) peer_entity_id: &'a str,
     pub(crate) certificates: &'a [Vec<u8>],
     pub(crate) request_url: &'a str,
     pub(crate) response_url: &'a str,
@@ -50,7 +50,7 @@ impl SingleLogout<'_> {
         if !received.verify_signature(self.certificates)? {
             return Err(SamlError::Unsigned);
         }
-        SamlError::ensure_equal("Issuer", &request.required_child(ASSERTION, "Issuer")?.text(), self.peer)?;
+        SamlError::ensure_equal("Issuer", &request.required_child(ASSERTION, "Issuer")?.text(), self.peer_entity_id)?;
         SamlError::ensure_equal("Destination", request.attribute_or_empty("Destination"), self.local.1)?;
         let issued = instant::parse_required(request, "IssueInstant")?;
         instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now)?;

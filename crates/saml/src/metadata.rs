@@ -22,7 +22,7 @@ const MAX_LEADING_TOKENS: usize = 16;
 struct DocumentHead<R> {
     reader: XmlReader<R>,
     root: Element,
-    leading: Vec<XmlToken>,
+    leading_tokens: Vec<XmlToken>,
     /// The signed digest, or `None` if no signature is required.
     signed_digest: Option<SignedDigest>,
     valid_until: Option<u64>,
@@ -52,7 +52,7 @@ impl<R: BufRead> DocumentHead<R> {
         if valid_until.is_some_and(|expiry| expiry <= now) {
             Err(SamlError::Expired)
         } else {
-            Ok(Self { reader, root, leading, signed_digest, valid_until })
+            Ok(Self { reader, root, leading_tokens: leading, signed_digest, valid_until })
         }
     }
 }
@@ -72,7 +72,7 @@ pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> R
 /// # Errors
 /// See [`SamlError`].
 pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<Option<u64>, SamlError> {
-    let DocumentHead { mut reader, root, leading, signed_digest, valid_until } =
+    let DocumentHead { mut reader, root, leading_tokens: leading, signed_digest, valid_until } =
         DocumentHead::read(input, certificates, now)?;
     let Some(signed_digest) = signed_digest else { return Ok(valid_until) };
     let mut hasher = signed_digest.hasher();

@@ -55,7 +55,7 @@ impl LocalSp<'_> {
         SamlError::ensure_equal("Issuer", &received.issuer(), &idp.entity_id)?;
         let is_response_signed = received.verify_signature(certificates)?;
         if is_response_signed || response.attribute("Destination").is_some() {
-            SamlError::ensure_equal("Destination", response.attribute_or_empty("Destination"), &self.consumer_url)?;
+            SamlError::ensure_equal("Destination", response.attribute_or_empty("Destination"), &self.acs_url)?;
         }
         let sealed = response.optional_child(ASSERTION, "EncryptedAssertion")?;
         let decrypted = sealed.map(|sealed| decrypt(sealed, self.keys, is_response_signed)).transpose()?;

@@ -24,10 +24,10 @@ pub struct SamlSp {
     pub entity_id: String,
     /// The assertion consumer service URLs, by index.
     #[prost(btree_map = "string, string", tag = "2")]
-    pub consumers: BTreeMap<String, String>,
+    pub acs_urls: BTreeMap<String, String>,
     /// The assertion consumer service URL for requests that do not specify one.
     #[prost(string, tag = "3")]
-    pub default_consumer: String,
+    pub default_acs_url: String,
     /// The signing certificates, in DER.
     #[prost(bytes = "vec", repeated, tag = "4")]
     pub certificates: Vec<Vec<u8>>,
@@ -99,10 +99,10 @@ impl SamlSp {
         };
         let sp = Self {
             entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
-            consumers: consumers()
+            acs_urls: consumers()
                 .map(|element| (element.attribute_or_empty("index").to_owned(), location(element)))
                 .collect(),
-            default_consumer: default.map(location).ok_or("with an AssertionConsumerService for HTTP-POST")?,
+            default_acs_url: default.map(location).ok_or("with an AssertionConsumerService for HTTP-POST")?,
             certificates: read_certificates(role, "signing"),
             encryption_certificate: (read_certificates(role, "encryption").into_iter())
                 .find(|der| encryption::parse_encryption_key(der).is_some())
@@ -147,9 +147,9 @@ impl SamlSp {
         instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now)?;
         let consumer = match request.attribute("AssertionConsumerServiceIndex") {
             Some(index) => {
-                self.consumers.get(index).ok_or_else(|| SamlError::unsupported("this AssertionConsumerServiceIndex"))?
+                self.acs_urls.get(index).ok_or_else(|| SamlError::unsupported("this AssertionConsumerServiceIndex"))?
             }
-            None => request.attribute("AssertionConsumerServiceURL").unwrap_or(&self.default_consumer),
+            None => request.attribute("AssertionConsumerServiceURL").unwrap_or(&self.default_acs_url),
         };
         let requested_context = request.optional_child(PROTOCOL, "RequestedAuthnContext")?;
         let requested = VerifiedAuthnRequest {

@@ -6,7 +6,7 @@ use crate::{FieldDescriptor, describe};
 /// handling, such as keys, scopes and algorithms, are in `api/domain/identity/src/clients/client`.
 ///
 /// The syntax is that of [`realm_settings!`](crate::realm_settings), with two differences: `limits` refers to functions
-/// in `client/limits.rs`, and there is no default. Zero and empty values mean "not set".
+/// in `client/field_validators.rs`, and there is no default. Zero and empty values mean "not set".
 #[macro_export]
 macro_rules! client_fields {
     ($declare:ident) => {
@@ -110,7 +110,7 @@ macro_rules! client_fields {
             approved_for_everybody: bool,
 
             /// Whether the client gets tokens only for users who signed in with a second factor.
-            #[shown(label = "requires a second factor", option = "require-second-factor", value = Switch)]
+            #[shown(label = "requires a second factor", option = "require-mfa" | "require-second-factor", value = Switch)]
             #[stored(bool, tag = "77", since = 3, limits = any)]
             require_second_factor: bool,
 

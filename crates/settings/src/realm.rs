@@ -15,7 +15,7 @@ use crate::{FieldDescriptor, describe};
 /// - `since`: until the cluster reaches this level, the setting can only have its default. Nodes of version 0.1 drop
 ///   values that they do not know, and nodes of 0.2 keep but ignore them. So use 2 for a new setting, or 3 if it would
 ///   be harmful for some nodes to ignore it during an upgrade.
-/// - `limits`: a function in `api/domain/identity/src/realms/realm/limits.rs`; `any` if the type is the only
+/// - `limits`: a function in `api/domain/identity/src/realms/realm/setting_validators.rs`; `any` if the type is the only
 ///   restriction.
 /// - `right`: the permission needed to change the setting. Use `Administer` for settings about the organisation's own
 ///   users and its appearance, so that its administrators can change them. Use `Operate` for settings that the security
@@ -120,7 +120,7 @@ macro_rules! realm_settings {
             support_url: String = String::new(),
 
             /// Support email address, shown on the sign-in page; an empty value unsets it.
-            #[shown(label = "support email", option = "support-mail", value = Text("ADDRESS"))]
+            #[shown(label = "support email", option = "support-email" | "support-mail", value = Text("ADDRESS"))]
             #[stored(string, tag = "27", since = 2, limits = email_address, right = Administer)]
             support_mail: String = String::new(),
 
@@ -165,7 +165,7 @@ macro_rules! realm_settings {
             client_requests_per_minute: u32 = 0,
 
             /// Maximum number of tokens issued per minute for one user; 0 means no limit.
-            #[shown(label = "user tokens per minute", option = "person-tokens-per-minute", value = Number)]
+            #[shown(label = "user tokens per minute", option = "user-tokens-per-minute" | "person-tokens-per-minute", value = Number)]
             #[stored(uint32, tag = "35", since = 2, limits = any, right = Operate)]
             person_tokens_per_minute: u32 = 0,
 
@@ -200,13 +200,13 @@ macro_rules! realm_settings {
 
             /// The users who must use multi-factor authentication: `nobody`, `administrators`, `roles` (every user with
             /// a role) or `everybody`.
-            #[shown(label = "MFA required for", option = "second-factor-for", value = Text("USERS"))]
+            #[shown(label = "MFA required for", option = "mfa-required-for" | "second-factor-for", value = Text("USERS"))]
             #[stored(int32, tag = "55", since = 3, limits = any, right = Administer)]
-            second_factor_for: MfaRequirement = MfaRequirement::Nobody,
+            second_factor_for: MfaRequirement = MfaRequirement::Optional,
 
             /// Comma-separated groups whose members must also use multi-factor authentication. They are stored by ID,
             /// so renaming a group has no effect.
-            #[shown(label = "MFA required in groups", option = "second-factor-groups", value = Text("GROUPS"))]
+            #[shown(label = "MFA required in groups", option = "mfa-required-groups" | "second-factor-groups", value = Text("GROUPS"))]
             #[stored(string, tag = "56", since = 3, limits = groups(20), right = Administer)]
             second_factor_groups: String = String::new(),
 
@@ -230,7 +230,7 @@ macro_rules! realm_settings {
 
             /// Number of days for which users keep access after their end time, counted from the email that notifies
             /// them; then they are suspended. With 0, the end time takes effect immediately.
-            #[shown(label = "grace days after expiry", option = "end-grace-days", value = Number)]
+            #[shown(label = "grace days after expiry", option = "expiry-grace-days" | "end-grace-days", value = Number)]
             // One year: with a longer grace period, a membership has not really expired.
             #[stored(uint32, tag = "46", since = 3, limits = within(0, 366), right = Administer)]
             end_grace_days: u32 = 0,
@@ -256,14 +256,14 @@ macro_rules! realm_settings {
 
             /// Email address that is notified of new registration requests and requests to join groups; if empty, the
             /// administrators are notified.
-            #[shown(label = "request notification email", option = "requests-mail", value = Text("ADDRESS"))]
+            #[shown(label = "request notification email", option = "requests-email" | "requests-mail", value = Text("ADDRESS"))]
             #[stored(string, tag = "50", since = 2, limits = email_address, right = Administer)]
             requests_mail: String = String::new(),
 
             /// Default language of emails, such as de, for users who have not chosen one. If it is set, users are
             /// notified of changes to their account and can reset their password by email. If empty, both are disabled
             /// and other emails are in English.
-            #[shown(label = "email language", option = "mail-language", value = Text("LANGUAGE"))]
+            #[shown(label = "email language", option = "email-language" | "mail-language", value = Text("LANGUAGE"))]
             #[stored(string, tag = "52", since = 2, limits = language, right = Administer)]
             mail_language: String = String::new(),
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
 use tokio::time::timeout;
-use woad_identity::settings::BackupSchedule;
+use woad_identity::cluster_settings::BackupSchedule;
 use zeroize::Zeroizing;
 
 use super::BackupService;

@@ -16,7 +16,7 @@ use super::timetable::{BackupStep, BackupTimetable};
 
 impl BackupWorker {
     pub(super) async fn run_full_backups(self: Arc<Self>, mut timetable: BackupTimetable<Backup>) {
-        let mut log = self.log.subscribe();
+        let mut log = self.log_end.subscribe();
         loop {
             let immediately = log.borrow_and_update().has_gap;
             let (at, step) = timetable.next_step(immediately);
@@ -40,7 +40,7 @@ impl BackupWorker {
                     match run_low_priority(async move || work.verify_and_prune(&backup).await).await {
                         Ok(None) => {
                             timetable.record_verified();
-                            self.board.update(|status| status.backup_fault.clear());
+                            self.status_board.update(|status| status.backup_fault.clear());
                             continue;
                         }
                         Ok(Some(damage)) => {
@@ -55,7 +55,7 @@ impl BackupWorker {
                 }
             };
             tracing::warn!(error = message, place = self.schedule.to, "a scheduled backup failed and will be retried");
-            self.board.update(|status| status.backup_fault = message);
+            self.status_board.update(|status| status.backup_fault = message);
         }
     }
 
@@ -96,7 +96,7 @@ impl BackupWorker {
             Err(error) => return Err(format!("the latest backup cannot be read back: {error}").into()),
         }
         let ms = backup.manifest.about.time_ms;
-        self.board.update(|status| status.verified_ms = Some(ms));
+        self.status_board.update(|status| status.verified_ms = Some(ms));
         tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was created and verified");
         let removed = self.prune_old(&target, &keys, Some(name)).await;
         removed.map_err(|error| format!("old backups cannot be removed: {error}"))?;
@@ -138,7 +138,7 @@ impl BackupWorker {
 
     fn record_backup(&self, backup: &Backup, started_ms: u64) {
         let metadata = &backup.manifest.about;
-        self.board.update(|status| {
+        self.status_board.update(|status| {
             status.newest = Some(backup.manifest.name.clone());
             status.newest_ms = Some(metadata.time_ms);
             // The log before this backup is still shipped, to allow restoring to points between the backups.
@@ -147,7 +147,7 @@ impl BackupWorker {
                 status.complete_ms = Some(started_ms);
             }
         });
-        self.log.send_replace(LogEnd { index: metadata.index, ms: metadata.time_ms, has_gap: false });
+        self.log_end.send_replace(LogEnd { index: metadata.index, time_ms: metadata.time_ms, has_gap: false });
     }
 }
 

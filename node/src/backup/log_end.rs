@@ -8,7 +8,7 @@ pub(super) struct LogEnd {
     /// The index of the last saved entry, or of the backup itself if no log follows it.
     pub(super) index: u64,
     /// The cluster time of that entry.
-    pub(super) ms: u64,
+    pub(super) time_ms: u64,
     /// Whether the following entries were purged before they were saved. Only a new backup ends the gap.
     pub(super) has_gap: bool,
 }
@@ -20,7 +20,7 @@ impl LogEnd {
         let last =
             incarnation.segments_after(metadata.index).segments.last().map(|last| (last.last_index, last.last_ms));
         let (index, ms) = last.unwrap_or((metadata.index, metadata.time_ms));
-        Self { index, ms, has_gap: false }
+        Self { index, time_ms: ms, has_gap: false }
     }
 
     /// Returns the position from which the log still has to be saved. `self` must be the end after the latest backup.
@@ -54,7 +54,7 @@ mod tests {
         let edge = end.unsaved_since(&incarnation);
         assert_eq!((edge.index, end.index), (20, 90));
         // The entries before the end were purged long ago, because they are saved.
-        assert_eq!(end.resume_after_gap(edge.index), Some(LogEnd { index: 90, ms: 9_000, has_gap: false }));
+        assert_eq!(end.resume_after_gap(edge.index), Some(LogEnd { index: 90, time_ms: 9_000, has_gap: false }));
         assert!(!end.has_gap);
         assert_eq!(end.resume_after_gap(90), None);
         assert!(end.has_gap);

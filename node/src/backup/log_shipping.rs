@@ -6,7 +6,7 @@
 use raft_store::backup::{LogCopy, LogCopyError};
 use raft_store_core::{Freshness, StoreRequest};
 use woad_backup::{SegmentMetadata, pack_segment};
-use woad_identity::settings;
+use woad_identity::cluster_settings;
 
 use super::pack;
 use super::runner::{BackupWorker, BoxError};
@@ -29,20 +29,20 @@ impl BackupWorker {
 
     /// Ships the entries that are not saved yet, if there is a backup for them to follow. Returns `false` on failure.
     pub(super) async fn ship_unsaved(&self) -> bool {
-        let saved = self.board.get().unwrap_or_default();
+        let saved = self.status_board.get().unwrap_or_default();
         if saved.newest.is_none() {
             return true;
         }
         let started_ms = wall_ms();
         match self.ship(saved.saved_index, saved.saved_ms.unwrap_or_default()).await {
             Ok(false) => {}
-            Ok(true) => self.board.update(|status| {
+            Ok(true) => self.status_board.update(|status| {
                 status.log_fault.clear();
                 status.complete_ms = Some(started_ms);
             }),
             Err(error) => {
                 tracing::warn!(target: LOG_TARGET, %error, place = self.schedule.to, "saving the log failed and will be retried");
-                self.board.update(|status| status.log_fault = error.to_string());
+                self.status_board.update(|status| status.log_fault = error.to_string());
                 return false;
             }
         }
@@ -51,8 +51,10 @@ impl BackupWorker {
 
     async fn is_schedule_current(&self) -> Result<bool, BoxError> {
         let request = StoreRequest::new("job:backup");
-        let current =
-            self.store.view(&request, Freshness::Local, |view| Ok(settings::load_current(view)?.backup)).await?;
+        let current = self
+            .store
+            .view(&request, Freshness::Local, |view| Ok(cluster_settings::load_current(view)?.backup))
+            .await?;
         Ok(current.value.as_ref() == Some(&self.schedule))
     }
 
@@ -66,14 +68,14 @@ impl BackupWorker {
                 Ok(None) => return Ok(true),
                 Err(error @ LogCopyError::Purged(_)) => {
                     let mut resume_at = None;
-                    self.log.send_if_modified(|end| {
+                    self.log_end.send_if_modified(|end| {
                         let before = *end;
                         resume_at = end.resume_after_gap(after);
                         *end != before
                     });
                     let Some(end) = resume_at else { return Err(error.into()) };
-                    (after, time_ms) = (end.index, end.ms);
-                    self.board.update(|status| (status.saved_index, status.saved_ms) = (after, Some(time_ms)));
+                    (after, time_ms) = (end.index, end.time_ms);
+                    self.status_board.update(|status| (status.saved_index, status.saved_ms) = (after, Some(time_ms)));
                     continue;
                 }
                 Err(error) => return Err(error.into()),
@@ -87,10 +89,10 @@ impl BackupWorker {
             let metadata = self.segment_metadata(&piece, time_ms);
             (after, time_ms) = (metadata.last_index, metadata.last_ms);
             let (recipients, random) = (target::recipients(&self.schedule), pack::random_suffix()?);
-            let pack = move || pack_segment(&keys, &recipients, metadata, &piece.plain, random);
+            let pack = move || pack_segment(&keys, &recipients, metadata, &piece.plaintext, random);
             let segment = tokio::task::spawn_blocking(pack).await??;
             target.put_segment(&self.cluster, segment).await?;
-            self.board.update(|status| {
+            self.status_board.update(|status| {
                 if after > status.saved_index {
                     (status.saved_index, status.saved_ms) = (after, Some(time_ms));
                 }

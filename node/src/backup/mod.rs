@@ -29,7 +29,7 @@ use raft_store_core::store::BoxFuture;
 use woad_admin::BackupStatus;
 use woad_admin::{BackupError, BackupStream};
 use woad_backup::AgeRecipient;
-use woad_identity::settings::BackupSchedule;
+use woad_identity::cluster_settings::BackupSchedule;
 use zeroize::Zeroizing;
 
 use crate::store::{ClusterMember, StoreOptions};

@@ -7,7 +7,7 @@ use std::time::SystemTime;
 
 use bytes::Bytes;
 use futures::StreamExt as _;
-use raft_store::backup::{CopyPosition, StateCopy, StatePiece};
+use raft_store::backup::{CopyPosition, StateBatch, StateCopy};
 use tokio::sync::{mpsc, oneshot};
 use woad_admin::BackupStream;
 use woad_backup::stream::BackupFrame;
@@ -97,7 +97,7 @@ pub(super) enum CopyError {
 }
 
 /// A piece of the state, or `None` at its end, with the number of records read so far.
-type ReadAheadResult = io::Result<(Option<StatePiece>, u64)>;
+type ReadAheadResult = io::Result<(Option<StateBatch>, u64)>;
 
 /// Reads a copy of the state on its own thread while earlier pieces are packed. The thread inherits the caller's low
 /// priority.
@@ -105,7 +105,7 @@ fn spawn_reader(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAheadRes
     let (sender, receiver) = queue::sync_channel(READ_AHEAD);
     let work = move || {
         loop {
-            let piece = state.next_piece().map(|piece| (piece, state.progress().0));
+            let piece = state.next_batch().map(|piece| (piece, state.progress().0));
             let more = matches!(piece, Ok((Some(_), _)));
             // Sending fails when the consumer is gone.
             if sender.send(piece).is_err() || !more {
@@ -136,7 +136,7 @@ fn pack_state(
         let Some(piece) = piece else {
             return packer.finish()?.into_iter().try_for_each(|object| emit(BackupFrame::Object(object, records_read)));
         };
-        if let Some(object) = packer.write(piece.section, &piece.plain)? {
+        if let Some(object) = packer.write(piece.section, &piece.plaintext)? {
             emit(BackupFrame::Object(object, records_read))?;
         }
     }

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_backup::{Backup, BackupTarget};
 use woad_identity::Caller;
-use woad_identity::settings::{self, BackupSchedule, save_backup_mark};
+use woad_identity::cluster_settings::{self, BackupSchedule, save_backup_mark};
 
 use super::log_end::LogEnd;
 use super::pack::run_low_priority;
@@ -44,9 +44,9 @@ pub(super) struct BackupWorker {
     pub(super) schedule: BackupSchedule,
     pub(super) cluster: String,
     pub(super) node: u64,
-    pub(super) board: Arc<StatusBoard>,
+    pub(super) status_board: Arc<StatusBoard>,
     /// The end of the log after the latest backup, as of the time when that backup was found or created.
-    pub(super) log: watch::Sender<LogEnd>,
+    pub(super) log_end: watch::Sender<LogEnd>,
 }
 
 impl ScheduleRunner {
@@ -63,7 +63,17 @@ impl ScheduleRunner {
         board.set(Some(initial_status(board.get(), node, &schedule.to)));
         let stop = CancellationToken::new();
         let (own_schedule, log) = (schedule.clone(), watch::Sender::default());
-        let worker = Arc::new(BackupWorker { source, store, control, leadership, schedule, cluster, node, board, log });
+        let worker = Arc::new(BackupWorker {
+            source,
+            store,
+            control,
+            leadership,
+            schedule,
+            cluster,
+            node,
+            status_board: board,
+            log_end: log,
+        });
         let (stop_token, running) = (stop.clone(), Arc::clone(&worker));
         tokio::spawn(async move {
             tokio::select! {
@@ -103,7 +113,8 @@ impl BackupWorker {
     pub(super) async fn fence(&self) {
         loop {
             let request = StoreRequest::new("job:backup");
-            let current = self.leadership.confirm(&request, |view| Ok(settings::load_current(view)?.backup)).await;
+            let current =
+                self.leadership.confirm(&request, |view| Ok(cluster_settings::load_current(view)?.backup)).await;
             if current.is_ok_and(|current| current.as_ref() == Some(&self.schedule)) {
                 return;
             }
@@ -119,7 +130,8 @@ impl BackupWorker {
                 Err(error) => {
                     tracing::warn!(%error, place = self.schedule.to, "the backup target cannot be used");
                     let message = error.to_string();
-                    self.board.update(|status| (status.backup_fault, status.log_fault) = (message.clone(), message));
+                    self.status_board
+                        .update(|status| (status.backup_fault, status.log_fault) = (message.clone(), message));
                     tokio::time::sleep(MAX_TARGET_RETRY.min(self.ship_interval())).await;
                 }
             }
@@ -139,19 +151,19 @@ impl BackupWorker {
         let now = Instant::now();
         let Some(newest) = incarnation.backups.last() else {
             // The previous status is meaningless without a backup. A failure stays reported until there is one.
-            self.board.update(|status| {
+            self.status_board.update(|status| {
                 (status.newest, status.newest_ms, status.verified_ms) = (None, None, None);
                 (status.saved_index, status.saved_ms, status.complete_ms) = (0, None, None);
             });
             return Ok(BackupTimetable::new(self.backup_interval(), now, None, now));
         };
         let (metadata, end) = (&newest.manifest.about, LogEnd::after_backup(&incarnation, newest));
-        self.log.send_replace(end);
+        self.log_end.send_replace(end);
         let saved = end.unsaved_since(&incarnation);
-        self.board.update(|status| {
+        self.status_board.update(|status| {
             status.newest = Some(newest.manifest.name.clone());
             status.newest_ms = Some(metadata.time_ms);
-            (status.saved_index, status.saved_ms) = (saved.index, Some(saved.ms));
+            (status.saved_index, status.saved_ms) = (saved.index, Some(saved.time_ms));
         });
         // The next backup is due within one interval, however wrong the clock was when the latest one was created.
         let age = self.control.status().clock.0.saturating_sub(metadata.time_ms);
@@ -159,7 +171,7 @@ impl BackupWorker {
         let unverified = (!self.is_newest_verified()).then(|| newest.clone());
         if unverified.is_none() && !due.is_zero() {
             // Otherwise the next step shows whether the failure persists.
-            self.board.update(|status| status.backup_fault.clear());
+            self.status_board.update(|status| status.backup_fault.clear());
         }
         // The schedule may have been changed to keep fewer backups because the target is full.
         self.prune_if_verified(&target, &target::key_ring(&self.source)?).await;
@@ -168,7 +180,9 @@ impl BackupWorker {
 
     /// Returns whether the latest backup has been verified, by this node or by the previous leader.
     pub(super) fn is_newest_verified(&self) -> bool {
-        self.board.get().is_some_and(|status| status.verified_ms.is_some() && status.verified_ms == status.newest_ms)
+        self.status_board
+            .get()
+            .is_some_and(|status| status.verified_ms.is_some() && status.verified_ms == status.newest_ms)
     }
 
     /// Records the target's marker in the settings, so that the target can be recognised later.

@@ -10,7 +10,7 @@ use raft_store_core::{Freshness, Store, StoreRequest};
 use tokio::runtime::Runtime;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_admin::{BackupStatus, NodeQuery};
-use woad_identity::settings::{self, BackupSchedule, DrillStatus};
+use woad_identity::cluster_settings::{self, BackupSchedule, DrillStatus};
 
 use super::BackupMetrics;
 use super::runner::ScheduleRunner;
@@ -33,7 +33,7 @@ struct SchedulerTask {
     member: Arc<dyn ClusterMember>,
     store: Store,
     source: BackupSource,
-    board: Arc<StatusBoard>,
+    status_board: Arc<StatusBoard>,
     metrics: BackupMetrics,
     stop: CancellationToken,
 }
@@ -53,7 +53,8 @@ impl BackupScheduler {
             .enable_all()
             .build()?;
         let stop = CancellationToken::new();
-        let task = SchedulerTask { store: member.store(), member, source, board, metrics, stop: stop.clone() };
+        let task =
+            SchedulerTask { store: member.store(), member, source, status_board: board, metrics, stop: stop.clone() };
         runtime.spawn(task.run());
         Ok(Self { stop, runtime: Some(runtime) })
     }
@@ -79,13 +80,13 @@ impl SchedulerTask {
             let Some((schedule, drills)) = self.load_settings().await else { continue };
             let Some(schedule) = schedule else {
                 (runner, last_shipment) = (None, None);
-                self.board.set(None);
+                self.status_board.set(None);
                 self.source.set_log_retention(None);
                 self.metrics.update(None);
                 continue;
             };
             let is_leader = leadership.is_held();
-            self.board.is_local.store(is_leader, Ordering::Relaxed);
+            self.status_board.is_local.store(is_leader, Ordering::Relaxed);
             drop(last_shipment.take_if(|_| is_leader || self.knows_another_leader()));
             if !is_leader {
                 if let Some(runner) = runner.take().filter(|_| !self.knows_another_leader()) {
@@ -99,12 +100,12 @@ impl SchedulerTask {
                 // Stop the old runner first.
                 drop(runner.take());
                 let (source, control) = (self.source.clone(), self.member.control());
-                let (store, board) = (self.store.clone(), Arc::clone(&self.board));
+                let (store, board) = (self.store.clone(), Arc::clone(&self.status_board));
                 runner =
                     Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
             }
-            self.board.record_drills(&drills);
-            let status = self.board.get();
+            self.status_board.record_drills(&drills);
+            let status = self.status_board.get();
             self.metrics.update(status.as_ref());
             self.source.set_log_retention(Some(log_retention(status.as_ref(), schedule.log_cap_bytes)));
         }
@@ -118,7 +119,7 @@ impl SchedulerTask {
     async fn load_settings(&self) -> Option<(Option<BackupSchedule>, DrillStatus)> {
         let request = StoreRequest::new("job:backup");
         let read = self.store.view(&request, Freshness::Local, |view| {
-            Ok((settings::load_current(view)?.backup, settings::load_drill_status(view)?))
+            Ok((cluster_settings::load_current(view)?.backup, cluster_settings::load_drill_status(view)?))
         });
         read.await.ok().map(|result| result.value)
     }
@@ -128,7 +129,7 @@ impl SchedulerTask {
         let responses = NodeQuery::BackupStatus.broadcast(&*self.member.control()).await;
         let statuses = responses.iter().filter_map(|(_, text)| serde_json::from_str::<BackupStatus>(text).ok());
         if let Some(status) = statuses.max_by_key(|status| status.saved_index) {
-            self.board.set(Some(status));
+            self.status_board.set(Some(status));
         }
     }
 }

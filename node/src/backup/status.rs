@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use raft_store::backup::BackupLogRetention;
 use raft_store_core::health::HealthFinding;
 use woad_admin::BackupStatus;
-use woad_identity::settings::DrillStatus;
+use woad_identity::cluster_settings::DrillStatus;
 
 /// Returns this machine's wall-clock time, in ms.
 pub(super) fn wall_ms() -> u64 {
@@ -18,7 +18,7 @@ pub(super) fn wall_ms() -> u64 {
 /// Returns which part of the log to retain until it is saved. While the saved index is unknown, that is everything, up
 /// to the limit.
 pub(super) fn log_retention(status: Option<&BackupStatus>, at_most: u64) -> BackupLogRetention {
-    BackupLogRetention { after: status.map_or(0, |status| status.saved_index), max_bytes: at_most }
+    BackupLogRetention { last_saved_index: status.map_or(0, |status| status.saved_index), max_bytes: at_most }
 }
 
 /// Returns the initial status of a node that takes over the schedule or starts a new one. Existing knowledge about the
@@ -110,11 +110,11 @@ mod tests {
             BackupStatus { saved_index: 70, newest: Some("b".into()), place: "/backups".into(), ..Default::default() };
         let next = initial_status(Some(previous.clone()), 2, "/backups");
         assert_eq!((next.node, next.newest.as_deref()), (2, Some("b")));
-        assert_eq!(log_retention(Some(&next), 9), BackupLogRetention { after: 70, max_bytes: 9 });
+        assert_eq!(log_retention(Some(&next), 9), BackupLogRetention { last_saved_index: 70, max_bytes: 9 });
         // Nothing is known yet about the contents of a different target.
         let moved = initial_status(Some(previous), 2, "/elsewhere");
-        assert_eq!(log_retention(Some(&moved), 9), BackupLogRetention { after: 0, max_bytes: 9 });
-        assert_eq!(log_retention(None, 9), BackupLogRetention { after: 0, max_bytes: 9 });
+        assert_eq!(log_retention(Some(&moved), 9), BackupLogRetention { last_saved_index: 0, max_bytes: 9 });
+        assert_eq!(log_retention(None, 9), BackupLogRetention { last_saved_index: 0, max_bytes: 9 });
     }
 
     #[test]

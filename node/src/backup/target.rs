@@ -7,7 +7,7 @@ use raft_store::backup::BackupSource;
 use woad_backup::{
     AgeRecipient, BackupKey, BackupKeyRing, BackupTarget, CredentialsFile, TargetError, TargetErrorKind,
 };
-use woad_identity::settings::BackupSchedule;
+use woad_identity::cluster_settings::BackupSchedule;
 
 /// An error that prevents saving to the backup target.
 #[derive(Debug, thiserror::Error)]

@@ -8,7 +8,7 @@ use data_encoding::HEXLOWER;
 use parking_lot::Mutex;
 use raft_store_core::cluster::ClusterControl;
 use serde::{Deserialize, Serialize};
-use woad_identity::settings::BackupSchedule;
+use woad_identity::cluster_settings::BackupSchedule;
 
 use super::{pack, target};
 

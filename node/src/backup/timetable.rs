@@ -22,7 +22,7 @@ pub(super) enum BackupStep<B> {
 pub(super) struct BackupTimetable<B> {
     interval: Duration,
     /// When the next backup is due.
-    due: Instant,
+    due_at: Instant,
     /// The earliest time of the next attempt.
     not_before: Instant,
     /// The latest backup, until it has been verified.
@@ -33,12 +33,12 @@ pub(super) struct BackupTimetable<B> {
 
 impl<B: Clone> BackupTimetable<B> {
     pub(super) const fn new(interval: Duration, due: Instant, unverified: Option<B>, now: Instant) -> Self {
-        Self { interval, due, not_before: now, unverified, failures: 0 }
+        Self { interval, due_at: due, not_before: now, unverified, failures: 0 }
     }
 
     /// Returns the next step and its time. `immediately` requests a new backup before it is due.
     pub(super) fn next_step(&self, immediately: bool) -> (Instant, BackupStep<B>) {
-        let create_at = if immediately { self.not_before } else { self.due.max(self.not_before) };
+        let create_at = if immediately { self.not_before } else { self.due_at.max(self.not_before) };
         match &self.unverified {
             // The first verification attempt precedes a backup that is due, because old backups are pruned to make room
             // only while a verified one exists.
@@ -51,7 +51,7 @@ impl<B: Clone> BackupTimetable<B> {
 
     /// Records the completion of a backup that started at `started`.
     pub(super) fn record_created(&mut self, started: Instant, backup: B) {
-        (self.due, self.not_before) = (started + self.interval, started);
+        (self.due_at, self.not_before) = (started + self.interval, started);
         self.unverified = Some(backup);
     }
 
@@ -68,7 +68,7 @@ impl<B: Clone> BackupTimetable<B> {
     /// Records that no backup was created, or that the new backup is corrupt.
     pub(super) fn record_failure(&mut self, now: Instant) {
         self.not_before = now + self.next_backoff();
-        (self.due, self.unverified) = (self.not_before, None);
+        (self.due_at, self.unverified) = (self.not_before, None);
     }
 
     fn next_backoff(&mut self) -> Duration {

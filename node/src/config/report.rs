@@ -34,7 +34,7 @@ pub struct ConfigFinding {
     /// The key, as `section.key`.
     pub key: String,
     /// The message, which never contains a secret.
-    pub text: String,
+    pub message: String,
 }
 
 impl fmt::Display for ConfigFinding {
@@ -44,7 +44,7 @@ impl fmt::Display for ConfigFinding {
             Severity::Warning => "warning",
             Severity::Info => "ok",
         };
-        write!(f, "{severity:<8}{}: {}", self.key, self.text)
+        write!(f, "{severity:<8}{}: {}", self.key, self.message)
     }
 }
 
@@ -78,7 +78,7 @@ impl ConfigReport {
     }
 
     fn push(&mut self, severity: Severity, key: &str, text: String) {
-        self.findings.push(ConfigFinding { severity, key: key.to_owned(), text });
+        self.findings.push(ConfigFinding { severity, key: key.to_owned(), message: text });
     }
 
     /// Reads the file that a key refers to. On failure, records an error and returns `None`.

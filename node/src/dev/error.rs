@@ -5,9 +5,9 @@ use std::path::PathBuf;
 
 use raft_store_core::StoreError;
 use woad_http::services::RandomError;
-use woad_identity::keys::KeyError;
-use woad_identity::realm::InvalidIssuerError;
-use woad_identity::user::InvalidUserError;
+use woad_identity::realms::realm::InvalidIssuerError;
+use woad_identity::tokens::keys::KeyError;
+use woad_identity::users::user::InvalidUserError;
 use woad_identity::{DomainError, InvalidIdError};
 
 use crate::log::LogInitError;

@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Freshness, Store, StoreRequest, Tx};
 use tokio::task::{JoinHandle, spawn_blocking};
 use woad_identity::access::{Permission, authorize_read};
-use woad_identity::client::{self, ClientPatch, NewClient};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::keys::{GeneratedKey, SigningAlg, generate};
-use woad_identity::password::{HashParams, PasswordHash, hash};
-use woad_identity::realm::{self, ClientRegistrationPolicy, HostName, Issuer, NewRealm, Settings};
-use woad_identity::step::{self, HandlerError, TransactionStep as _};
-use woad_identity::user::{self, Email, NameParts, NewUser, Provenance, UserPatch};
+use woad_identity::authentication::password::{HashParams, PasswordHash, hash};
+use woad_identity::clients::client::{self, ClientPatch, NewClient};
+use woad_identity::realms::realm::{self, ClientRegistrationPolicy, HostName, Issuer, NewRealm, Settings};
+use woad_identity::tokens::keys::{GeneratedKey, SigningAlg, generate};
+use woad_identity::transaction_step::{self, HandlerError, TransactionStep as _};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, Email, NameParts, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, Kid, RealmId, UserId};
 
 use super::DevError;
@@ -125,7 +125,7 @@ impl SeedData {
         let secret = self.settings.secret()?;
         let caller = Caller::system();
         let seeded = store.transact(&request, |tx| {
-            step::run_all(tx, |tx: &mut Tx<'_>| {
+            transaction_step::run_all(tx, |tx: &mut Tx<'_>| {
                 realm::create(tx, &new, &secrets.keys, &secret_key, &caller).into_result()?;
                 let realm = realm::get(tx, &new.id)?.ok_or_else(|| AbortError::corrupt("a new realm is missing"))?;
                 let mut groups = vec![(user, leads)];
@@ -156,7 +156,7 @@ impl SeedData {
         let (client, caller) = (ClientId::parse(CLIENT_ID)?, Caller::system());
         let request = StoreRequest::new("dev");
         let added = store.transact(&request, |tx| {
-            step::run_all(tx, |tx: &mut Tx<'_>| {
+            transaction_step::run_all(tx, |tx: &mut Tx<'_>| {
                 let Some(realm) = realm::get(tx, id)? else { return Ok(()) };
                 let existing = authorize_read(tx, id, &caller, Permission::ReadRealm)?.client(&client)?;
                 let Some(mut uris) = existing.map(|existing| existing.row.redirect_uris) else { return Ok(()) };

@@ -4,8 +4,8 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 use woad_http::services::{RandomSource as _, SystemRandom};
-use woad_identity::client::ClientSecret;
-use woad_identity::user::UserName;
+use woad_identity::clients::client::ClientSecret;
+use woad_identity::users::user::UserName;
 
 use super::data_dir::DevDataDir;
 use super::{DevArgs, DevError, ports};

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant, SystemTime};
 
 use raft_store_core::{Freshness, StoreError, StoredRecord, TxDecision, View};
 use woad_enrolment::lifecycle::{self, DueAction, ExpiryTally, LifecycleActionError};
-use woad_identity::expiry::LifecycleSubject;
-use woad_identity::outbox::{self, OutboxError};
-use woad_identity::realm::{self, Realms};
+use woad_identity::events::outbox::{self, OutboxError};
+use woad_identity::lifecycle::expiry::LifecycleSubject;
+use woad_identity::realms::realm::{self, Realms};
 
 use super::{Job, JobContext};
 
@@ -71,7 +71,7 @@ impl Job for LifecycleJob {
                 Ok(summary) => {
                     waiting += summary.awaiting_approval;
                     scan_time += summary.scan_time;
-                    held.extend(summary.is_held.then_some(realm.key));
+                    held.extend(summary.is_outbox_full.then_some(realm.key));
                 }
                 Err(LifecycleRunError::Cancelled) => return,
                 Err(error) => {
@@ -80,7 +80,7 @@ impl Job for LifecycleJob {
                 }
             }
         }
-        ctx.report_held(held);
+        ctx.report_backpressure(held);
         ctx.metrics.expiries_awaiting_approval.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         self.last_run = Some((SystemTime::now(), MIN_RUN_INTERVAL.max(scan_time * PAUSE_FACTOR)));
     }
@@ -91,7 +91,7 @@ struct RunSummary {
     /// Suspensions and removals that wait for an administrator's approval.
     awaiting_approval: usize,
     /// Whether a step waits for room in the outbox.
-    is_held: bool,
+    is_outbox_full: bool,
     /// How long it took to read all users and clients.
     scan_time: Duration,
 }
@@ -149,7 +149,7 @@ async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<Run
         None => Ok(TxDecision::NoWrite(())),
     });
     recorded.await?;
-    Ok(RunSummary { awaiting_approval: waiting, is_held, scan_time })
+    Ok(RunSummary { awaiting_approval: waiting, is_outbox_full: is_held, scan_time })
 }
 
 async fn read_page<T: Send>(
@@ -190,10 +190,11 @@ async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAct
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{DAY_MS, Timestamp};
-    use woad_identity::outbox::{LimitChange, MessageKind, MessageState, Priority, Queue};
-    use woad_identity::realm::Realm;
-    use woad_identity::user::{Email, User, Users};
-    use woad_identity::{Caller, RealmId, UserId, domain, user};
+    use woad_identity::events::outbox::{LimitChange, MessageKind, MessageState, Priority, Queue};
+    use woad_identity::realms::realm::Realm;
+    use woad_identity::users::user;
+    use woad_identity::users::user::{Email, User, Users};
+    use woad_identity::{Caller, RealmId, UserId, unchecked};
 
     use super::*;
 
@@ -264,7 +265,7 @@ mod tests {
         let changed = memory.run(|tx| {
             let row = Realm { removal_days: 30, ..realm::get(tx, &realm)?.unwrap().row };
             tx.put::<Realms>(realm.clone(), row)?.unwrap();
-            let anna = domain::user::get(tx, &realm, UserId([0; 16]))?.unwrap();
+            let anna = unchecked::user::get(tx, &realm, UserId([0; 16]))?.unwrap();
             let emails = vec![Email { value: "anna@example.org".into(), ..Email::default() }];
             tx.put::<Users>(anna.key, User { emails, ..anna.row })?.unwrap();
             Ok(TxDecision::Commit(()))
@@ -274,7 +275,7 @@ mod tests {
         let ctx = JobContext::for_test(&memory, LifecycleJob::NAME);
         let full = Some(Priority::Urgent);
         for (rejects, held, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
-            let limit = LimitChange { queue: Queue::emails(&realm), rejects };
+            let limit = LimitChange { queue: Queue::emails(&realm), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
             LifecycleJob::default().run_round(&ctx).await;
             let written = memory

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, AuditChain, Freshness, StoreError, View};
-use woad_identity::audit::{self, CheckpointAction, CheckpointTask};
-use woad_identity::realm;
+use woad_identity::events::audit::{self, CheckpointAction, CheckpointTask};
+use woad_identity::realms::realm;
 
 use super::{Job, JobContext};
 

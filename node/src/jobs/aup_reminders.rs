@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
 use woad_enrolment::aup;
-use woad_identity::outbox::{self, Priority};
-use woad_identity::{RealmId, realm};
+use woad_identity::RealmId;
+use woad_identity::events::outbox::{self, Priority};
+use woad_identity::realms::realm;
 
 use super::realm_steps::{self, StepProgress};
 use super::{Job, JobContext};
@@ -35,7 +36,7 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
     });
     let Some((next, has_room)) = next.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
-        return Ok(StepProgress::Held);
+        return Ok(StepProgress::OutboxFull);
     }
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
     let queued = ctx.store().transact(&request, |tx| aup::send_reminders(tx, &realm, &next, random)).await?;
@@ -46,10 +47,10 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::aup::{AupPatch, set};
-    use woad_identity::outbox::{LimitChange, MessageKind, MessageState, Queue};
-    use woad_identity::realm::{Realm, Realms};
-    use woad_identity::user::{Email, User, Users};
+    use woad_identity::events::outbox::{LimitChange, MessageKind, MessageState, Queue};
+    use woad_identity::lifecycle::aup::{AupPatch, set};
+    use woad_identity::realms::realm::{Realm, Realms};
+    use woad_identity::users::user::{Email, User, Users};
     use woad_identity::{Caller, UserId};
 
     use super::*;
@@ -97,7 +98,7 @@ mod tests {
         create_realm(&memory, "quiet");
         let ctx = JobContext::for_test(&memory, AupReminderJob::NAME);
         for (rejects, held, emails) in [(Some(Priority::Bulk), 1, 1), (None, 0, 2)] {
-            let limit = LimitChange { queue: queue.clone(), rejects };
+            let limit = LimitChange { queue: queue.clone(), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
             AupReminderJob.run_round(&ctx).await;
             assert_eq!((ctx.metrics.held_realms(AupReminderJob::NAME), recipients(&memory).len()), (held, emails));

@@ -76,8 +76,8 @@ impl JobContext {
     }
 
     /// Reports, at the end of a round, the realms for which the outbox had no room.
-    pub(super) fn report_held(&self, realms: BTreeSet<RealmId>) {
-        self.metrics.held.set(self.job, realms);
+    pub(super) fn report_backpressure(&self, realms: BTreeSet<RealmId>) {
+        self.metrics.backpressure.set(self.job, realms);
     }
 
     /// Counts a failed step.

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use raft_store_core::{AbortError, Freshness, View};
-use woad_enrolment::digest::{self, ApproverDigest};
-use woad_identity::{RealmId, realm};
+use woad_enrolment::approver_digest::{self, ApproverDigest};
+use woad_identity::RealmId;
+use woad_identity::realms::realm;
 
 use super::{Job, JobContext};
 
@@ -40,8 +41,10 @@ impl Job for DigestJob {
                 continue;
             }
             let Ok(random) = ctx.services.random() else { return ctx.record_failure() };
-            let queued =
-                ctx.store().transact(&ctx.request(), |tx| digest::send_digest(tx, &realm, &digest, random)).await;
+            let queued = ctx
+                .store()
+                .transact(&ctx.request(), |tx| approver_digest::send_digest(tx, &realm, &digest, random))
+                .await;
             match queued {
                 Ok(queued) if queued.value => ctx.record_success(),
                 // Too many emails are queued. The next round retries.
@@ -52,14 +55,14 @@ impl Job for DigestJob {
                 }
             }
         }
-        ctx.report_held(held);
+        ctx.report_backpressure(held);
     }
 }
 
 fn find_due(view: &View<'_>) -> Result<Vec<(RealmId, ApproverDigest)>, AbortError> {
     let mut digests = Vec::new();
     for realm in realm::list(view)? {
-        digests.extend(digest::list_due(view, &realm)?.into_iter().map(|digest| (realm.key.clone(), digest)));
+        digests.extend(approver_digest::list_due(view, &realm)?.into_iter().map(|digest| (realm.key.clone(), digest)));
     }
     Ok(digests)
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _, StoreError, TxDecision, View};
 use woad_http::idempotency::IdempotencyRecords;
-use woad_identity::erasure::{self, ErasedUsers, ErasureScan, ScanOutcome, StepOutcome};
+use woad_identity::lifecycle::erasure::{self, ErasedUsers, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::{RealmId, UserId};
 
 use super::{Job, JobContext};
@@ -89,8 +89,8 @@ mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
     use woad_http::idempotency::IdempotencyRecord;
-    use woad_identity::erasure::{ErasedUser, UserTraces};
-    use woad_identity::user::{User, Users};
+    use woad_identity::lifecycle::erasure::{ErasedUser, UserTraces};
+    use woad_identity::users::user::{User, Users};
 
     use super::*;
 

@@ -4,7 +4,8 @@ use std::time::{Duration, Instant};
 
 use raft_store_core::{AbortError, Freshness, Read as _, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::{Caller, RealmId, UserId, realm};
+use woad_identity::realms::realm;
+use woad_identity::{Caller, RealmId, UserId};
 
 use super::{Job, JobContext};
 
@@ -21,8 +22,8 @@ pub(super) struct ExpiringCertificatesJob {
     started: Option<Instant>,
     /// The realms that are not fully counted yet. `after` is the last user examined in the last of them.
     remaining_realms: Vec<RealmId>,
-    after: Option<UserId>,
-    expiring: i64,
+    last_user: Option<UserId>,
+    expiring_count: i64,
 }
 
 impl Job for ExpiringCertificatesJob {
@@ -43,7 +44,7 @@ impl Job for ExpiringCertificatesJob {
                 self.remaining_realms.clone()
             };
             let page = match remaining_realms.last() {
-                Some(realm) => count_page(view, realm, self.after, &caller)?,
+                Some(realm) => count_page(view, realm, self.last_user, &caller)?,
                 None => (0, None),
             };
             Ok((remaining_realms, page))
@@ -53,13 +54,13 @@ impl Job for ExpiringCertificatesJob {
             *self = Self { started: Some(Instant::now()), ..Self::default() };
         }
         let (remaining_realms, (expiring, after)) = result.value;
-        (self.remaining_realms, self.after) = (remaining_realms, after);
-        self.expiring += expiring;
+        (self.remaining_realms, self.last_user) = (remaining_realms, after);
+        self.expiring_count += expiring;
         if after.is_none() {
             self.remaining_realms.pop();
         }
         if self.remaining_realms.is_empty() {
-            ctx.metrics.expiring_certificates.set(self.expiring);
+            ctx.metrics.expiring_certificates.set(self.expiring_count);
         }
         ctx.record_success();
     }
@@ -77,7 +78,7 @@ fn count_page(
     let now = view.now().seconds();
     let certificates = users.iter().flat_map(|user| &user.row.certificates);
     let expiring = certificates
-        .filter_map(woad_identity::user::Certificate::not_after)
+        .filter_map(woad_identity::users::user::Certificate::not_after)
         .filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
     let next = (users.len() == PAGE_SIZE).then(|| users.last().map(|last| last.key.1)).flatten();
     Ok((i64::try_from(expiring.count()).unwrap_or(i64::MAX), next))

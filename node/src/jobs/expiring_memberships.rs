@@ -6,8 +6,9 @@ use std::time::{Duration, SystemTime};
 use raft_store_core::{AbortError, Freshness, StoreError, Tx, View};
 use tokio::time::sleep;
 use woad_enrolment::membership_expiry;
-use woad_identity::outbox::{self, Priority};
-use woad_identity::{GroupId, RealmId, realm};
+use woad_identity::events::outbox::{self, Priority};
+use woad_identity::realms::realm;
+use woad_identity::{GroupId, RealmId};
 
 use super::{Job, JobContext};
 
@@ -61,7 +62,7 @@ impl Job for ExpiringMembershipsJob {
                 }
             }
         }
-        ctx.report_held(held);
+        ctx.report_backpressure(held);
     }
 }
 

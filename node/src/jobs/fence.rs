@@ -45,7 +45,7 @@ impl<'a> SendPermit<'a> {
 
 impl JobContext {
     /// Reads from a linearizable view as the leader, and permits one request that is based on the result.
-    pub(super) async fn confirm<A: Send>(
+    pub(super) async fn read_and_permit_send<A: Send>(
         &self,
         read: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<(A, SendPermit<'_>), FenceError> {
@@ -63,13 +63,13 @@ impl JobContext {
         call: OutgoingRequest<'_>,
         is_current: impl FnMut(&View<'_>) -> Result<bool, AbortError> + Send,
     ) -> Result<OutgoingResponse, FetchError> {
-        let is_confirmed = async { matches!(self.confirm(is_current).await, Ok((true, _))) };
+        let is_confirmed = async { matches!(self.read_and_permit_send(is_current).await, Ok((true, _))) };
         self.dispatcher.egress.outgoing.request_if(requester, call, is_confirmed).await
     }
 
     /// Runs a transaction that reserves a request for this process, and permits the request if it succeeded. No other
     /// node sends a reserved request, so this node need not still be the leader.
-    pub(super) async fn reserve<E: Send>(
+    pub(super) async fn claim_and_permit_send<E: Send>(
         &self,
         claim: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<Result<(), E>>, AbortError> + Send,
     ) -> Result<Option<SendPermit<'_>>, StoreError> {

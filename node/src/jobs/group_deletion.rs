@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, View};
-use woad_identity::group;
-use woad_identity::user::PurgeProgress;
+use woad_identity::users::group;
+use woad_identity::users::user::PurgeProgress;
 use woad_identity::{GroupId, RealmId};
 
 use super::{Job, JobContext};

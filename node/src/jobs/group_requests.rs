@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
 use woad_enrolment::group_request;
-use woad_identity::outbox::{self, Priority};
-use woad_identity::{RealmId, realm};
+use woad_identity::RealmId;
+use woad_identity::events::outbox::{self, Priority};
+use woad_identity::realms::realm;
 
 use super::realm_steps::{self, StepProgress};
 use super::{Job, JobContext};
@@ -35,7 +36,7 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
     });
     let Some((stored, due, has_room)) = result.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
-        return Ok(StepProgress::Held);
+        return Ok(StepProgress::OutboxFull);
     }
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
     ctx.store().transact(&request, |tx| group_request::send_reminders(tx, &stored, &due, random)).await?;
@@ -46,8 +47,8 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::group_request::{self, GroupRequest};
-    use woad_identity::realm::{Realm, Realms};
+    use woad_identity::lifecycle::group_request::{self, GroupRequest};
+    use woad_identity::realms::realm::{Realm, Realms};
     use woad_identity::{GroupId, RequestId};
 
     use super::*;

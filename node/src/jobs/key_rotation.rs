@@ -3,8 +3,9 @@
 use std::time::{Duration, SystemTime};
 
 use raft_store_core::{AbortError, Freshness, StoreError, View};
-use woad_identity::keys::{self, GeneratedKey, SigningAlg, generate};
-use woad_identity::{Kid, RealmId, realm};
+use woad_identity::realms::realm;
+use woad_identity::tokens::keys::{self, GeneratedKey, SigningAlg, generate};
+use woad_identity::{Kid, RealmId};
 
 use super::{Job, JobContext};
 

@@ -1,11 +1,11 @@
-//! Records, on every node, which users and clients were active: see [`woad_identity::activity`].
+//! Records, on every node, which users and clients were active: see [`woad_identity::lifecycle::activity`].
 
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, StoreRequest};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::activity;
+use woad_identity::lifecycle::activity;
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::uses";
@@ -43,9 +43,9 @@ async fn flush(services: &Services) -> Result<(), StoreError> {
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Read as _, Store, Timestamp, TxDecision};
-    use woad_identity::expiry::LifecycleSubject;
-    use woad_identity::last_use::{self, TimestampKey};
-    use woad_identity::user::{User, Users};
+    use woad_identity::lifecycle::expiry::LifecycleSubject;
+    use woad_identity::lifecycle::last_use::{self, TimestampKey};
+    use woad_identity::users::user::{User, Users};
     use woad_identity::{RealmId, UserId};
 
     use super::*;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::backchannel;
+use woad_identity::authentication::backchannel_logout;
 
 use super::{Job, JobContext};
 
@@ -36,12 +36,12 @@ impl Job for LogoutJob {
 async fn run_step(ctx: &JobContext) -> Result<bool, StoreError> {
     let due = ctx
         .store()
-        .view(&ctx.request(), Freshness::Local, |view| backchannel::list_due(view, MAX_USERS_PER_TURN))
+        .view(&ctx.request(), Freshness::Local, |view| backchannel_logout::list_due(view, MAX_USERS_PER_TURN))
         .await?
         .value;
     for user in &due {
         let Ok(random) = ctx.services.random() else { return Ok(false) };
-        ctx.store().transact(&ctx.request(), |tx| backchannel::enqueue_notifications(tx, user, random)).await?;
+        ctx.store().transact(&ctx.request(), |tx| backchannel_logout::enqueue_notifications(tx, user, random)).await?;
     }
     Ok(!due.is_empty())
 }

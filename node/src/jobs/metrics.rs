@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, Opts};
 
-use super::held::HeldJobs;
+use super::backpressure::BackpressureTracker;
 use super::{JOBS, OutboxMetrics};
 
 /// The metrics of all background jobs.
 #[derive(Clone, Debug)]
 pub struct JobMetrics {
     steps: IntCounterVec,
-    pub(super) held: HeldJobs,
+    pub(super) backpressure: BackpressureTracker,
     pub(super) pending_deletions: IntGauge,
     pub(super) expiring_certificates: IntGauge,
     pub(super) expiries_awaiting_approval: IntGauge,
@@ -59,7 +59,7 @@ impl JobMetrics {
         )?;
         Ok(Self {
             steps,
-            held: HeldJobs::new(JOBS.iter().map(|job| job.name))?,
+            backpressure: BackpressureTracker::new(JOBS.iter().map(|job| job.name))?,
             pending_deletions,
             expiring_certificates,
             expiries_awaiting_approval,
@@ -74,7 +74,7 @@ impl JobMetrics {
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         let job_collectors: [Box<dyn Collector>; 7] = [
             Box::new(self.steps.clone()),
-            Box::new(self.held.gauge.clone()),
+            Box::new(self.backpressure.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
             Box::new(self.expiring_certificates.clone()),
             Box::new(self.expiries_awaiting_approval.clone()),
@@ -90,7 +90,7 @@ impl JobMetrics {
 
     /// Resets the gauges that only the leader maintains.
     pub(super) fn reset_leader_gauges(&self) {
-        self.held.clear();
+        self.backpressure.clear();
         self.pending_deletions.set(0);
         self.expiring_certificates.set(0);
         self.expiries_awaiting_approval.set(0);
@@ -101,7 +101,7 @@ impl JobMetrics {
 
     #[cfg(test)]
     pub(super) fn held_realms(&self, job: &str) -> i64 {
-        self.held.gauge.with_label_values(&[job]).get()
+        self.backpressure.gauge.with_label_values(&[job]).get()
     }
 
     #[cfg(test)]

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
 use woad_enrolment::notice;
-use woad_identity::outbox::{self, Priority};
-use woad_identity::{RealmId, realm};
+use woad_identity::RealmId;
+use woad_identity::events::outbox::{self, Priority};
+use woad_identity::realms::realm;
 
 use super::realm_steps::{self, StepProgress};
 use super::{Job, JobContext};
@@ -32,7 +33,7 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
     });
     let Some((due, has_room)) = due.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
-        return Ok(StepProgress::Held);
+        return Ok(StepProgress::OutboxFull);
     }
     let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
     let queued = ctx.store().transact(&request, |tx| notice::send_due(tx, &realm, &due, random)).await?;

@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::{RealmId, realm};
+use woad_identity::RealmId;
+use woad_identity::realms::realm;
 
 use super::JobContext;
 
@@ -19,13 +20,13 @@ pub(super) enum StepProgress {
     /// Work was done, and there may be more.
     Advanced,
     /// Work is due, but the realm's outbox queue has no room for it.
-    Held,
+    OutboxFull,
 }
 
 impl StepProgress {
     /// Converts the result of a transaction that returns whether the outbox accepted its emails.
     pub(super) const fn from_accepted(accepted: bool) -> Self {
-        if accepted { Self::Advanced } else { Self::Held }
+        if accepted { Self::Advanced } else { Self::OutboxFull }
     }
 }
 
@@ -49,7 +50,7 @@ pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>
                     continue;
                 }
                 Ok(StepProgress::Idle) => {}
-                Ok(StepProgress::Held) => drop(held.insert(realm.clone())),
+                Ok(StepProgress::OutboxFull) => drop(held.insert(realm.clone())),
                 Err(error) => {
                     tracing::warn!(%error, %realm, job = ctx.job, "a job failed to queue its emails; will retry");
                     ctx.record_failure();
@@ -58,5 +59,5 @@ pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>
             break;
         }
     }
-    ctx.report_held(held);
+    ctx.report_backpressure(held);
 }

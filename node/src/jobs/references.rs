@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _, StoreError, View};
 use woad_http::WorkPacer;
-use woad_identity::policy_set::BINDINGS_SINCE;
-use woad_identity::{RealmId, domain, realm, references};
+use woad_identity::clients::cedar_policies::BINDINGS_SINCE;
+use woad_identity::realms::realm;
+use woad_identity::{RealmId, references, unchecked};
 
 use super::{Job, JobContext};
 
@@ -48,7 +49,7 @@ async fn migrate(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
         ctx.record_success();
         pace.pause().await;
     }
-    let find = |view: &View<'_>| domain::references::list_unresolved(view, realm);
+    let find = |view: &View<'_>| unchecked::references::list_unresolved(view, realm);
     let count = ctx.store().view(&ctx.request(), Freshness::Local, find).await?.value.len();
     if count != 0 {
         tracing::warn!(%realm, count, "settings or policies refer to objects that do not exist; `woadctl report weak` lists them");

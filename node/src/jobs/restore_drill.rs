@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::Freshness;
-use woad_identity::settings::{find_due_drill, save_drill_result};
+use woad_identity::cluster_settings::{find_due_drill, save_drill_result};
 
 use super::{Job, JobContext};
 
@@ -20,7 +20,7 @@ impl Job for RestoreDrillJob {
         let due = ctx.store().view(&ctx.request(), Freshness::Local, |view| find_due_drill(view)).await;
         let Ok(due) = due else { return ctx.record_failure() };
         let Some(schedule) = due.value else { return };
-        if ctx.confirm(|_| Ok(())).await.is_err() {
+        if ctx.read_and_permit_send(|_| Ok(())).await.is_err() {
             return ctx.record_failure();
         }
         tracing::info!(place = schedule.to, "starting a restore drill");

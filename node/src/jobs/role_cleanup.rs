@@ -5,7 +5,7 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError};
 use woad_authorization::sweep::SweepCursor;
 use woad_http::WorkPacer;
-use woad_identity::realm;
+use woad_identity::realms::realm;
 
 use super::{Job, JobContext};
 

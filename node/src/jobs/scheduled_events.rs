@@ -1,12 +1,13 @@
-//! Writes the events for access that starts or expires at a set time: see [`woad_identity::schedule`].
+//! Writes the events for access that starts or expires at a set time: see [`woad_identity::events::schedule`].
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
 use woad_http::WorkPacer;
-use woad_identity::schedule::ScheduleCursor;
-use woad_identity::{Caller, RealmId, realm};
+use woad_identity::events::schedule::ScheduleCursor;
+use woad_identity::realms::realm;
+use woad_identity::{Caller, RealmId};
 
 use super::{Job, JobContext};
 

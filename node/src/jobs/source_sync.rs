@@ -8,7 +8,8 @@ use parking_lot::Mutex;
 use raft_store_core::{AbortError, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
 use woad_connectors::{SourceConnector, SourceRequestContext, saml_sp, sync};
-use woad_identity::{RealmId, SourceId, realm};
+use woad_identity::realms::realm;
+use woad_identity::{RealmId, SourceId};
 use woad_identity_sources::saml_sp::metadata_sync;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::{SourceConfig, SourceKind, list_warnings};
@@ -57,7 +58,7 @@ fn list_sources(view: &View<'_>) -> Result<Vec<SourceConfig>, AbortError> {
 }
 
 async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPlan, running: SyncGuard) {
-    if ctx.confirm(|_| Ok(())).await.is_err() {
+    if ctx.read_and_permit_send(|_| Ok(())).await.is_err() {
         return ctx.record_failure();
     }
     let source_ctx = SourceRequestContext { services: &ctx.services, request: ctx.request(), caller: ctx.caller() };

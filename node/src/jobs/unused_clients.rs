@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::client::registration;
+use woad_identity::clients::client::registration;
 
 use super::{Job, JobContext};
 
@@ -53,8 +53,8 @@ async fn delete_batch(ctx: &JobContext) -> Result<usize, StoreError> {
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::client::registration::{ClientRegistration, Registrations};
-    use woad_identity::client::{Client, Clients};
+    use woad_identity::clients::client::registration::{ClientRegistration, Registrations};
+    use woad_identity::clients::client::{Client, Clients};
     use woad_identity::{ClientId, RealmId};
 
     use super::*;
@@ -72,8 +72,11 @@ mod tests {
             let at = (realm.clone(), ClientId::from_random([number; 16]));
             let created = memory.run(|tx| {
                 tx.put::<Clients>(at.clone(), Client::default())?.unwrap();
-                tx.put::<Registrations>(at.clone(), ClientRegistration { ends_ms, ..ClientRegistration::default() })?
-                    .unwrap();
+                tx.put::<Registrations>(
+                    at.clone(),
+                    ClientRegistration { expires_at_ms: ends_ms, ..ClientRegistration::default() },
+                )?
+                .unwrap();
                 Ok(TxDecision::Commit(()))
             });
             created.unwrap();

@@ -1,4 +1,4 @@
-//! Records, on every node, the number of sign-ins and issued tokens: see [`woad_identity::stats`].
+//! Records, on every node, the number of sign-ins and issued tokens: see [`woad_identity::events::stats`].
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use raft_store_core::{Freshness, Read as _, StoreError, StoreRequest, Timestamp}
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::stats;
+use woad_identity::events::stats;
 
 /// The log target of released versions, which operators' log filters may name.
 const LOG_TARGET: &str = "woad::jobs::figures";
@@ -97,7 +97,7 @@ mod tests {
     use raft_store_core::Store;
     use raft_store_core::memory::MemoryStore;
     use woad_identity::RealmId;
-    use woad_identity::stats::DailyStats;
+    use woad_identity::events::stats::DailyStats;
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::user::{self, PurgeProgress};
+use woad_identity::users::user::{self, PurgeProgress};
 use woad_identity::{RealmId, UserId};
 
 use super::{Job, JobContext};
@@ -61,8 +61,8 @@ mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Read, Timestamp, TxDecision};
     use woad_identity::GroupId;
-    use woad_identity::group::{Membership, Memberships};
-    use woad_identity::user::{User, Users};
+    use woad_identity::users::group::{Membership, Memberships};
+    use woad_identity::users::user::{User, Users};
 
     use super::*;
 

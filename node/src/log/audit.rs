@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use raft_store_core::AuditObserver;
 use tracing::Level;
-use woad_identity::audit;
+use woad_identity::events::audit;
 
 /// The log target of audit lines. Their message is a JSON object with the whole event.
 pub(super) const TARGET: &str = "woad::audit";

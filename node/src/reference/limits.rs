@@ -23,7 +23,7 @@ fn list_all() -> Vec<LimitEntry> {
     let rows = rows.chain(client_key_limits()).chain(message_limits()).chain(monitoring_limits());
     let rows = rows.map(|(name, value, reason)| LimitEntry { name: name.to_owned(), value, reason: reason.to_owned() });
     let tables = [
-        woad_http::limits::TABLE,
+        woad_http::limits::REFERENCE_TABLE,
         woad_scim_resources::limits::TABLE,
         woad_scim::limits::TABLE,
         woad_indigo::limits::TABLE,
@@ -83,7 +83,7 @@ fn node_limits() -> Vec<LimitRow> {
 fn monitoring_limits() -> Vec<LimitRow> {
     use raft_store_core::agreement::{ROUND_INTERVAL_MS, ROUND_TIMEOUT_MS};
     use raft_store_core::audit::MAX_PRUNED;
-    use woad_identity::{audit, rejection};
+    use woad_identity::events::{audit, rejection};
     vec![
         (
             "Interval between replica consistency checks",
@@ -97,7 +97,7 @@ fn monitoring_limits() -> Vec<LimitRow> {
         ),
         (
             "Interval between batches of rejected operations",
-            format_duration(crate::refusals::BATCH_INTERVAL),
+            format_duration(crate::rejection_audit::BATCH_INTERVAL),
             "a crash loses at most this much",
         ),
         (
@@ -196,7 +196,11 @@ fn peer_limits() -> Vec<LimitRow> {
     let joins = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
     vec![
         ("Connections on the peer port", MEMBER_CONNECTIONS.total.to_string(), "each member holds only a few"),
-        ("Concurrent handshakes on the peer port", MEMBER_CONNECTIONS.fresh.to_string(), "a new one evicts the oldest"),
+        (
+            "Concurrent handshakes on the peer port",
+            MEMBER_CONNECTIONS.fresh_per_source.to_string(),
+            "a new one evicts the oldest",
+        ),
         ("Handshake timeout on the peer port", format_duration(HANDSHAKE_TIMEOUT), "members take milliseconds"),
         (
             "Connections without a certificate on the peer port",
@@ -216,11 +220,11 @@ fn peer_limits() -> Vec<LimitRow> {
 
 fn user_limits() -> Vec<LimitRow> {
     use woad_enrolment::group_request::MAX_PENDING;
-    use woad_identity::group::{MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME, MAX_MANAGERS, MAX_MEMBERSHIPS};
-    use woad_identity::password::MAX_PASSWORD_BYTES;
-    use woad_identity::policy::{MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE_BYTES, MAX_POLICY_SCOPES};
-    use woad_identity::realm::MAX_LOGO_BYTES;
-    use woad_identity::user::limits;
+    use woad_identity::authentication::password::MAX_PASSWORD_BYTES;
+    use woad_identity::realms::realm::MAX_LOGO_BYTES;
+    use woad_identity::tokens::scope_policy::{MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE_BYTES, MAX_POLICY_SCOPES};
+    use woad_identity::users::group::{MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME, MAX_MANAGERS, MAX_MEMBERSHIPS};
+    use woad_identity::users::user::limits;
     vec![
         ("Characters of a user name", limits::USER_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a user's name or other text field", limits::TEXT.to_string(), "no real name is longer"),
@@ -259,11 +263,12 @@ fn user_limits() -> Vec<LimitRow> {
 }
 
 fn login_limits() -> Vec<LimitRow> {
-    use woad_identity::signin::{
+    use woad_identity::authentication::signin::{
         COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
         FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
     };
-    use woad_identity::{authorize, csrf, link, session};
+    use woad_identity::authentication::{csrf, one_time_link, session};
+    use woad_identity::protocols::oauth::authorize;
     vec![
         (
             "Login attempts without delay: per user name and network",
@@ -299,21 +304,21 @@ fn login_limits() -> Vec<LimitRow> {
             "it becomes unknown again after half a year without a login",
         ),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
-        ("Lifetime of a one-time link", format_duration(link::MAX_LIFETIME), "it stays in the user's mailbox"),
+        ("Lifetime of a one-time link", format_duration(one_time_link::MAX_LIFETIME), "it stays in the user's mailbox"),
         ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
         (
             "Time that an authorization request waits for the user",
-            format_duration(authorize::MAX_WAIT),
+            format_duration(authorize::REQUEST_LIFETIME),
             "clients discard their own state",
         ),
     ]
 }
 
 fn grant_limits() -> Vec<LimitRow> {
-    use woad_identity::client::registration::{
+    use woad_identity::clients::client::registration::{
         IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, REGISTRATIONS_PER_HOUR, UNUSED_LIFETIME_MS,
     };
-    use woad_identity::{code, device, refresh};
+    use woad_identity::protocols::oauth::{code, device, refresh};
     vec![
         (
             "Lifetime of an authorization code",
@@ -378,7 +383,7 @@ fn grant_limits() -> Vec<LimitRow> {
 
 fn client_key_limits() -> Vec<LimitRow> {
     use woad_http::client_keys::{MAX_KEY_SET_BYTES, REFETCH_INTERVAL, STALE_KEYS_GRACE};
-    use woad_identity::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
+    use woad_identity::clients::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
     let keys = woad_outgoing::RequestPurpose::ClientKeys;
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let seconds = |seconds| format_duration(Duration::from_secs(seconds));
@@ -413,7 +418,8 @@ fn client_key_limits() -> Vec<LimitRow> {
 }
 
 fn message_limits() -> Vec<LimitRow> {
-    use woad_identity::{email_rate_limit, outbox};
+    use woad_identity::events::outbox;
+    use woad_identity::lifecycle::email_rate_limit;
     let webhooks = woad_outgoing::RequestPurpose::Webhooks;
     vec![
         ("Webhook timeout", format_duration(webhooks.timeout()), "the endpoint may never respond"),

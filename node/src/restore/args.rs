@@ -36,13 +36,13 @@ pub struct RestoreArgs {
     pub(super) without: Vec<String>,
     /// Do not repeat this author's revocations from after the restore point, for example those of a synchronisation
     /// that suspended all users. All other later revocations are repeated. May be repeated.
-    #[arg(long = "leave-out", value_name = "AUTHOR")]
+    #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
     pub(super) leave_out: Vec<String>,
     /// Print every later change that narrowed access and is not repeated. Default: the first 20 of each kind.
     #[arg(long)]
     pub(super) list_all: bool,
     /// Revoke all tokens, including those issued before the restore point.
-    #[arg(long)]
+    #[arg(long = "revoke-tokens", alias = "end-tokens")]
     pub(super) end_tokens: bool,
     /// Do not ask for confirmation.
     #[arg(long, short)]
@@ -53,4 +53,28 @@ pub struct RestoreArgs {
 
 fn parse_address(text: &str) -> Result<TargetAddress, String> {
     text.parse().map_err(|error: woad_backup::TargetAddressError| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct TestCli {
+        #[command(flatten)]
+        restore: RestoreArgs,
+    }
+
+    #[test]
+    fn old_option_names_are_aliases() {
+        for options in ["--leave-out ann --end-tokens --prove", "--exclude-author ann --revoke-tokens --verify-replay"]
+        {
+            let line = format!("restore --from /backups --bundle bundle.json {options}");
+            let args = TestCli::try_parse_from(line.split(' ')).unwrap().restore;
+            assert_eq!(args.leave_out, ["ann"], "{options}");
+            assert!(args.end_tokens && args.copy.prove, "{options}");
+        }
+    }
 }

@@ -5,7 +5,7 @@ use std::iter;
 
 use raft_store_core::{AbortError, View};
 use serde::Serialize;
-use woad_identity::realm;
+use woad_identity::realms::realm;
 
 /// The number of events that are read at a time.
 const BATCH_SIZE: usize = 1000;

@@ -12,16 +12,18 @@ use raft_store::recovery::{RebuiltState, RecoveryStep, ReplayLimit};
 use raft_store::trust::ClusterKey;
 use raft_store_core::{AbortError, Revision, Timestamp, Tx, View};
 use woad_backup::{BackupKeyRing, BackupTarget, open_segment};
+use woad_identity::realms::realm;
 use woad_identity::restore::{
     ExtractOmissions, Inventory, RestorePlan, RevocationKind, build_inventory, extract_omissions,
 };
-use woad_identity::{Caller, realm, restore, settings, token};
+use woad_identity::tokens::token;
+use woad_identity::{Caller, cluster_settings, restore};
 
 use super::audit_chains::AuditChainCheck;
 use super::copy::RestoreReport;
 use super::plan::{ReplayPath, ReplayPlan};
-use super::prove::ReplayProof;
 use super::restore_point::RestorePoint;
+use super::verify_replay::ReplayProof;
 use super::{RestoreArgs, RestoreCommandError, parts};
 
 /// The interval between progress lines.
@@ -29,8 +31,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The state at the restore point and the last known state.
 pub(super) struct RebuiltStates {
-    pub(super) point: RebuiltState,
-    pub(super) last: RebuiltState,
+    pub(super) at_restore_point: RebuiltState,
+    pub(super) last_known: RebuiltState,
 }
 
 /// The records and audit chains of the state at the restore point, as a report describes them.
@@ -136,17 +138,27 @@ pub(super) async fn rebuild_states(
     keys: &BackupKeyRing,
     latest: &[ClusterKey],
 ) -> Result<RebuiltStates, RestoreCommandError> {
-    let point = load_state(restoring.load(RestoreStateKind::Point)?, target, &plan.point, plan.until, keys).await?;
-    let last = if let Some(path) = &plan.last {
-        load_state(restoring.load(RestoreStateKind::Last)?, target, path, None, keys).await?
+    let point =
+        load_state(restoring.load(RestoreStateKind::RestorePoint)?, target, &plan.to_restore_point, plan.until, keys)
+            .await?;
+    let last = if let Some(path) = &plan.to_last_known {
+        load_state(restoring.load(RestoreStateKind::LastKnown)?, target, path, None, keys).await?
     } else {
         let mut last = tokio::task::block_in_place(|| point.branch())?;
-        replay(&mut last, target, &plan.point, None, keys, &mut ReadProgress::for_path(&plan.point)).await?;
+        replay(
+            &mut last,
+            target,
+            &plan.to_restore_point,
+            None,
+            keys,
+            &mut ReadProgress::for_path(&plan.to_restore_point),
+        )
+        .await?;
         last
     };
     point.unseal(latest)?;
     last.unseal(latest)?;
-    Ok(RebuiltStates { point, last })
+    Ok(RebuiltStates { at_restore_point: point, last_known: last })
 }
 
 /// The changes that the restore makes to the state at the restore point.
@@ -165,21 +177,21 @@ impl RestoreChanges {
         proof: Option<ReplayProof>,
         (read_seconds, write_seconds): (f64, f64),
     ) -> RestoreReport {
-        let (backup, (index, time)) = (plan.point.backup, self.point);
+        let (backup, (index, time)) = (plan.to_restore_point.backup, self.point);
         let deleted = self.plan.revocations.iter().filter(|revocation| revocation.kind == RevocationKind::Deletion);
         RestoreReport {
             cluster: backup.manifest.about.cluster.clone(),
             backup: backup.manifest.name.clone(),
             sealed_bytes: backup.sealed_bytes,
             plain_bytes: backup.manifest.plain_bytes,
-            segments: plan.point.log.len(),
+            segments: plan.to_restore_point.log.len(),
             index: index.0,
             time_ms: time.0,
             repeated: self.plan.revocations.len(),
             reverted: self.plan.reverted.len(),
             extract_omissions,
             later_restrictions,
-            deleted_people: deleted.map(|revocation| revocation.object.to_string()).collect(),
+            deleted_people: deleted.map(|revocation| revocation.target.to_string()).collect(),
             inventory,
             chains,
             proven: proof,
@@ -195,12 +207,12 @@ impl RebuiltStates {
         &self,
         read: impl FnOnce(&View<'_>, &View<'_>) -> Result<A, AbortError>,
     ) -> Result<A, RestoreCommandError> {
-        Ok(self.point.view(|past| Ok(self.last.view(|last| read(past, last))))??)
+        Ok(self.at_restore_point.view(|past| Ok(self.last_known.view(|last| read(past, last))))??)
     }
 
     /// Examines the state at the restore point for a report.
     pub(super) fn inspect_contents(&self, plan: &RestorePlan) -> Result<StateContents, RestoreCommandError> {
-        Ok(self.point.view(|view| {
+        Ok(self.at_restore_point.view(|view| {
             Ok(StateContents {
                 inventory: build_inventory(view)?,
                 chains: AuditChainCheck::verify(view)?,
@@ -219,14 +231,14 @@ impl RebuiltStates {
         changes: &RestoreChanges,
         args: &RestoreArgs,
     ) -> Result<RestoreOutcome, RestoreCommandError> {
-        let Self { point, last } = self;
+        let Self { at_restore_point: point, last_known: last } = self;
         let (revision, time) = changes.point;
         let restored = restore::RestoreInfo {
             incarnation: restoring.next_incarnation(&last),
             tag: restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes)),
-            point: revision,
-            point_time: time,
-            backup: plan.point.backup.manifest.name.clone(),
+            restored_revision: revision,
+            restore_point_time: time,
+            backup: plan.to_restore_point.backup.manifest.name.clone(),
             keeps_sessions: false,
             excluded_authors: args.leave_out.clone(),
             operator: Caller::system(),
@@ -254,7 +266,9 @@ fn restore_steps<'a>(
 ) -> Result<Vec<RecoveryStep<'a>>, AbortError> {
     let mut all = changes.plan.steps(past, last, restored)?;
     if args.copy.no_schedule {
-        all.push(boxed_step(|tx| settings::update(tx, |all| all.backup = None, None, &Caller::system()).map(drop)));
+        all.push(boxed_step(|tx| {
+            cluster_settings::update(tx, |all| all.backup = None, None, &Caller::system()).map(drop)
+        }));
     }
     if args.end_tokens {
         for realm in realm::list(past)? {

@@ -12,7 +12,7 @@ use woad_identity::restore::{ExtractOmissions, Inventory, LaterRestriction};
 
 use super::RestoreCommandError;
 use super::audit_chains::AuditChainCheck;
-use super::prove::ReplayProof;
+use super::verify_replay::ReplayProof;
 
 /// Options for restoring a copy.
 #[derive(Clone, Debug, Args)]
@@ -30,7 +30,7 @@ pub(super) struct CopyArgs {
     pub(super) test_password: Option<PathBuf>,
     /// First rebuild the backup's state from an older backup and the log between them, if there are any. Nothing is
     /// restored unless both states are identical byte for byte.
-    #[arg(long)]
+    #[arg(long = "verify-replay", alias = "prove")]
     pub(super) prove: bool,
     /// Count the restored records, check their consistency, and write the result as JSON to this new file.
     #[arg(long, value_name = "FILE")]
@@ -70,7 +70,7 @@ pub(super) struct RestoreReport {
     /// The result of verifying the audit chains.
     #[serde(flatten)]
     pub(super) chains: AuditChainCheck,
-    /// The result of `--prove`. `None` if it was not requested, or if no older backup leads to this one.
+    /// The result of `--verify-replay`. `None` if it was not requested, or if no older backup leads to this one.
     pub(super) proven: Option<ReplayProof>,
     /// The time taken to read the backup.
     pub(super) read_seconds: f64,

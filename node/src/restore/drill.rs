@@ -16,12 +16,12 @@ use raft_store::recovery::restore::RestoreSession;
 use raft_store::trust::ClusterKey;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
+use woad_identity::cluster_settings::BackupSchedule;
 use woad_identity::restore::{RestorePlan, check_signing, revocations_since};
-use woad_identity::settings::BackupSchedule;
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::build::{self, StateContents};
-use super::{RestoreCommandError, key_ring, plan, prove, remove_dir_with_retries};
+use super::{RestoreCommandError, key_ring, plan, remove_dir_with_retries, verify_replay};
 use crate::backup::{BackupTargetError, open_target};
 use crate::config::Config;
 use crate::store::StoreOptions;
@@ -189,7 +189,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let catalogue = target.load_catalogue().await.map_err(RestoreCommandError::from)?;
     let incarnation = plan::find_incarnation(&catalogue, None, &request.cluster).map_err(RestoreCommandError::from)?;
     let plan = plan::build_plan(incarnation, None, &ring).map_err(RestoreCommandError::from)?;
-    let manifest = &plan.point.backup.manifest;
+    let manifest = &plan.to_restore_point.backup.manifest;
     let _ = name.send(manifest.name.clone());
     let (needed, free) = (
         manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD),
@@ -207,13 +207,13 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let mut config = Config::default();
     config.node.data_dir.clone_from(&request.folder);
     let options = StoreOptions::from(&config);
-    prove::verify_replay(options.clone(), &target, (incarnation, plan.point.backup), &ring).await?;
+    verify_replay::verify_replay(options.clone(), &target, (incarnation, plan.to_restore_point.backup), &ring).await?;
     let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
     let states = build::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list must be readable too.
     let changes = states.compare(|past, last| RestorePlan::new(past, last, revocations_since(past, last)?))?;
     let StateContents { inventory, chains, .. } = states.inspect_contents(&changes)?;
-    let signing = states.point.view(check_signing).map_err(RestoreCommandError::from)?;
+    let signing = states.at_restore_point.view(check_signing).map_err(RestoreCommandError::from)?;
     let problems: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
     if problems.is_empty() { Ok(()) } else { Err(DrillError::ChecksFailed(problems.join("; "))) }
 }

@@ -9,9 +9,9 @@ mod messages;
 mod parts;
 mod plan;
 mod preview;
-mod prove;
 mod restore_point;
 mod scrub;
+mod verify_replay;
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead as _, IsTerminal as _, Write as _};
@@ -83,8 +83,8 @@ pub enum RestoreCommandError {
     /// The store could not be restored.
     #[error(transparent)]
     Restore(#[from] RestoreError),
-    /// An author given with `--leave-out` is invalid.
-    #[error("--leave-out: {0}")]
+    /// An author given with `--exclude-author` is invalid.
+    #[error("--exclude-author: {0}")]
     Author(#[from] AuthorLookupError),
 }
 
@@ -163,7 +163,13 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     messages::write_config_problems(config, &mut out).map_err(stdout())?;
     let report = ReportFile::create(args.copy.report.as_ref())?;
     let proof = if args.copy.prove {
-        prove::verify_replay(StoreOptions::from(config), &target, (incarnation, plan.point.backup), &keys).await?
+        verify_replay::verify_replay(
+            StoreOptions::from(config),
+            &target,
+            (incarnation, plan.to_restore_point.backup),
+            &keys,
+        )
+        .await?
     } else {
         None
     };
@@ -184,15 +190,16 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     }
     let changes = build::RestoreChanges {
         plan: states.compare(|past, last| RestorePlan::new(past, last, revocations))?,
-        point: states.point.position(),
+        point: states.at_restore_point.position(),
     };
     if scrubbing.is_some() {
-        scrub::write_preview(&states.point.view(summarise_scrub)?, password.is_some(), &mut out).map_err(stdout())?;
+        scrub::write_preview(&states.at_restore_point.view(summarise_scrub)?, password.is_some(), &mut out)
+            .map_err(stdout())?;
     } else {
         preview::write_plan(&changes.plan, changes.point, args, &mut out).map_err(stdout())?;
     }
     preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout())?;
-    preview::write_level(states.point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
+    preview::write_level(states.at_restore_point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
     let contents =
         report.is_requested().then(|| states.inspect_contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = read_start.elapsed().as_secs_f64();
@@ -211,7 +218,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     let write_start = Instant::now();
     let created = match scrubbing {
         Some(scrub_run) => {
-            let backup = &plan.point.backup.manifest.name;
+            let backup = &plan.to_restore_point.backup.manifest.name;
             scrub_run.create_copy(states, restoring, &bundle, backup, password.as_ref(), &mut out).await
         }
         None => states.create_cluster(restoring, &bundle, &plan, &changes, args),

@@ -142,10 +142,10 @@ impl<'a> ReplayPath<'a> {
 /// The paths to the restore point and to the last known state.
 #[derive(Clone, Debug)]
 pub(super) struct ReplayPlan<'a> {
-    pub(super) point: ReplayPath<'a>,
+    pub(super) to_restore_point: ReplayPath<'a>,
     pub(super) until: Option<RestorePoint>,
     /// The path from a newer backup. `None` if the log that leads to the restore point also leads to the last state.
-    pub(super) last: Option<ReplayPath<'a>>,
+    pub(super) to_last_known: Option<ReplayPath<'a>>,
 }
 
 /// Returns the error that explains why there is no complete backup.
@@ -220,28 +220,33 @@ pub(super) fn build_plan<'a>(
             changed => ReplayPlanError::DamagedBackup { backup, reason: format!("its manifest {changed}") },
         })?;
     }
-    Ok(ReplayPlan { point, until, last })
+    Ok(ReplayPlan { to_restore_point: point, until, to_last_known: last })
 }
 
 impl ReplayPlan<'_> {
     /// Returns whether the saved log ends within the requested second. Segment names have a resolution of whole
     /// seconds.
     fn ends_within_the_last_second(&self) -> bool {
-        matches!(self.until, Some(RestorePoint::Time(requested)) if requested / 1000 == self.point.end().1 / 1000)
+        matches!(self.until, Some(RestorePoint::Time(requested)) if requested / 1000 == self.to_restore_point.end().1 / 1000)
     }
 
     /// Writes a summary of what will be read.
     pub(super) fn write_summary(&self, out: &mut impl Write) -> io::Result<()> {
-        let metadata = &self.point.backup.manifest.about;
+        let metadata = &self.to_restore_point.backup.manifest.about;
         writeln!(out, "cluster   {}", metadata.cluster)?;
-        writeln!(out, "backup    {}, as of {}", self.point.backup.manifest.name, format_utc(metadata.time_ms))?;
-        let (index, time) = self.last.as_ref().unwrap_or(&self.point).end();
+        writeln!(
+            out,
+            "backup    {}, as of {}",
+            self.to_restore_point.backup.manifest.name,
+            format_utc(metadata.time_ms)
+        )?;
+        let (index, time) = self.to_last_known.as_ref().unwrap_or(&self.to_restore_point).end();
         writeln!(out, "saved     up to {} (log entry {index})", format_utc(time))?;
-        if let Some(gap) = self.last.as_ref().unwrap_or(&self.point).gap {
+        if let Some(gap) = self.to_last_known.as_ref().unwrap_or(&self.to_restore_point).gap {
             writeln!(out, "missing   log entries {} to {}", gap.after_index + 1, gap.before_index - 1)?;
         }
         if self.ends_within_the_last_second() {
-            let (index, time) = self.point.end();
+            let (index, time) = self.to_restore_point.end();
             let at = format_utc(time);
             writeln!(out, "last      log entry {index}, at {at}: any later entries in the same second were not saved")?;
         }

@@ -56,8 +56,8 @@ pub(super) fn write_newer_clusters(
             writeln!(
                 out,
                 "\nWarning: cluster {} has newer backups here, up to {}. If it was restored from this cluster, its revocations are \
-                 neither repeated nor listed: restore with its recovery bundle instead, or pass --end-tokens and repeat them \
-                 yourself.",
+                 neither repeated nor listed: restore with its recovery bundle instead, or pass --revoke-tokens and \
+                 repeat them yourself.",
                 other.cluster,
                 format_utc(until)
             )?;
@@ -95,7 +95,7 @@ pub(super) fn write_plan(
 ) -> io::Result<()> {
     writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", format_utc(time.0))?;
     if !plan.revocations.is_empty() {
-        writeln!(out, "Later revocations are repeated (--leave-out AUTHOR excludes those of one author):")?;
+        writeln!(out, "Later revocations are repeated (--exclude-author AUTHOR excludes those of one author):")?;
         write!(out, "{}", summarise_revocations(&plan.revocations))?;
     } else if plan.reverted.is_empty() {
         writeln!(out, "No later change is known to have narrowed access.")?;
@@ -117,7 +117,7 @@ pub(super) fn write_plan(
     } else {
         "Tokens issued up to the restore point stay valid, later ones are revoked, and users must sign in \
          again. Changes after the last saved log entry are unknown: if anything was revoked then, revoke all \
-         tokens with --end-tokens."
+         tokens with --revoke-tokens."
     };
     writeln!(out, "{tokens}")?;
     writeln!(

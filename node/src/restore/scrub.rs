@@ -24,7 +24,7 @@ use raft_store_core::key::Key as _;
 use raft_store_core::layout::row_key;
 use raft_store_core::{StoreRequest, Table as _, View};
 use tokio::signal::unix::{SignalKind, signal};
-use woad_identity::password::{self, HashParams, PasswordHash};
+use woad_identity::authentication::password::{self, HashParams, PasswordHash};
 use woad_identity::restore::{
     ScrubCounts, ScrubFilter, ScrubSummary, audit_scrub, generate_realm_secrets, list_password_batches, scrub_steps,
     set_shared_password, store_realm_secrets,
@@ -49,8 +49,8 @@ const MAX_COPY_ATTEMPTS: u32 = 12;
 
 /// A scrubbed restore in progress, with the locations of its two incarnations.
 pub(super) struct ScrubRun {
-    first: StoreOptions,
-    second: RestoreSession,
+    first_incarnation: StoreOptions,
+    second_incarnation: RestoreSession,
 }
 
 impl ScrubRun {
@@ -66,12 +66,12 @@ impl ScrubRun {
             cluster_key_file: None,
             ..StoreOptions::from(config)
         };
-        Ok(Self { first, second })
+        Ok(Self { first_incarnation: first, second_incarnation: second })
     }
 
     /// Begins the restore into the first incarnation's directory, where the states are built.
     pub(super) fn begin_first_incarnation(&self) -> Result<RestoreSession, RestoreCommandError> {
-        Ok(RestoreSession::begin(self.first.clone().into())?)
+        Ok(RestoreSession::begin(self.first_incarnation.clone().into())?)
     }
 
     /// Creates the test copy. Every user gets the password, if one is given.
@@ -89,17 +89,18 @@ impl ScrubRun {
         let written = writeln!(out, "\nrewritten: {users} users, {groups} groups, {clients} clients");
         written.map_err(RestoreCommandError::io("standard output"))?;
         let member = default_opener()
-            .start(self.first.clone())
+            .start(self.first_incarnation.clone())
             .await
             .map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
-        let copied = copy_retained(&*member, self.second.load(RestoreStateKind::Point)?, newest).await;
+        let copied =
+            copy_retained(&*member, self.second_incarnation.load(RestoreStateKind::RestorePoint)?, newest).await;
         member.shutdown().await;
         let state = tokio::task::block_in_place(|| copied?.finish().map_err(RestoreCommandError::from))?;
         state.unseal(std::slice::from_ref(&first.cluster_key))?;
         // The copy needs no earlier keys, because it has no earlier backups.
         let bundle = RecoveryBundle { earlier_keys: Vec::new(), ..first };
         tokio::task::block_in_place(|| {
-            create_second_incarnation(self.second, state, &bundle, (backup, scrubbed), password)
+            create_second_incarnation(self.second_incarnation, state, &bundle, (backup, scrubbed), password)
         })
     }
 }
@@ -129,7 +130,7 @@ fn rewrite_records(
     restoring: RestoreSession,
     bundle: &RecoveryBundle,
 ) -> Result<(RecoveryBundle, u32, ScrubCounts), RestoreCommandError> {
-    let RebuiltStates { point, last } = states;
+    let RebuiltStates { at_restore_point: point, last_known: last } = states;
     // The next data key is generated with the new incarnation.
     let newest = last.view(keyring::next_key_id)?;
     let scrubbed = Cell::new(ScrubCounts::default());
@@ -177,8 +178,8 @@ fn copy_state(mut state: StateCopy, to: &mut StateLoader, newest: u32) -> Result
         retained.should_copy(key) && (key == newest || !dropped_tables.iter().any(|table| key.starts_with(table)))
     };
     let read_error = || RestoreCommandError::io("the rewritten state");
-    while let Some(piece) = state.next_piece().map_err(read_error())? {
-        let (mut rest, mut kept) = (piece.plain.as_slice(), Vec::new());
+    while let Some(piece) = state.next_batch().map_err(read_error())? {
+        let (mut rest, mut kept) = (piece.plaintext.as_slice(), Vec::new());
         while !rest.is_empty() {
             let record = rest;
             let key = read_length_prefixed(&mut rest).map_err(read_error())?;

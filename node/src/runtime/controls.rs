@@ -7,7 +7,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::program::NodeBinary;
+use crate::node_binary::NodeBinary;
 
 /// The handles that control a running node.
 #[derive(Clone, Debug, Default)]
@@ -19,7 +19,7 @@ pub struct NodeControls {
     /// Notified by the node once all its listeners are open.
     pub serving: Arc<Notify>,
     /// The binary that the node may be told to restart into. `None`: the node cannot be restarted remotely.
-    pub program: Option<Arc<NodeBinary>>,
+    pub binary: Option<Arc<NodeBinary>>,
 }
 
 impl NodeControls {

@@ -14,10 +14,10 @@ use super::cluster_summary::ClusterSummaryProvider;
 use super::peer_queries::PeerQueryHandler;
 use crate::backup::BackupService;
 use crate::config::SecretText;
-use crate::foreign_callers::ForeignCallers;
+use crate::foreign_peers::ForeignPeers;
 use crate::metrics::NodeMetrics;
+use crate::node_binary::NodeBinary;
 use crate::phase::{NodePhase, PhaseTransitionError};
-use crate::program::NodeBinary;
 use crate::status::ProcessStatus;
 use crate::store::{ClusterMember, StoreOpener, StoreOptions};
 use crate::support::SupportReporter;
@@ -33,7 +33,7 @@ struct LifecycleState {
     services: OnceLock<Services>,
     /// Set together with the services. An inner `None` means that the store does not support backups.
     backups: OnceLock<Option<Arc<BackupService>>>,
-    foreign_callers: Arc<ForeignCallers>,
+    foreign_peers: Arc<ForeignPeers>,
 }
 
 /// The dependencies that protocols need in addition to the store.
@@ -41,7 +41,7 @@ pub struct ServiceDependencies {
     /// All metrics of this process.
     pub metrics: Arc<NodeMetrics>,
     /// The metrics of the protocols.
-    pub http: woad_http::Metrics,
+    pub http_metrics: woad_http::Metrics,
     /// The thread pool that hashes passwords.
     pub passwords: PasswordPool,
     /// Throttles failed authentications.
@@ -51,7 +51,7 @@ pub struct ServiceDependencies {
     /// The client for outgoing requests, such as those for clients' published keys.
     pub outgoing: Arc<OutgoingClient>,
     /// The binary that this process was started from.
-    pub program: Option<Arc<NodeBinary>>,
+    pub binary: Option<Arc<NodeBinary>>,
     /// This node's part of a support bundle.
     pub support: Arc<SupportReporter>,
 }
@@ -62,7 +62,7 @@ impl LifecycleState {
         let dependencies = &self.dependencies;
         let backups = member.backup_source().map(|source| Arc::new(BackupService::new(source, &self.options)));
         let summary = ClusterSummaryProvider { status: Arc::downgrade(&self.status), backups: backups.clone() };
-        let services = Services::new(member.store(), dependencies.http.clone())
+        let services = Services::new(member.store(), dependencies.http_metrics.clone())
             .with_passwords(dependencies.passwords.clone())
             .with_throttle(Arc::clone(&dependencies.throttle))
             .with_certificates(dependencies.certificates.clone())
@@ -75,10 +75,10 @@ impl LifecycleState {
             status: Arc::downgrade(&self.status),
             services,
             metrics: Arc::clone(&dependencies.metrics),
-            program: dependencies.program.clone(),
+            binary: dependencies.binary.clone(),
             support: Arc::clone(&dependencies.support),
             backups: backups.clone(),
-            callers: Arc::clone(&self.foreign_callers),
+            foreign_peers: Arc::clone(&self.foreign_peers),
         };
         let _ = self.backups.set(backups);
         member.control().set_query_handler(Arc::new(move |query: &str| handler.respond(query)));
@@ -144,7 +144,7 @@ impl StoreLifecycle {
             dependencies,
             services: OnceLock::new(),
             backups: OnceLock::new(),
-            foreign_callers: Arc::default(),
+            foreign_peers: Arc::default(),
         }))
     }
 
@@ -162,8 +162,8 @@ impl StoreLifecycle {
 
     /// Returns the tracker of nodes of another cluster that connect to this one.
     #[must_use]
-    pub fn foreign_callers(&self) -> Arc<ForeignCallers> {
-        Arc::clone(&self.0.foreign_callers)
+    pub fn foreign_peers(&self) -> Arc<ForeignPeers> {
+        Arc::clone(&self.0.foreign_peers)
     }
 
     /// Opens the store in the data directory. A member is in [`NodePhase::Starting`] from the start of its process.
@@ -195,7 +195,7 @@ impl woad_admin::NodeLifecycle for StoreLifecycle {
         }
         let member = self.0.status.member()?;
         let backups = self.backups();
-        let mut findings = self.0.foreign_callers.findings();
+        let mut findings = self.0.foreign_peers.findings();
         findings.extend(backups.iter().flat_map(|backups| backups.findings()));
         let backups = backups.map(|backups| backups as Arc<dyn woad_admin::BackupService>);
         Some(RunningNode { services: self.services()?.clone(), control: member.control(), backups, findings })

@@ -45,10 +45,10 @@ const BACKLOG: u32 = 1024;
 pub(super) struct ListenerDependencies {
     pub(super) status: Arc<ProcessStatus>,
     pub(super) lifecycle: Arc<StoreLifecycle>,
-    pub(super) http: woad_http::Metrics,
+    pub(super) http_metrics: woad_http::Metrics,
     pub(super) metrics: Arc<NodeMetrics>,
     pub(super) plan: ResourcePlan,
-    pub(super) load: Arc<LoadShedder>,
+    pub(super) load_shedder: Arc<LoadShedder>,
     /// The CAs that are trusted for client certificates.
     pub(super) ca_directory: Arc<CaDirectory>,
     /// The dispatcher for outbox messages.
@@ -102,12 +102,12 @@ pub(super) fn open_operations(
     stop: &CancellationToken,
 ) -> Result<ListenerTasks, RunError> {
     let lifecycle: Arc<dyn woad_admin::NodeLifecycle> = Arc::clone(&shared.lifecycle) as _;
-    let admin = AdminState { lifecycle, token: load_operator_token(config)? };
-    let router = woad_admin::router(admin, shared.http.clone()).merge(probes::detailed_router(shared.probes()));
+    let admin = AdminState { lifecycle, operator_token: load_operator_token(config)? };
+    let router = woad_admin::router(admin, shared.http_metrics.clone()).merge(probes::detailed_router(shared.probes()));
     let max = OPERATIONS_CONNECTIONS;
     let limiter = || {
         ConnectionLimiter::new(
-            ConnectionCaps { total: max, per_source: max, fresh: max },
+            ConnectionCaps { total: max, per_source: max, fresh_per_source: max },
             [],
             shared.metrics.operations.clone(),
         )
@@ -167,7 +167,7 @@ pub(super) fn open_https(
     let limits = ListenerConfig {
         connection_limiter: Arc::clone(&limiter),
         drain_timeout: DRAIN_TIMEOUT,
-        load: Some(Arc::clone(&shared.load)),
+        load: Some(Arc::clone(&shared.load_shedder)),
         proxies: proxies.clone().map(Arc::new),
         proxy_protocol,
     };
@@ -200,8 +200,11 @@ pub(super) fn open_https(
 
 /// Creates the connection limiter that all HTTPS listeners share.
 fn https_limiter(plan: &ResourcePlan, exempt: Vec<IpNetwork>, shared: &ListenerDependencies) -> Arc<ConnectionLimiter> {
-    let caps =
-        ConnectionCaps { total: plan.connections, per_source: plan.connections_per_source, fresh: plan.connections };
+    let caps = ConnectionCaps {
+        total: plan.connections,
+        per_source: plan.connections_per_source,
+        fresh_per_source: plan.connections,
+    };
     ConnectionLimiter::new(caps, exempt, shared.metrics.https.clone())
 }
 

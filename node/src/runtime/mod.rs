@@ -31,8 +31,8 @@ use crate::jobs;
 use crate::metrics::NodeMetrics;
 use crate::operations::socket::SocketError;
 use crate::phase::{NodePhase, PhaseTransitionError};
-use crate::rate_exchange;
-use crate::refusals::RejectionRecorderTask;
+use crate::rate_limit_sync;
+use crate::rejection_audit::RejectionRecorderTask;
 use crate::resources::{self, OpenFileLimitError, ResourcePlan};
 use crate::status::ProcessStatus;
 use crate::store::{ClusterMember, DataDirState, StoreOpenError, StoreOpener, StoreOptions};
@@ -120,12 +120,12 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let dispatcher = Arc::new(jobs::MessageDispatcher::new(smtp, Arc::clone(&outgoing)));
     let dependencies = ServiceDependencies {
         metrics: Arc::clone(&metrics),
-        http: http.clone(),
+        http_metrics: http.clone(),
         passwords: password_pool(&config, &http),
         throttle: Arc::new(Throttle::new(throttle)),
         certificates: client_certificates(&config, &ca_directory, &metrics).map(Arc::new),
         outgoing,
-        program: controls.program.clone(),
+        binary: controls.binary.clone(),
         support: Arc::new(SupportReporter::new(&config)),
     };
     let lifecycle = StoreLifecycle::new(Arc::clone(&status), opener, options, dependencies);
@@ -133,8 +133,16 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let load = LoadShedder::new(plan.load, metrics.load.clone());
     let pressure = resources::watch(Arc::clone(&load), plan.memory, metrics.memory.clone());
     let pressure = tokio::spawn(pressure);
-    let shared =
-        listeners::ListenerDependencies { status, lifecycle, http, metrics, plan, load, ca_directory, dispatcher };
+    let shared = listeners::ListenerDependencies {
+        status,
+        lifecycle,
+        http_metrics: http,
+        metrics,
+        plan,
+        load_shedder: load,
+        ca_directory,
+        dispatcher,
+    };
 
     // The operations listener opens first and closes last, because it reports on everything else.
     let operations_stop = CancellationToken::new();
@@ -184,7 +192,7 @@ async fn serve(
         Ok(serving) => (serving, failed),
         Err(error) => (None, Err(error)),
     };
-    if !controls.program.as_ref().is_some_and(|program| program.is_restarting()) {
+    if !controls.binary.as_ref().is_some_and(|program| program.is_restarting()) {
         supervisor::notify_stopping();
     }
     let stopped = shutdown::stop_gracefully(&shared.status, serving).await;
@@ -207,14 +215,14 @@ struct JobTasks {
     stop: CancellationToken,
     task: JoinHandle<()>,
     /// The task that polls the other nodes for their request counts.
-    rates: Option<AbortHandle>,
+    rate_limit_sync: Option<AbortHandle>,
 }
 
 impl JobTasks {
     /// Stops the jobs, and returns when the steps in progress have finished.
     async fn shut_down(self) {
         self.stop.cancel();
-        if let Some(rates) = self.rates {
+        if let Some(rates) = self.rate_limit_sync {
             rates.abort();
         }
         if self.task.await.is_err() {
@@ -264,7 +272,7 @@ async fn start(
     let https = listeners::open_https(config, shared, &controls.reload)?;
     let voms = voms::VomsServer::start(config, shared, &https)?;
     let start_recorder = |services: &woad_http::Services| {
-        let callers = shared.lifecycle.foreign_callers();
+        let callers = shared.lifecycle.foreign_peers();
         RejectionRecorderTask::start(services.clone(), Arc::clone(&member), callers, shared.metrics.rejections.clone())
     };
     let rejections = shared.lifecycle.services().map(start_recorder);
@@ -287,8 +295,8 @@ fn start_jobs(
     let stop = CancellationToken::new();
     let metrics = shared.metrics.jobs.clone();
     let services = shared.lifecycle.services();
-    let rates =
-        services.map(|services| tokio::spawn(rate_exchange::run(services.clone(), Arc::clone(&member))).abort_handle());
+    let rates = services
+        .map(|services| tokio::spawn(rate_limit_sync::run(services.clone(), Arc::clone(&member))).abort_handle());
     let task = match services {
         Some(services) => tokio::spawn(jobs::run(
             services.clone(),
@@ -300,7 +308,7 @@ fn start_jobs(
         )),
         None => tokio::spawn(async {}),
     };
-    JobTasks { stop, task, rates }
+    JobTasks { stop, task, rate_limit_sync: rates }
 }
 
 fn load_join_token(config: &Config) -> Result<Option<crate::config::SecretText>, RunError> {

@@ -6,12 +6,12 @@ use woad_admin::NodeQuery;
 use woad_http::Services;
 
 use crate::backup::BackupService;
-use crate::foreign_callers::ForeignCallers;
+use crate::foreign_peers::ForeignPeers;
 use crate::metrics::NodeMetrics;
-use crate::program::{NodeBinary, NodeSnapshot};
+use crate::node_binary::{NodeBinary, NodeSnapshot};
 use crate::status::ProcessStatus;
 use crate::support::{self, SupportReporter};
-use crate::{log, rate_exchange, stats};
+use crate::{log, rate_limit_sync, stats};
 
 /// The components that provide the responses to other nodes' queries.
 pub(super) struct PeerQueryHandler {
@@ -20,10 +20,10 @@ pub(super) struct PeerQueryHandler {
     pub(super) status: Weak<ProcessStatus>,
     pub(super) services: Services,
     pub(super) metrics: Arc<NodeMetrics>,
-    pub(super) program: Option<Arc<NodeBinary>>,
+    pub(super) binary: Option<Arc<NodeBinary>>,
     pub(super) support: Arc<SupportReporter>,
     pub(super) backups: Option<Arc<BackupService>>,
-    pub(super) callers: Arc<ForeignCallers>,
+    pub(super) foreign_peers: Arc<ForeignPeers>,
 }
 
 impl PeerQueryHandler {
@@ -35,15 +35,15 @@ impl PeerQueryHandler {
             NodeQuery::Stats => stats::to_json(&self.metrics),
             NodeQuery::LogLevel => log::current_level(),
             NodeQuery::SetLogLevel(request) => log::set_level(request),
-            NodeQuery::Binary => Some(self.program.as_ref()?.status_json(self.node_snapshot()?)),
+            NodeQuery::Binary => Some(self.binary.as_ref()?.status_json(self.node_snapshot()?)),
             NodeQuery::Restart(node) if node == self.node => {
-                Some(self.program.as_ref()?.restart(self.node_snapshot()?.level))
+                Some(self.binary.as_ref()?.restart(self.node_snapshot()?.level))
             }
             NodeQuery::Restart(_) => None,
             NodeQuery::SupportReport => self.support.report(),
             NodeQuery::SupportMetrics(chunk) => support::metrics_chunk(&self.metrics, chunk),
-            NodeQuery::Rates => rate_exchange::local_counts(&self.services),
-            NodeQuery::ForeignCallers => self.callers.to_json(),
+            NodeQuery::Rates => rate_limit_sync::local_counts(&self.services),
+            NodeQuery::ForeignCallers => self.foreign_peers.to_json(),
             NodeQuery::BackupStatus => self.backups.as_ref()?.status_for_peers(),
             NodeQuery::BackupTarget(probe) => self.backups.as_ref()?.probe_target(probe),
         }

@@ -20,7 +20,7 @@ const ONLY_NODE: NodeId = NodeId(1);
 
 /// Opens a single in-memory store.
 pub struct MemoryOpener {
-    presence: DataDirState,
+    data_dir_state: DataDirState,
     member: Arc<MemoryMember>,
 }
 
@@ -28,7 +28,7 @@ impl MemoryOpener {
     /// Creates an opener that reports `presence` for every data directory.
     #[must_use]
     pub fn new(presence: DataDirState) -> Self {
-        Self { presence, member: Arc::new(MemoryMember::default()) }
+        Self { data_dir_state: presence, member: Arc::new(MemoryMember::default()) }
     }
 
     /// Returns the member that this opener opens.
@@ -40,7 +40,7 @@ impl MemoryOpener {
 
 impl StoreOpener for MemoryOpener {
     fn data_dir_state(&self, _: &StoreOptions) -> Result<DataDirState, StoreOpenError> {
-        Ok(self.presence)
+        Ok(self.data_dir_state)
     }
 
     fn init(&self, _: StoreOptions) -> OpenFuture<(Arc<dyn ClusterMember>, BundleText)> {

@@ -20,7 +20,7 @@ impl From<StoreOptions> for raft_store::NodeOptions {
         let defaults = raft_store::CompactionPolicy::default();
         let compaction = raft_store::CompactionPolicy {
             snapshot_bytes: options.debug_snapshot_bytes.unwrap_or(defaults.snapshot_bytes),
-            keep_bytes: options.debug_snapshot_bytes.map_or(defaults.keep_bytes, |bytes| bytes / 4),
+            retention_bytes: options.debug_snapshot_bytes.map_or(defaults.retention_bytes, |bytes| bytes / 4),
             ..defaults
         };
         Self {

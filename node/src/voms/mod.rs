@@ -22,7 +22,8 @@ use woad_admission::ConnectionLimiter;
 use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider};
 use woad_http::Services;
 use woad_http::server::TlsProvider;
-use woad_identity::{VoName, voms};
+use woad_identity::VoName;
+use woad_identity::protocols::voms;
 use woad_voms::{AttributeAuthority, VomsMetrics};
 
 use crate::config;

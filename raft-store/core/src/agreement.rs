@@ -165,7 +165,7 @@ pub struct AgreementStatus {
     /// The latest round.
     pub round: Option<AgreementRound>,
     /// The log index and cluster time of the latest round that ended in agreement; zero if there is none.
-    pub verified: (u64, Timestamp),
+    pub last_verified: (u64, Timestamp),
     /// The reason this node is quarantined, if it is.
     pub quarantine_reason: Option<String>,
 }

@@ -62,7 +62,7 @@ pub struct AppliedEntry {
     /// The log index at which the attempt was decided: for a duplicate, that of the earlier entry.
     pub index: Revision,
     /// The timestamp of the entry at `index`.
-    pub stamp: Timestamp,
+    pub timestamp: Timestamp,
     /// Whether an earlier entry had already decided this attempt.
     pub duplicate: bool,
 }
@@ -101,7 +101,7 @@ pub fn apply(
     let attempt: [u8; 16] = entry.attempt.as_slice().try_into().map_err(|_| FatalApplyError::UnknownEntry(index))?;
     let attempt = AttemptId(attempt);
     position.applied = index;
-    position.clock = position.clock.max(Timestamp(entry.stamp_ms));
+    position.clock = position.clock.max(Timestamp(entry.timestamp_ms));
     let stamp = position.clock;
     outcomes.purge(position.clock, kv);
 
@@ -122,7 +122,7 @@ pub fn apply(
     if !(Mutant::ConflictForgotten.is_active() && matches!(verdict, ApplyVerdict::Conflict(_))) {
         outcomes.record(index, stamp, attempt, &verdict, kv);
     }
-    Ok(AppliedEntry { attempt, verdict, index, stamp, duplicate: false })
+    Ok(AppliedEntry { attempt, verdict, index, timestamp: stamp, duplicate: false })
 }
 
 fn check_preconditions(
@@ -247,8 +247,14 @@ fn append_audit_event(
     let head = kv.get(Keyspace::State, &head_key)?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))?;
     let body_digest = audit::body_digest(&event.body);
     let after = head.extend(index, audit::event_digest(stamp, body_digest));
-    let stored =
-        StoredEvent { number: after.count, index, stamp, body_digest, head: after.digest, body: event.body.clone() };
+    let stored = StoredEvent {
+        number: after.count,
+        index,
+        timestamp: stamp,
+        body_digest,
+        head: after.digest,
+        body: event.body.clone(),
+    };
     kv.set(Keyspace::State, audit::event_key(&event.chain, after.count), Some(stored.to_value()));
     kv.set(Keyspace::State, head_key, Some(after.to_bytes()));
     Ok(())
@@ -259,18 +265,18 @@ fn append_audit_event(
 fn prune_audit_chain(kv: &mut Overlay<'_>, removal: &wire::AuditPrune) -> Result<(), FatalApplyError> {
     let base_key = audit::base_key(&removal.chain);
     let base = kv.get(Keyspace::State, &base_key)?.map_or(Ok(ChainBase::UNPRUNED), |bytes| ChainBase::parse(&bytes))?;
-    let bounded = removal.through.checked_sub(removal.from).is_some_and(|more| more < MAX_PRUNED);
-    if !bounded || base.head.count.checked_add(1) != Some(removal.from) {
+    let bounded = removal.last_number.checked_sub(removal.first_number).is_some_and(|more| more < MAX_PRUNED);
+    if !bounded || base.head.count.checked_add(1) != Some(removal.first_number) {
         return Ok(());
     }
-    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&removal.chain, removal.through))? else {
+    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&removal.chain, removal.last_number))? else {
         return Ok(());
     };
-    let last = StoredEvent::parse(removal.through, &last)?;
-    for number in removal.from..=removal.through {
+    let last = StoredEvent::parse(removal.last_number, &last)?;
+    for number in removal.first_number..=removal.last_number {
         kv.set(Keyspace::State, audit::event_key(&removal.chain, number), None);
     }
-    let head = ChainHead { count: removal.through, digest: last.head };
+    let head = ChainHead { count: removal.last_number, digest: last.head };
     let base = ChainBase { head, checkpoint: removal.checkpoint.clone() };
     kv.set(Keyspace::State, base_key, Some(base.to_bytes()));
     Ok(())

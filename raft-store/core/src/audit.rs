@@ -164,7 +164,7 @@ pub struct StoredEvent {
     /// The index of the log entry that carried the event.
     pub index: Revision,
     /// The timestamp of that entry.
-    pub stamp: Timestamp,
+    pub timestamp: Timestamp,
     /// The digest of the original body.
     pub body_digest: [u8; 32],
     /// The chain's digest after this event.
@@ -182,7 +182,7 @@ impl StoredEvent {
     pub fn to_value(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(EVENT_HEADER + self.body.len());
         out.extend_from_slice(&self.index.0.to_be_bytes());
-        out.extend_from_slice(&self.stamp.0.to_be_bytes());
+        out.extend_from_slice(&self.timestamp.0.to_be_bytes());
         out.extend_from_slice(&self.body_digest);
         out.extend_from_slice(&self.head);
         out.extend_from_slice(&self.body);
@@ -202,7 +202,7 @@ impl StoredEvent {
         Ok(Self {
             number,
             index: Revision(u64::from_be_bytes(*index)),
-            stamp: Timestamp(u64::from_be_bytes(*stamp)),
+            timestamp: Timestamp(u64::from_be_bytes(*stamp)),
             body_digest: *body_digest,
             head: *head,
             body: body.to_vec(),
@@ -220,7 +220,7 @@ impl StoredEvent {
     #[must_use]
     pub fn verify_after(&self, before: ChainHead) -> Option<ChainHead> {
         let body = self.body.is_empty() || body_digest(&self.body) == self.body_digest;
-        let after = before.extend(self.index, event_digest(self.stamp, self.body_digest));
+        let after = before.extend(self.index, event_digest(self.timestamp, self.body_digest));
         (body && self.number == after.count && self.head == after.digest).then_some(after)
     }
 }

@@ -20,7 +20,7 @@ pub struct Backfills;
 pub struct BackfillRow {
     /// The typed key of the last record that was indexed.
     #[prost(bytes = "vec", tag = "1")]
-    after: Vec<u8>,
+    last_key: Vec<u8>,
     /// Whether all records have been indexed.
     #[prost(bool, tag = "2")]
     done: bool,
@@ -143,9 +143,9 @@ pub enum BackfillProgress {
     /// Nothing can be done now, or the backfill is already complete. The transaction must not commit.
     Idle,
     /// Some records were indexed; there may be more.
-    Some,
+    Advanced,
     /// The last records were indexed.
-    All,
+    Complete,
 }
 
 /// Adds the next batch of existing records to a late index. Concurrent transactions index the records that they write
@@ -162,13 +162,13 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
     }
     let progress = tx.get::<Backfills>(&index_backfill.index.0)?.map(|stored| stored.row).unwrap_or_default();
     let prefix = layout::row_key(index_backfill.table, &[]);
-    let mut from = layout::row_key(index_backfill.table, &progress.after);
-    if !progress.after.is_empty() {
+    let mut from = layout::row_key(index_backfill.table, &progress.last_key);
+    if !progress.last_key.is_empty() {
         from.push(0);
     }
     let pairs = tx.kv().range(Keyspace::State, &from, &prefix_end(&prefix), MAX_RECORDS_PER_STEP)?;
     let mut done = pairs.len() < MAX_RECORDS_PER_STEP;
-    let (mut after, mut written) = (progress.after, 0);
+    let (mut after, mut written) = (progress.last_key, 0);
     for (physical, value) in pairs {
         if written >= MAX_ENTRIES_PER_STEP {
             done = false;
@@ -180,6 +180,6 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
         tx.add_index_entries(physical, &typed, entries)?;
         after = typed;
     }
-    let _ = tx.put::<Backfills>(index_backfill.index.0, BackfillRow { after, done, initial_level: 0 })?;
-    Ok(if done { BackfillProgress::All } else { BackfillProgress::Some })
+    let _ = tx.put::<Backfills>(index_backfill.index.0, BackfillRow { last_key: after, done, initial_level: 0 })?;
+    Ok(if done { BackfillProgress::Complete } else { BackfillProgress::Advanced })
 }

@@ -25,7 +25,7 @@ pub struct ChangedKeys(Mutex<TrackerState>);
 #[derive(Debug, Default)]
 struct TrackerState {
     /// The revision after the last batch.
-    last: Revision,
+    last_revision: Revision,
     tracked: Vec<TrackedTable>,
 }
 
@@ -33,7 +33,7 @@ struct TrackerState {
 struct TrackedTable {
     id: TableId,
     /// All keys written after this revision are in `keys`.
-    from: Revision,
+    complete_after: Revision,
     keys: VecDeque<(Revision, Box<[u8]>)>,
 }
 
@@ -44,7 +44,7 @@ impl ChangedKeys {
         let mut tables = self.0.lock();
         // After a batch without a position, the state's revision is unknown, and `between` returns `None` from then on.
         let revision = ApplyPosition::applied_index_after(batch).unwrap_or(Revision(u64::MAX));
-        tables.last = tables.last.max(revision);
+        tables.last_revision = tables.last_revision.max(revision);
         if revision.0 == u64::MAX {
             tables.tracked.clear();
         }
@@ -73,12 +73,12 @@ impl ChangedKeys {
     #[must_use]
     pub fn between(&self, table: TableId, since: Revision, until: Revision) -> Option<Vec<Box<[u8]>>> {
         let mut tables = self.0.lock();
-        let last = tables.last;
+        let last = tables.last_revision;
         let Some(table) = tables.tracked.iter_mut().find(|tracked| tracked.id == table) else {
-            tables.tracked.push(TrackedTable { id: table, from: last, keys: VecDeque::new() });
+            tables.tracked.push(TrackedTable { id: table, complete_after: last, keys: VecDeque::new() });
             return None;
         };
-        if since < table.from {
+        if since < table.complete_after {
             return None;
         }
         table.discard_through(since);
@@ -102,7 +102,7 @@ impl TrackedTable {
 
     /// Discards the keys written up to and including `until`.
     fn discard_through(&mut self, until: Revision) {
-        self.from = self.from.max(until);
+        self.complete_after = self.complete_after.max(until);
         while self.keys.front().is_some_and(|(revision, _)| *revision <= until) {
             self.keys.pop_front();
         }

@@ -201,7 +201,7 @@ pub struct RejectedPeer {
     /// The reason for the rejection.
     pub kind: &'static str,
     /// The peer's IP address, if known.
-    pub from: Option<IpAddr>,
+    pub ip: Option<IpAddr>,
     /// The number of rejections.
     pub count: u64,
 }
@@ -310,7 +310,7 @@ pub struct NodeHealth {
     /// Whether the oldest sync in progress is older than one second.
     pub fsync_stalled: bool,
     /// The reason the node is permanently quarantined: its state differs from the majority's, or cannot be read.
-    pub quarantined: Option<String>,
+    pub quarantine_reason: Option<String>,
     /// The free-space state of the node's disk.
     pub disk: DiskSpace,
     /// The fatal error that took the node out of service, if any. The node does not recover until the process restarts.

@@ -33,7 +33,7 @@ pub struct MemberReport {
     pub failure: Option<String>,
     /// The members that do not respond to this member's calls, each with the number of consecutive missed calls, one
     /// per second.
-    pub unanswered: BTreeMap<u64, u32>,
+    pub missed_calls: BTreeMap<u64, u32>,
 }
 
 /// A member as listed in the Raft membership.
@@ -183,7 +183,7 @@ fn no_quorum_finding(reachable: usize, needed: usize) -> HealthFinding {
 }
 
 fn silent_member_finding(id: u64, reports: &BTreeMap<u64, MemberReport>) -> HealthFinding {
-    let seconds = reports.values().filter_map(|report| report.unanswered.get(&id)).max().copied().map(u64::from);
+    let seconds = reports.values().filter_map(|report| report.missed_calls.get(&id)).max().copied().map(u64::from);
     let message = match seconds {
         Some(seconds) => format!("node {id} has been silent for {seconds} s"),
         None => format!("node {id} is silent"),
@@ -248,7 +248,7 @@ fn one_way_link_findings<'a>(
     recent_report: &impl Fn(u64) -> Option<&'a MemberReport>,
 ) -> Vec<HealthFinding> {
     let findings = members.iter().filter_map(|member| {
-        let missed = *report.unanswered.get(&member.id)?;
+        let missed = *report.missed_calls.get(&member.id)?;
         recent_report(member.id).filter(|_| missed >= MISSED_CALLS_THRESHOLD)?;
         Some(HealthFinding {
             code: "unanswered",

@@ -15,7 +15,7 @@ type ReportChange = fn(&mut BTreeMap<u64, MemberReport>);
 fn mark_silent(reports: &mut BTreeMap<u64, MemberReport>, node: u64, seconds: u32) {
     reports.remove(&node);
     for report in reports.values_mut() {
-        report.unanswered.insert(node, seconds);
+        report.missed_calls.insert(node, seconds);
     }
 }
 
@@ -57,7 +57,7 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
         (
             "one way",
             |reports| {
-                reports.get_mut(&1).unwrap().unanswered.insert(2, 12);
+                reports.get_mut(&1).unwrap().missed_calls.insert(2, 12);
             },
             ClusterCondition::Degraded,
             "degraded: node 1 gets no answer from node 2 for 12 s, though both are up",
@@ -66,7 +66,7 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
         (
             "a call lost now and then",
             |reports| {
-                reports.get_mut(&1).unwrap().unanswered.insert(2, MISSED_CALLS_THRESHOLD - 1);
+                reports.get_mut(&1).unwrap().missed_calls.insert(2, MISSED_CALLS_THRESHOLD - 1);
             },
             ClusterCondition::Healthy,
             "healthy: 3 voters, node 1 leads",

@@ -11,7 +11,6 @@ use zeroize::Zeroizing;
 use crate::apply::{self, ApplyPosition, ApplyVerdict, Overlay};
 use crate::backfill;
 use crate::changed_keys::ChangedKeys;
-use crate::check::validate_entry;
 use crate::descriptor::TableDescriptor;
 use crate::ids::{AttemptId, ClusterLevel, Revision, TableId, Timestamp};
 use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, WriteOp};
@@ -21,6 +20,7 @@ use crate::seal::{SealError, SealedValue, Sealer};
 use crate::store::{Backend, BoxFuture, Freshness, StoreError, StoreRequest, StoreResponse, TxDecision, TxFn, ViewFn};
 use crate::table::Table as _;
 use crate::tx::Tx;
+use crate::validate_entry::validate_entry;
 use crate::view::View;
 use crate::wire;
 
@@ -298,7 +298,7 @@ impl MemoryStore {
                 validate_entry(&entry, |table| self.tables.contains(&table)).map_err(|_| StoreError::Stopped)?;
                 let bytes = entry.encode_to_vec();
                 let mut entry = wire::TxEntry::decode(bytes.as_slice()).map_err(|_| StoreError::Stopped)?;
-                entry.stamp_ms = now.0;
+                entry.timestamp_ms = now.0;
                 let replica = &mut *replica;
                 replica.last_entry_size = EntrySize::from_entry(&entry, bytes.len());
                 let mut overlay = Overlay::new(&snapshot);

@@ -31,7 +31,7 @@ impl Outcomes {
             let index = key.try_into().map(u64::from_be_bytes).map_err(|_| AbortError::corrupt("outcome key"))?;
             let record = decode(&value)?;
             let attempt: [u8; 16] = record.attempt.try_into().map_err(|_| AbortError::corrupt("outcome"))?;
-            out.track(Revision(index), Timestamp(record.stamp_ms), AttemptId(attempt));
+            out.track(Revision(index), Timestamp(record.timestamp_ms), AttemptId(attempt));
         }
         Ok(out)
     }
@@ -56,9 +56,9 @@ impl Outcomes {
         let Some(index) = self.by_attempt.get(&attempt).copied() else { return Ok(None) };
         let value = kv.get(Keyspace::Outcomes, &index.0.to_be_bytes())?;
         let record = decode(&value.ok_or_else(|| AbortError::corrupt("outcome record is missing"))?)?;
-        let verdict = ApplyVerdict::decode(record.verdict, record.conflict)?;
-        let stamp = Timestamp(record.stamp_ms);
-        Ok(Some(AppliedEntry { attempt, verdict, index, stamp, duplicate: false }))
+        let verdict = ApplyVerdict::decode(record.verdict, record.conflict_key)?;
+        let stamp = Timestamp(record.timestamp_ms);
+        Ok(Some(AppliedEntry { attempt, verdict, index, timestamp: stamp, duplicate: false }))
     }
 
     pub(crate) fn record(
@@ -70,7 +70,8 @@ impl Outcomes {
         kv: &mut Overlay<'_>,
     ) {
         let (verdict, conflict) = verdict.encode();
-        let record = OutcomeRecord { attempt: attempt.0.to_vec(), stamp_ms: stamp.0, verdict, conflict };
+        let record =
+            OutcomeRecord { attempt: attempt.0.to_vec(), timestamp_ms: stamp.0, verdict, conflict_key: conflict };
         kv.set(Keyspace::Outcomes, index.0.to_be_bytes().to_vec(), Some(record.encode_to_vec()));
         self.track(index, stamp, attempt);
     }

@@ -49,7 +49,7 @@ impl<'a> Sandbox<'a> {
             TxDecision::NoWrite(result) => return Ok(result),
         };
         let mut entry = tx.finish(AttemptId([0; 16]), now.plus_ms(MAX_DEADLINE_MS))?;
-        entry.stamp_ms = now.0;
+        entry.timestamp_ms = now.0;
         let (mut overlay, index) = (Overlay::new(self), Revision(position.applied.0 + 1));
         let applied = apply::apply(&mut overlay, &mut Outcomes::default(), &mut position, index, &entry);
         if !applied.is_ok_and(|applied| applied.verdict == ApplyVerdict::Committed) {

@@ -240,8 +240,8 @@ impl<'a> Tx<'a> {
         let chain = chain.name().to_owned();
         self.audit_mutations.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune {
             chain,
-            from,
-            through,
+            first_number: from,
+            last_number: through,
             checkpoint,
         }));
     }

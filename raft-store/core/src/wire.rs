@@ -25,7 +25,7 @@ pub struct TxEntry {
     pub audit: Vec<AuditEvent>,
     /// The entry's timestamp: cluster time in ms. Set by the leader just before it appends the entry.
     #[prost(uint64, tag = "14")]
-    pub stamp_ms: u64,
+    pub timestamp_ms: u64,
     /// The originating node, taken from that node's certificate. Set by the leader.
     #[prost(uint64, tag = "15")]
     pub origin: u64,
@@ -170,10 +170,10 @@ pub struct AuditPrune {
     pub chain: String,
     /// The number of the first event to remove.
     #[prost(uint64, tag = "2")]
-    pub from: u64,
+    pub first_number: u64,
     /// The number of the last event to remove.
     #[prost(uint64, tag = "3")]
-    pub through: u64,
+    pub last_number: u64,
     /// The checkpoint that attests to the head after the last removed event.
     #[prost(bytes = "vec", tag = "4")]
     pub checkpoint: Vec<u8>,
@@ -209,11 +209,11 @@ pub struct OutcomeRecord {
     pub attempt: Vec<u8>,
     /// The timestamp of the attempt's entry, in ms.
     #[prost(uint64, tag = "2")]
-    pub stamp_ms: u64,
+    pub timestamp_ms: u64,
     /// The encoded [`crate::apply::ApplyVerdict`].
     #[prost(uint32, tag = "3")]
     pub verdict: u32,
     /// The key of the guard that failed.
     #[prost(bytes = "vec", tag = "4")]
-    pub conflict: Vec<u8>,
+    pub conflict_key: Vec<u8>,
 }

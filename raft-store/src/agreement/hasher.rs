@@ -66,8 +66,10 @@ impl StateHasher {
         let (snapshot_taken, snapshot_ready) = sync_channel::<()>(0);
         let shared = Arc::clone(shared);
         let thread = std::thread::Builder::new().name("hash".to_owned()).spawn(move || {
-            let mut pace =
-                DutyCyclePacer { should_continue: || shared.hasher.should_continue(index), since: Instant::now() };
+            let mut pace = DutyCyclePacer {
+                should_continue: || shared.hasher.should_continue(index),
+                slice_started_at: Instant::now(),
+            };
             let snapshot_taken = || {
                 // An error means that apply is no longer waiting.
                 let _ = snapshot_taken.send(());
@@ -126,7 +128,7 @@ impl StateHasher {
 /// Alternates short work slices with longer pauses.
 struct DutyCyclePacer<F> {
     should_continue: F,
-    since: Instant,
+    slice_started_at: Instant,
 }
 
 /// Throttles a long scan, which calls it between small pieces of work.
@@ -137,13 +139,13 @@ pub(crate) trait Pacer {
 
 impl<F: FnMut() -> bool> Pacer for DutyCyclePacer<F> {
     fn pace(&mut self) -> ControlFlow<()> {
-        let worked = self.since.elapsed();
+        let worked = self.slice_started_at.elapsed();
         if worked >= WORK_SLICE {
             if !(self.should_continue)() {
                 return ControlFlow::Break(());
             }
             std::thread::sleep((worked * PAUSE_FACTOR).min(MAX_PAUSE));
-            self.since = Instant::now();
+            self.slice_started_at = Instant::now();
         }
         ControlFlow::Continue(())
     }

@@ -116,7 +116,7 @@ pub(crate) fn load_status(read: &impl Read) -> Result<AgreementStatus, AbortErro
     } else {
         (stored.row.verified_index, Timestamp(stored.row.verified_ms))
     };
-    Ok(AgreementStatus { round: Some(round), verified, quarantine_reason: None })
+    Ok(AgreementStatus { round: Some(round), last_verified: verified, quarantine_reason: None })
 }
 
 /// Starts a round, or returns a pending round to join instead: one younger than [`ROUND_JOIN_WINDOW_MS`] that the
@@ -142,8 +142,8 @@ pub(crate) fn begin_round(
         reason: reason.to_owned(),
         voters: voters.to_vec(),
         learners: learners.to_vec(),
-        verified_index: previous.verified.0,
-        verified_ms: previous.verified.1.0,
+        verified_index: previous.last_verified.0,
+        verified_ms: previous.last_verified.1.0,
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Rounds>((), row)?;
@@ -217,12 +217,12 @@ mod tests {
         }
         let observed = status_in(&store);
         assert_eq!(observed.round.unwrap().outcome, AgreementOutcome::Agreed);
-        assert_eq!(observed.verified, (first.index, Timestamp(1_000)));
+        assert_eq!(observed.last_verified, (first.index, Timestamp(1_000)));
 
         store.set_now(Timestamp(50_000));
         assert_eq!(start_test_round(&store), None);
         let observed = status_in(&store);
-        assert_eq!(observed.verified, (first.index, Timestamp(1_000)));
+        assert_eq!(observed.last_verified, (first.index, Timestamp(1_000)));
         let second = observed.round.unwrap();
         assert!(second.participants.iter().all(|node| node.hash.is_none()), "old answers count no more");
         assert!(!submit_report(&store, 1, &hash_report(first.index, 7)), "too late for the first");
@@ -231,6 +231,6 @@ mod tests {
         }
         let observed = status_in(&store);
         assert_eq!(observed.round.unwrap().outcome, AgreementOutcome::Minority);
-        assert_eq!(observed.verified.0, first.index);
+        assert_eq!(observed.last_verified.0, first.index);
     }
 }

@@ -179,8 +179,8 @@ impl AgreementTasks {
     async fn check_latest_round(&self) {
         self.metrics.quarantined.set(i64::from(self.cluster.quarantine.is_active()));
         let Some(status) = self.status() else { return };
-        self.metrics.verified_index.set(i64::try_from(status.verified.0).unwrap_or(i64::MAX));
-        self.metrics.verified_time.set(Duration::from_millis(status.verified.1.0).as_secs_f64());
+        self.metrics.verified_index.set(i64::try_from(status.last_verified.0).unwrap_or(i64::MAX));
+        self.metrics.verified_time.set(Duration::from_millis(status.last_verified.1.0).as_secs_f64());
         let Some(round) = status.round else { return };
         let is_mismatch = matches!(round.outcome, AgreementOutcome::Minority | AgreementOutcome::NoMajority);
         if is_mismatch && self.metrics.mismatch.get() == 0 {

@@ -34,13 +34,13 @@ pub struct LogCopy {
     /// The cluster time of the first and last transaction, in ms; `None` if the entries include no transaction.
     pub times_ms: Option<(u64, u64)>,
     /// The entries, as length-prefixed parts.
-    pub plain: Vec<u8>,
+    pub plaintext: Vec<u8>,
 }
 
 /// Returns the cluster time of an entry, in ms.
 pub(crate) fn entry_timestamp(entry: &Entry) -> Option<u64> {
     match &entry.payload {
-        EntryPayload::Normal(proposal) => decode(&proposal.0).map(|entry| entry.stamp_ms),
+        EntryPayload::Normal(proposal) => decode(&proposal.0).map(|entry| entry.timestamp_ms),
         _ => None,
     }
 }
@@ -72,7 +72,7 @@ impl LogCopy {
             last: last.log_id.index,
             term: last.log_id.leader_id.term,
             times_ms,
-            plain,
+            plaintext: plain,
         }))
     }
 }

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BackupLogRetention {
     /// The index of the last entry that is stored safely elsewhere.
-    pub after: u64,
+    pub last_saved_index: u64,
     /// Maximum number of log bytes to retain.
     pub max_bytes: u64,
 }
@@ -12,6 +12,6 @@ pub struct BackupLogRetention {
 impl BackupLogRetention {
     /// Returns whether the entry at `index` may be purged, given that `followed_by` bytes were appended after it.
     pub(crate) const fn allows_purge(self, index: u64, followed_by: u64) -> bool {
-        index <= self.after || followed_by > self.max_bytes
+        index <= self.last_saved_index || followed_by > self.max_bytes
     }
 }

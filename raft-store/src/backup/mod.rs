@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 pub(crate) use log::entry_timestamp;
 pub use log::{LogCopy, LogCopyError};
 pub use log_retention::BackupLogRetention;
-pub use state::{StateCopy, StatePiece};
+pub use state::{StateBatch, StateCopy};
 
 use crate::cluster::Cluster;
 use crate::recovery::INCARNATION_BITS;

@@ -11,11 +11,11 @@ use crate::types::Vote;
 
 /// A batch of records from a copy, as length-prefixed parts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StatePiece {
+pub struct StateBatch {
     /// `state` or `outcomes`.
     pub section: &'static str,
     /// Alternating keys and values.
-    pub plain: Vec<u8>,
+    pub plaintext: Vec<u8>,
 }
 
 /// A copy of the state that is read in pieces. It is a RocksDB checkpoint on disk, deleted when this value is dropped,
@@ -66,7 +66,7 @@ impl StateCopy {
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn next_piece(&mut self) -> io::Result<Option<StatePiece>> {
+    pub fn next_batch(&mut self) -> io::Result<Option<StateBatch>> {
         while let Some(chunk) = self.chunks.next_chunk()? {
             if let Some(Part::Run(run)) = chunk.part {
                 let mut plain = Vec::new();
@@ -75,7 +75,7 @@ impl StateCopy {
                     framing::write_part(&mut plain, &pair.value);
                 }
                 let section = if run.family == STATE_FAMILY { "state" } else { "outcomes" };
-                return Ok(Some(StatePiece { section, plain }));
+                return Ok(Some(StateBatch { section, plaintext: plain }));
             }
         }
         Ok(None)

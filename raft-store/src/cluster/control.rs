@@ -140,7 +140,7 @@ impl ClusterControl for Cluster {
                 supports: if is_local {
                     Some(ClusterLevel::SUPPORTED.0)
                 } else {
-                    peer_info.as_ref().map(|peer_info| peer_info.supports.0)
+                    peer_info.as_ref().map(|peer_info| peer_info.supported_level.0)
                 },
                 version: if is_local {
                     Some(self.version.clone())
@@ -183,7 +183,7 @@ impl ClusterControl for Cluster {
             },
             version: self.version.clone(),
             disk: disk_usage.space,
-            disk_free: disk_usage.free,
+            disk_free: disk_usage.free_bytes,
             fatal_error: self.shared.database.fatal_errors.first().map(|fault| fault.to_string()),
             members: members.collect(),
             health: self.cluster_health(),

@@ -50,7 +50,7 @@ impl HealthReports {
 }
 
 fn to_message(node: u64, report: MemberReport) -> proto::MemberReport {
-    let unanswered = report.unanswered.into_iter();
+    let unanswered = report.missed_calls.into_iter();
     proto::MemberReport {
         node,
         age_ms: u64::try_from(report.age.as_millis()).unwrap_or(u64::MAX),
@@ -73,7 +73,7 @@ fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
         disk: disk_space(report.disk),
         clock_offset_ms: report.clock_offset_ms,
         failure: (!failure.is_empty()).then_some(failure),
-        unanswered: unanswered.map(|missed| (missed.node, missed.calls)).collect(),
+        missed_calls: unanswered.map(|missed| (missed.node, missed.calls)).collect(),
     };
     (report.node, decoded)
 }
@@ -95,7 +95,7 @@ impl Cluster {
             disk: self.disk_monitor.usage().space,
             clock_offset_ms: self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),
             failure: failure.or_else(|| is_stalled().then(|| "its disk does not respond".to_owned())),
-            unanswered: others.filter(|(_, missed)| *missed > 0).collect(),
+            missed_calls: others.filter(|(_, missed)| *missed > 0).collect(),
         }
     }
 

@@ -5,7 +5,6 @@ mod catch_up;
 mod control;
 mod disk_probe;
 mod files;
-mod handover;
 mod health;
 mod join;
 mod join_error;
@@ -17,12 +16,12 @@ mod reachability;
 mod remove;
 mod roles;
 mod rotate;
+mod step_down;
 mod transfer;
 mod upgrade;
 
 pub(crate) use catch_up::{CatchUpTracker, LogRetention, MAX_RETAINED_BYTES};
 pub(crate) use files::NodeFiles;
-pub(crate) use handover::SYNC_STALL_THRESHOLD;
 pub(crate) use health::HealthReports;
 pub(crate) use join::request_join;
 pub(crate) use join_error::JoinClusterError;
@@ -33,6 +32,7 @@ pub(crate) use nodes::{
 };
 pub(crate) use peer_status::PeerDirectory;
 pub(crate) use reachability::Reachability;
+pub(crate) use step_down::SYNC_STALL_THRESHOLD;
 
 use openraft::async_runtime::WatchReceiver;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,13 +43,13 @@ use raft_store_core::cluster::{ClusterError, QueryHandler};
 use raft_store_core::{Mutant, Store, Timestamp};
 
 use crate::agreement::Quarantine;
+use crate::certificate_renewal::PeerCredentials;
 use crate::disk::{DiskMonitor, LogStore, SyncThread};
 use crate::env::SharedEnv;
 use crate::machine::{Raft, SharedState, StateObserver};
 use crate::net::{ChannelPurpose, PeerChannels, PeerGate, RejectedPeerCounter};
 use crate::origin::{ClockOffsets, FreshnessTracker, LeaderReads, Proposer};
 use crate::proto;
-use crate::renewal::PeerCredentials;
 use crate::tasks::TrackedTasks;
 use crate::trust::{ClusterId, ClusterKeyId, KeyringSealer};
 use crate::types::{LogId, PeerNode};

@@ -12,10 +12,10 @@ use raft_store_core::health::SILENCE_TIMEOUT;
 #[derive(Clone)]
 pub(crate) struct PeerHello {
     /// When it was received, in this node's boot time.
-    pub(super) at: Duration,
+    pub(super) received_at: Duration,
     pub(crate) disk: DiskSpace,
     /// The highest cluster level that the peer supports.
-    pub(crate) supports: ClusterLevel,
+    pub(crate) supported_level: ClusterLevel,
     pub(crate) version: String,
     /// The address that the peer reports for itself. Empty for an older version.
     pub(crate) address: String,
@@ -24,9 +24,9 @@ pub(crate) struct PeerHello {
 impl PeerHello {
     pub(super) fn new(at: Duration, disk: u32, supports: u32, version: &str, address: &str) -> Self {
         Self {
-            at,
+            received_at: at,
             disk: disk_space(disk),
-            supports: ClusterLevel(supports),
+            supported_level: ClusterLevel(supports),
             version: version.to_owned(),
             address: address.to_owned(),
         }
@@ -44,12 +44,12 @@ impl PeerDirectory {
 
     /// Returns a peer's information, if it was received recently.
     pub(crate) fn get_recent(&self, node: u64, now: Duration) -> Option<PeerHello> {
-        self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.at) < SILENCE_TIMEOUT).cloned()
+        self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.received_at) < SILENCE_TIMEOUT).cloned()
     }
 
     /// Returns a peer's information, if it was received at or after the given boot time.
     pub(crate) fn get_since(&self, node: u64, then: Duration) -> Option<PeerHello> {
-        self.0.lock().get(&node).filter(|heard| heard.at >= then).cloned()
+        self.0.lock().get(&node).filter(|heard| heard.received_at >= then).cloned()
     }
 
     /// Returns a peer's disk state, if the peer was heard from recently.

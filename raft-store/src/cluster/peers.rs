@@ -8,7 +8,7 @@ use raft_store_core::ClusterLevel;
 use super::Cluster;
 use super::peer_status::PeerHello;
 use crate::convert::log_id_to_proto;
-use crate::fault::FatalError;
+use crate::fatal_error::FatalError;
 use crate::proto;
 
 /// How long to wait for a peer's response.

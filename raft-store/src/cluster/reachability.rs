@@ -19,14 +19,14 @@ use crate::types::Vote;
 /// How long to wait for a member to report the leader.
 const LEADER_QUERY_TIMEOUT: Duration = Duration::from_millis(800);
 /// How long a follower's complaint stays valid.
-const COMPLAINT_TTL: Duration = Duration::from_secs(1);
+const UNREACHABLE_REPORT_TTL: Duration = Duration::from_secs(1);
 
 /// Consecutive calls that a member did not respond to.
 struct MissedCalls {
     count: u32,
     /// When the first and the last of them were sent, in boot time.
-    first: Duration,
-    last: Duration,
+    first_sent_at: Duration,
+    last_sent_at: Duration,
 }
 
 /// This node's view of the connectivity between itself and the other members.
@@ -35,7 +35,7 @@ pub(crate) struct Reachability {
     /// The consecutive calls that each member did not respond to.
     missed: Mutex<BTreeMap<u64, MissedCalls>>,
     /// When each follower last reported that it cannot reach this leader, in boot time.
-    complaints: Mutex<BTreeMap<u64, Duration>>,
+    unreachable_reports: Mutex<BTreeMap<u64, Duration>>,
 }
 
 impl Reachability {
@@ -45,9 +45,9 @@ impl Reachability {
         if responded {
             missed.remove(&node);
         } else {
-            let calls = missed.entry(node).or_insert(MissedCalls { count: 0, first: sent, last: sent });
+            let calls = missed.entry(node).or_insert(MissedCalls { count: 0, first_sent_at: sent, last_sent_at: sent });
             calls.count = calls.count.saturating_add(1);
-            calls.last = calls.last.max(sent);
+            calls.last_sent_at = calls.last_sent_at.max(sent);
         }
     }
 
@@ -60,7 +60,8 @@ impl Reachability {
     /// startup and during a membership change, so at most one call per second counts.
     pub(crate) fn silent_seconds(&self, node: u64) -> u32 {
         self.missed.lock().get(&node).map_or(0, |calls| {
-            let rounded = (calls.last.saturating_sub(calls.first) + Duration::from_millis(500)).as_secs();
+            let rounded =
+                (calls.last_sent_at.saturating_sub(calls.first_sent_at) + Duration::from_millis(500)).as_secs();
             calls.count.min(u32::try_from(rounded + 1).unwrap_or(u32::MAX))
         })
     }
@@ -72,7 +73,7 @@ impl Reachability {
 
     /// Records whether a follower's heartbeat response said that it cannot reach this leader.
     pub(crate) fn record_follower_report(&self, by: u64, now: Duration, is_unreachable: bool) {
-        let mut complaints = self.complaints.lock();
+        let mut complaints = self.unreachable_reports.lock();
         if is_unreachable {
             complaints.insert(by, now);
         } else if complaints.contains_key(&by) {
@@ -82,8 +83,9 @@ impl Reachability {
 
     /// Returns whether so many voters cannot reach this leader that the rest, including the leader, are not a quorum.
     fn is_unreachable_by_quorum(&self, voters: &[u64], now: Duration) -> bool {
-        let complaints = self.complaints.lock();
-        let complains = |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < COMPLAINT_TTL);
+        let complaints = self.unreachable_reports.lock();
+        let complains =
+            |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < UNREACHABLE_REPORT_TTL);
         let complaining = voters.iter().filter(complains).count();
         complaining > 0 && voters.len() - complaining <= voters.len() / 2
     }
@@ -137,7 +139,7 @@ mod tests {
             for by in by {
                 reach.record_follower_report(*by, now, true);
             }
-            let later = reach.is_unreachable_by_quorum(voters, now + COMPLAINT_TTL);
+            let later = reach.is_unreachable_by_quorum(voters, now + UNREACHABLE_REPORT_TTL);
             assert!(!later, "there is no recent complaint");
             reach.is_unreachable_by_quorum(voters, now)
         };

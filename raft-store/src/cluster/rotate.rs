@@ -11,8 +11,8 @@ use tonic::Status;
 use zeroize::Zeroizing;
 
 use super::{Cluster, nodes};
+use crate::certificate_renewal::PeerCredentials;
 use crate::proto;
-use crate::renewal::PeerCredentials;
 use crate::trust::keyring::{self, DataKey};
 use crate::trust::rotation::{self, ConfirmationRow, RotationRow, RotationTarget};
 use crate::trust::{CaPin, ClusterCa, ClusterKey, RecoveryBundle, cluster_record, earlier_keys};
@@ -31,7 +31,7 @@ pub(super) type RecoveryBundleText = Zeroizing<String>;
 
 /// The rotations recorded in the replicated state.
 struct RotationState {
-    trusted: Vec<CertificateDer<'static>>,
+    trusted_cas: Vec<CertificateDer<'static>>,
     key: Option<RotationRow>,
     ca: Option<RotationRow>,
     confirmation: ConfirmationRow,
@@ -62,7 +62,14 @@ impl RotationState {
             _ => false,
         };
         let recorded = rotation::load_confirmation(view, node)?;
-        Ok(Self { trusted: rotation::trusted_cas(view)?, key, ca, confirmation: recorded, ready, needs_reseal: reseal })
+        Ok(Self {
+            trusted_cas: rotation::trusted_cas(view)?,
+            key,
+            ca,
+            confirmation: recorded,
+            ready,
+            needs_reseal: reseal,
+        })
     }
 
     const fn is_rotating(&self) -> bool {
@@ -74,7 +81,7 @@ impl RotationState {
 pub(super) struct RotationMaterial {
     /// The current cluster key.
     current_key: Arc<ClusterKey>,
-    key: ClusterKey,
+    new_key: ClusterKey,
     /// The key of an unfinished rotation that this one supersedes. Nodes that already had it have sealed backups with
     /// it.
     abandoned_key: Option<ClusterKey>,
@@ -104,10 +111,10 @@ impl Cluster {
     /// whether there is anything to do. If so, a linearizable read decides what, because a replica that is catching up
     /// still shows old rotations.
     pub(crate) async fn sync_trust(&self, credentials: &PeerCredentials) {
-        let Some(local) = self.local_rotation_state().filter(|state| !state.trusted.is_empty()) else { return };
+        let Some(local) = self.local_rotation_state().filter(|state| !state.trusted_cas.is_empty()) else { return };
         let idle = !local.is_rotating()
             && !local.needs_reseal
-            && credentials.tls.trusts_exactly(&local.trusted)
+            && credentials.tls.trusts_exactly(&local.trusted_cas)
             && !self.files.has_next_key();
         if idle {
             return;
@@ -117,7 +124,7 @@ impl Cluster {
             RotationState::load(view, self.node, self.sealer.sealing_key_id())
         });
         let Ok(state) = read.await.map(|done| done.value) else { return };
-        if state.trusted.is_empty() {
+        if state.trusted_cas.is_empty() {
             return;
         }
         if let Err(error) = tokio::task::block_in_place(|| self.sync_cas(credentials, &state)) {
@@ -138,13 +145,13 @@ impl Cluster {
     /// it.
     fn sync_cas(&self, credentials: &PeerCredentials, state: &RotationState) -> Result<(), Box<dyn std::error::Error>> {
         let tls = &credentials.tls;
-        if !tls.trusts_exactly(&state.trusted) {
-            self.files.store_cas(&state.trusted)?;
-            tls.set_trusted_cas(&state.trusted)?;
-            tracing::info!(authorities = state.trusted.len(), "the trusted CAs have changed");
+        if !tls.trusts_exactly(&state.trusted_cas) {
+            self.files.store_cas(&state.trusted_cas)?;
+            tls.set_trusted_cas(&state.trusted_cas)?;
+            tracing::info!(authorities = state.trusted_cas.len(), "the trusted CAs have changed");
         }
         if state.ca.as_ref().is_some_and(|row| row.is_issuing)
-            && state.trusted.first().and_then(CaPin::from_certificate) != tls.issuer_pin()
+            && state.trusted_cas.first().and_then(CaPin::from_certificate) != tls.issuer_pin()
         {
             credentials.renew(self.corrected_wall_time())?;
             tracing::info!("the peer certificate was renewed from the new CA");
@@ -166,7 +173,7 @@ impl Cluster {
             }
             return Ok(());
         };
-        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
+        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key_id.as_slice();
         if state.ca.is_some() || current_key.is_some_and(|current_key| is_new_key(&current_key)) {
             return Ok(());
         }
@@ -193,10 +200,10 @@ impl Cluster {
     async fn fetch_key(&self, row: &RotationRow) -> Option<ClusterKey> {
         let mut members = self.members();
         members.retain(|(id, _)| *id != self.node);
-        members.sort_by_key(|(id, _)| *id != row.holder);
+        members.sort_by_key(|(id, _)| *id != row.key_holder_node);
         for (id, peer) in members {
             let mut client = self.client(id, &peer.address);
-            let request = proto::ClusterKeyRequest { id: row.cluster_key.clone() };
+            let request = proto::ClusterKeyRequest { id: row.cluster_key_id.clone() };
             let response = tokio::time::timeout(KEY_FETCH_TIMEOUT, client.cluster_key(request)).await;
             if let Ok(Ok(response)) = response {
                 let bytes = Zeroizing::new(response.into_inner().key);
@@ -212,7 +219,7 @@ impl Cluster {
         request: &proto::ClusterKeyRequest,
     ) -> Result<proto::ClusterKeyResponse, Status> {
         let state = self.local_rotation_state().ok_or_else(|| Status::unavailable("the state cannot be read"))?;
-        let rotating = state.key.is_some_and(|row| row.cluster_key == request.id) && state.ca.is_none();
+        let rotating = state.key.is_some_and(|row| row.cluster_key_id == request.id) && state.ca.is_none();
         if !rotating {
             return Err(Status::failed_precondition("that key is not being distributed now"));
         }
@@ -307,10 +314,17 @@ impl Cluster {
         let (mut previous_keys, wrappings, running) = read.await?.value;
         let wrappings = wrappings.map_err(rotation_error)?;
         if !with_key {
-            return Ok(RotationMaterial { current_key, key, abandoned_key: None, previous_keys, wrappings, ca });
+            return Ok(RotationMaterial {
+                current_key,
+                new_key: key,
+                abandoned_key: None,
+                previous_keys,
+                wrappings,
+                ca,
+            });
         }
         let abandoned_key = match running {
-            Some(row) if row.cluster_key != current_key.id().0 => self.find_rotation_key(&row).await,
+            Some(row) if row.cluster_key_id != current_key.id().0 => self.find_rotation_key(&row).await,
             _ => None,
         };
         let replaced: Vec<ClusterKey> = std::iter::once(&*current_key).chain(&abandoned_key).cloned().collect();
@@ -320,12 +334,12 @@ impl Cluster {
         // This can run on the caller's runtime, and must not write after the shutdown has unlocked the data directory.
         let stored = self.tasks.run(async { tokio::task::block_in_place(|| self.files.store_next_key(&key)) });
         stored.await.ok_or(StoreError::Stopped)?.map_err(rotation_error)?;
-        Ok(RotationMaterial { current_key, key, abandoned_key, previous_keys, wrappings, ca })
+        Ok(RotationMaterial { current_key, new_key: key, abandoned_key, previous_keys, wrappings, ca })
     }
 
     /// Returns the new key of a rotation, from this node's files or from another member.
     async fn find_rotation_key(&self, row: &RotationRow) -> Option<ClusterKey> {
-        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
+        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key_id.as_slice();
         let stored =
             tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(is_new_key);
         if stored.is_some() { stored } else { self.fetch_key(row).await.filter(is_new_key) }
@@ -340,7 +354,7 @@ impl Cluster {
         if let Some(key) = &material.abandoned_key {
             earlier_keys::archive(tx, key)?;
         }
-        rotation::begin_key_rotation(tx, &material.current_key, material.key.id(), self.node, &material.wrappings)
+        rotation::begin_key_rotation(tx, &material.current_key, material.new_key.id(), self.node, &material.wrappings)
     }
 
     /// Starts rotations of both the CA and the cluster key, as part of a larger transaction.
@@ -357,7 +371,7 @@ impl Cluster {
     }
 
     pub(super) fn build_recovery_bundle(&self, material: RotationMaterial) -> Result<RecoveryBundleText, ClusterError> {
-        let RotationMaterial { key: cluster_key, previous_keys, ca, .. } = material;
+        let RotationMaterial { new_key: cluster_key, previous_keys, ca, .. } = material;
         let created = self.shared.clock.now();
         RecoveryBundle { cluster: self.id, created, cluster_key, earlier_keys: previous_keys, ca }
             .to_text()

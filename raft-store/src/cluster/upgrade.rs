@@ -30,9 +30,9 @@ impl Cluster {
                 ));
                 continue;
             };
-            possible = possible.min(info.supports);
-            if info.supports < newest {
-                let (version, supports) = (info.version, info.supports);
+            possible = possible.min(info.supported_level);
+            if info.supported_level < newest {
+                let (version, supports) = (info.version, info.supported_level);
                 blockers.push(format!(
                     "node {node} has version {version}, which supports level {supports}: install {} there",
                     self.version

@@ -13,7 +13,7 @@ use super::local_volume::LocalVolume;
 use super::record_cache::{RECORD_CACHE_BYTES, RecordCache, RecordCacheStats};
 use super::rocks::RocksEngine;
 use super::sentinel;
-use crate::fault::FatalErrorSink;
+use crate::fatal_error::FatalErrorSink;
 
 /// The column family for the vote, the purged log ID, the current generation and this node's identity.
 pub(crate) const META_FAMILY: &str = "meta";

@@ -11,7 +11,7 @@ use raft_store_core::{Keyspace, KvError, ReadKv, Revision, TableId};
 use super::database::{CachedPosition, Database, Generation};
 use super::engine::{EngineSnapshot, FamilySlot, PairIter, RawPair};
 use super::record_cache::{RecordCache, RecordCacheStats};
-use crate::fault::FatalErrorSink;
+use crate::fatal_error::FatalErrorSink;
 
 /// A consistent view of the column families of one generation.
 pub(crate) struct StateView<'a> {

@@ -50,7 +50,7 @@ pub(crate) struct LogStore {
     sync: Arc<SyncThread>,
     bounds: Arc<Mutex<LogBounds>>,
     /// Bytes appended since startup, for the snapshot policy.
-    appended: Arc<AtomicU64>,
+    appended_bytes: Arc<AtomicU64>,
     sentinel: Option<Arc<Sentinel>>,
 }
 
@@ -63,7 +63,13 @@ impl LogStore {
         let purged = read_log_id(&database, "purged")?;
         let last = read_last_log_id(&database)?;
         let log_bounds = LogBounds { last: last.max(purged), purged, cache: EntryCache::default() };
-        Ok(Self { database, sync, bounds: Arc::new(Mutex::new(log_bounds)), appended: Arc::default(), sentinel: None })
+        Ok(Self {
+            database,
+            sync,
+            bounds: Arc::new(Mutex::new(log_bounds)),
+            appended_bytes: Arc::default(),
+            sentinel: None,
+        })
     }
 
     /// Reads the generation, vote and last log ID from the database, for comparison with the sentinel.
@@ -72,7 +78,11 @@ impl LogStore {
     /// When the database cannot be read.
     pub(crate) fn read_stored_state(database: &Database) -> io::Result<StoredRaftState> {
         let last = read_last_log_id(database)?.max(read_log_id(database, "purged")?);
-        Ok(StoredRaftState { generation: database.generation.load().number, vote: read_vote(database)?, last })
+        Ok(StoredRaftState {
+            generation: database.generation.load().number,
+            vote: read_vote(database)?,
+            last_log_id: last,
+        })
     }
 
     /// Attaches a sentinel, which records each vote before the response is sent, and how far the log is synced.
@@ -128,7 +138,7 @@ impl LogStore {
     /// Returns the number of entry bytes appended by this process.
     #[must_use]
     pub(crate) fn appended_bytes(&self) -> u64 {
-        self.appended.load(Ordering::Relaxed)
+        self.appended_bytes.load(Ordering::Relaxed)
     }
 
     /// Returns the lowest index that has not been purged.
@@ -292,7 +302,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             batch.put(FamilySlot::First, &entry.log_id.index.to_be_bytes(), &record);
             written.push((entry, record.len()));
         }
-        self.appended.fetch_add(batch.size_bytes() as u64, Ordering::Relaxed);
+        self.appended_bytes.fetch_add(batch.size_bytes() as u64, Ordering::Relaxed);
         batch.commit(false)?;
         if let Some((entry, _)) = written.last() {
             let mut log_bounds = self.bounds.lock();

@@ -73,7 +73,7 @@ fn entry(term: u64, index: u64) -> Entry {
         deadline_ms: 1_000_000,
         level: 1,
         mutations: vec![wire::Mutation { kind: Some(put) }],
-        stamp_ms: 1_000 + index,
+        timestamp_ms: 1_000 + index,
         origin: 1,
         ..wire::TxEntry::default()
     };
@@ -136,7 +136,7 @@ async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
     let mut disk = TestStorage::open(dir.path()).unwrap();
     let state = disk.state().await;
     assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(id(1, 100)), Some(id(1, 100))));
-    assert_eq!(LogStore::read_stored_state(&disk.database).unwrap().last, Some(id(1, 100)));
+    assert_eq!(LogStore::read_stored_state(&disk.database).unwrap().last_log_id, Some(id(1, 100)));
     assert_eq!(disk.entries().await, []);
     disk.append(1, 101, 103).await;
     disk.log.purge(id(1, 102)).await.unwrap();

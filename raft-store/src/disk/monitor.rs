@@ -89,9 +89,9 @@ impl Thresholds {
 pub(crate) struct DiskUsage {
     pub(crate) space: DiskSpace,
     /// Free bytes, excluding the reserve.
-    pub(crate) free: u64,
+    pub(crate) free_bytes: u64,
     /// Whether the ballast file exists.
-    pub(crate) reserved: bool,
+    pub(crate) has_ballast: bool,
 }
 
 /// Monitors free space on the disk of a data directory.
@@ -113,7 +113,7 @@ impl DiskMonitor {
     /// # Errors
     /// When the directory's file system cannot be queried.
     pub(crate) fn open(dir: &Path, watermarks: Watermarks) -> io::Result<Self> {
-        let usage = Mutex::new(DiskUsage { reserved: dir.join(BALLAST_FILE).exists(), ..DiskUsage::default() });
+        let usage = Mutex::new(DiskUsage { has_ballast: dir.join(BALLAST_FILE).exists(), ..DiskUsage::default() });
         let space = Self { data_dir: Some(dir.to_owned()), watermarks, usage };
         space.refresh()?;
         Ok(space)
@@ -146,16 +146,16 @@ impl DiskMonitor {
         let Some(dir) = &self.data_dir else { return Ok(before) };
         let (disk, available) = total_and_available_bytes(dir)?;
         let thresholds = Thresholds::for_disk(disk, &self.watermarks);
-        let free = if before.reserved { available } else { available.saturating_sub(thresholds.reserve) };
+        let free = if before.has_ballast { available } else { available.saturating_sub(thresholds.reserve) };
         let space = thresholds.next_state(before.space, free);
-        let mut reserved = before.reserved;
+        let mut reserved = before.has_ballast;
         if space == DiskSpace::Exhausted && reserved {
             fs::remove_file(dir.join(BALLAST_FILE))?;
             reserved = false;
         } else if !reserved && thresholds.reserve > 0 && thresholds.can_reserve(free) {
             reserved = allocate_ballast(dir, thresholds.reserve);
         }
-        let usage = DiskUsage { space, free, reserved };
+        let usage = DiskUsage { space, free_bytes: free, has_ballast: reserved };
         *self.usage.lock() = usage;
         if space != before.space {
             log_state_change(space, free);
@@ -230,14 +230,14 @@ mod tests {
         let roomy = Watermarks { soft_bytes: 2, hard_bytes: 1, reserve_bytes: 8192, ..Watermarks::default() };
         let space = DiskMonitor::open(dir.path(), roomy).unwrap();
         assert_eq!(fs::metadata(&ballast).unwrap().len(), 8192);
-        assert_eq!((space.usage().space, space.usage().reserved), (DiskSpace::Ample, true));
+        assert_eq!((space.usage().space, space.usage().has_ballast), (DiskSpace::Ample, true));
 
         let full = Watermarks { hard_percent: 100, hard_bytes: u64::MAX, ..roomy };
         let space = DiskMonitor::open(dir.path(), full).unwrap();
-        assert_eq!((space.usage().space, space.usage().reserved), (DiskSpace::Exhausted, false));
+        assert_eq!((space.usage().space, space.usage().has_ballast), (DiskSpace::Exhausted, false));
         assert!(!ballast.exists());
 
         let space = DiskMonitor::open(dir.path(), roomy).unwrap();
-        assert!(space.usage().reserved && ballast.exists());
+        assert!(space.usage().has_ballast && ballast.exists());
     }
 }

@@ -47,7 +47,7 @@ struct SentinelRecord {
     #[prost(message, optional, tag = "5")]
     vote: Option<proto::Vote>,
     #[prost(message, optional, tag = "6")]
-    last: Option<proto::LogId>,
+    last_log_id: Option<proto::LogId>,
     /// The reason this node must not serve with this data again; empty if there is none.
     #[prost(string, tag = "7")]
     fatal_error: String,
@@ -107,7 +107,7 @@ pub enum SentinelError {
 pub(crate) struct StoredRaftState {
     pub(crate) generation: u64,
     pub(crate) vote: Option<Vote>,
-    pub(crate) last: Option<LogId>,
+    pub(crate) last_log_id: Option<LogId>,
 }
 
 /// A log position to record once a sync that starts after the mark was taken has completed.
@@ -115,7 +115,7 @@ pub(crate) struct StoredRaftState {
 pub(crate) struct SyncMark {
     /// The value of [`Sentinel::change_count`] when the mark was taken.
     change_count: u64,
-    last: Option<LogId>,
+    last_log_id: Option<LogId>,
     generation: u64,
     synced: Option<WalPosition>,
 }
@@ -271,7 +271,7 @@ impl Sentinel {
 
     /// Returns the index of the last log entry recorded in a directory's sentinel, if any.
     pub(crate) fn last_index(dir: &Path) -> Option<u64> {
-        Some(optional_log_id_from_proto(read_latest_record(dir)?.last).ok()??.index)
+        Some(optional_log_id_from_proto(read_latest_record(dir)?.last_log_id).ok()??.index)
     }
 
     /// Verifies the database's state against the sentinel.
@@ -331,13 +331,14 @@ impl Sentinel {
     /// after the change count is read.
     pub(crate) fn begin_sync(&self, generation: u64, last: impl FnOnce() -> Option<LogId>) -> Option<SyncMark> {
         let change_count = self.change_count.load(Ordering::SeqCst);
-        change_count.is_multiple_of(2).then(|| SyncMark { change_count, last: last(), generation, synced: None })
+        change_count.is_multiple_of(2).then(|| SyncMark { change_count, last_log_id: last(), generation, synced: None })
     }
 
     /// Returns whether recording the mark would change anything, as far as that is known without waiting for the disk.
     pub(crate) fn has_changed(&self, mark: &SyncMark) -> bool {
         let Some(locked) = self.file.try_lock() else { return false };
-        locked.record.last != mark.last.as_ref().map(log_id_to_proto) || locked.record.generation != mark.generation
+        locked.record.last_log_id != mark.last_log_id.as_ref().map(log_id_to_proto)
+            || locked.record.generation != mark.generation
     }
 
     /// Records that the sync has completed. Writes nothing if the position is unchanged, or if the log was truncated in
@@ -350,9 +351,9 @@ impl Sentinel {
         if self.change_count.load(Ordering::SeqCst) != mark.change_count {
             return Ok(());
         }
-        let last = mark.last.as_ref().map(log_id_to_proto);
+        let last = mark.last_log_id.as_ref().map(log_id_to_proto);
         let synced = mark.synced.or(locked.record.synced);
-        let record = SentinelRecord { last, generation: mark.generation, synced, ..locked.record.clone() };
+        let record = SentinelRecord { last_log_id: last, generation: mark.generation, synced, ..locked.record.clone() };
         if record == locked.record { Ok(()) } else { locked.write(record) }
     }
 
@@ -372,9 +373,9 @@ impl Sentinel {
     pub(crate) fn begin_truncation(&self, last: Option<LogId>) -> io::Result<LogChangeGuard<'_>> {
         let guard = self.begin_log_change();
         let mut locked = self.file.lock();
-        let recorded = optional_log_id_from_proto(locked.record.last)?;
+        let recorded = optional_log_id_from_proto(locked.record.last_log_id)?;
         if recorded > last {
-            let record = SentinelRecord { last: last.as_ref().map(log_id_to_proto), ..locked.record.clone() };
+            let record = SentinelRecord { last_log_id: last.as_ref().map(log_id_to_proto), ..locked.record.clone() };
             locked.write(record)?;
         }
         drop(locked);
@@ -396,7 +397,7 @@ impl Sentinel {
 /// Describes the data that the database has lost, if any.
 fn describe_loss(record: &SentinelRecord, stored_state: &StoredRaftState) -> Option<String> {
     let vote = record.vote.map(|vote| vote_from_proto(Some(vote)));
-    let last = optional_log_id_from_proto(record.last);
+    let last = optional_log_id_from_proto(record.last_log_id);
     let (Ok(vote), Ok(last)) = (vote.transpose(), last) else {
         return Some("its record cannot be read".to_owned());
     };
@@ -407,9 +408,9 @@ fn describe_loss(record: &SentinelRecord, stored_state: &StoredRaftState) -> Opt
         return Some(format!("vote {recorded} was promised, {stored} is stored"));
     }
     if let Some(recorded) = last
-        && stored_state.last.is_none_or(|stored| stored < recorded)
+        && stored_state.last_log_id.is_none_or(|stored| stored < recorded)
     {
-        let stored = stored_state.last.map_or_else(|| "nothing".to_owned(), |stored| stored.to_string());
+        let stored = stored_state.last_log_id.map_or_else(|| "nothing".to_owned(), |stored| stored.to_string());
         return Some(format!("log entry {recorded} was flushed, the log ends with {stored}"));
     }
     (stored_state.generation < record.generation)

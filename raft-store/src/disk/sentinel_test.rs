@@ -15,7 +15,7 @@ fn vote(term: u64, committed: bool) -> Vote {
 }
 
 fn stored_state(term: u64, last: LogId) -> StoredRaftState {
-    StoredRaftState { generation: 1, vote: Some(vote(term, true)), last: Some(last) }
+    StoredRaftState { generation: 1, vote: Some(vote(term, true)), last_log_id: Some(last) }
 }
 
 /// Creates a sentinel that has recorded a vote and a synced log ID.
@@ -44,8 +44,8 @@ fn database_at_or_ahead_of_the_sentinel_is_accepted() {
     let (dir, stored) = populated_sentinel();
     open_and_verify(&dir, &stored).unwrap();
     open_and_verify(&dir, &StoredRaftState { vote: Some(vote(5, false)), ..stored.clone() }).unwrap();
-    open_and_verify(&dir, &StoredRaftState { last: Some(log_id(4, 101)), ..stored.clone() }).unwrap();
-    open_and_verify(&dir, &StoredRaftState { last: Some(log_id(5, 99)), ..stored.clone() }).unwrap();
+    open_and_verify(&dir, &StoredRaftState { last_log_id: Some(log_id(4, 101)), ..stored.clone() }).unwrap();
+    open_and_verify(&dir, &StoredRaftState { last_log_id: Some(log_id(5, 99)), ..stored.clone() }).unwrap();
     open_and_verify(&dir, &StoredRaftState { generation: 2, ..stored }).unwrap();
 }
 
@@ -56,9 +56,9 @@ fn database_behind_the_sentinel_is_rejected_and_the_loss_is_reported() {
         (StoredRaftState { vote: None, ..stored.clone() }, "none is stored"),
         (StoredRaftState { vote: Some(vote(3, true)), ..stored.clone() }, "was promised"),
         (StoredRaftState { vote: Some(vote(4, false)), ..stored.clone() }, "was promised"),
-        (StoredRaftState { last: None, ..stored.clone() }, "the log ends with nothing"),
-        (StoredRaftState { last: Some(log_id(4, 99)), ..stored.clone() }, "was flushed"),
-        (StoredRaftState { last: Some(log_id(3, 200)), ..stored.clone() }, "was flushed"),
+        (StoredRaftState { last_log_id: None, ..stored.clone() }, "the log ends with nothing"),
+        (StoredRaftState { last_log_id: Some(log_id(4, 99)), ..stored.clone() }, "was flushed"),
+        (StoredRaftState { last_log_id: Some(log_id(3, 200)), ..stored.clone() }, "was flushed"),
         (StoredRaftState { generation: 0, ..stored.clone() }, "generation 1"),
     ] {
         let error = open_and_verify(&dir, &behind).unwrap_err().to_string();
@@ -115,7 +115,7 @@ fn truncation_lowers_the_recorded_log_id_first() {
     assert!(sentinel.begin_sync(1, || Some(log_id(4, 100))).is_none(), "no mark while the end changes");
     // After a crash here, the log is either unchanged or truncated. Both are accepted.
     open_and_verify(&dir, &stored).unwrap();
-    let cut = StoredRaftState { last: Some(log_id(3, 90)), ..stored };
+    let cut = StoredRaftState { last_log_id: Some(log_id(3, 90)), ..stored };
     open_and_verify(&dir, &cut).unwrap();
     drop(guard);
     // A sync that started earlier completes now, but the entries that it covered are gone.

@@ -87,7 +87,7 @@ impl SyncStats {
 
 /// A waiter and its arrival time, in the units of [`SyncStats::oldest_waiter_ms`].
 struct QueuedWaiter {
-    since: u64,
+    queued_at_ms: u64,
     waiter: SyncWaiter,
 }
 
@@ -150,7 +150,7 @@ impl SyncThread {
         let since = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX) + 1;
         let _ = self.stats.oldest_waiter_ms.compare_exchange(0, since, Ordering::Relaxed, Ordering::Relaxed);
         let queue = self.queue.lock();
-        let sent = queue.as_ref().map(|queue| queue.send(QueuedWaiter { since, waiter }));
+        let sent = queue.as_ref().map(|queue| queue.send(QueuedWaiter { queued_at_ms: since, waiter }));
         match sent {
             Some(Ok(())) => Ok(()),
             _ => Err(io::Error::other("the sync thread has stopped")),
@@ -207,7 +207,7 @@ fn drain_waiters(
     stats: &SyncStats,
 ) -> Vec<SyncWaiter> {
     // Requests that arrived during the last sync have been waiting since then.
-    stats.oldest_waiter_ms.store(first.since, Ordering::Relaxed);
+    stats.oldest_waiter_ms.store(first.queued_at_ms, Ordering::Relaxed);
     let mut waiters = vec![first.waiter];
     waiters.extend(std::iter::from_fn(|| queue.try_recv().ok()).map(|queued| queued.waiter));
     waiters

@@ -18,7 +18,7 @@ use super::{ApplyProgress, SharedState};
 use crate::agreement::{StateHasher, is_round_start};
 use crate::convert::{log_id_to_proto, stored_membership_to_proto};
 use crate::disk::StateView;
-use crate::fault::FatalError;
+use crate::fatal_error::FatalError;
 use crate::types::{self, Entry, StoredMembership, TypeConfig};
 
 /// Maximum number of entries written in one batch.

@@ -91,7 +91,7 @@ fn entry(index: u64, guards: &[TestGuard], changes: &[TestMutation]) -> Entry {
         level: 1,
         guards: guards.map(|kind| wire::Guard { kind: Some(kind) }).collect(),
         mutations: mutations.map(|kind| wire::Mutation { kind: Some(kind) }).collect(),
-        stamp_ms: 1_000 + index,
+        timestamp_ms: 1_000 + index,
         origin: 1,
         ..wire::TxEntry::default()
     };

@@ -69,7 +69,7 @@ fn entry(index: u64) -> Entry {
         deadline_ms: 10_000,
         level: 1,
         mutations: vec![wire::Mutation { kind: Some(put) }],
-        stamp_ms: 1_000 + index,
+        timestamp_ms: 1_000 + index,
         origin: 1,
         ..wire::TxEntry::default()
     };

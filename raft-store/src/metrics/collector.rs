@@ -234,9 +234,9 @@ impl StoreCollector {
             self.rocksdb.with_label_values(&[label]).set(i64::try_from(value).unwrap_or(i64::MAX));
         }
         let usage = cluster.disk_monitor.usage();
-        self.disk_free.with_label_values(&["data"]).set(i64::try_from(usage.free).unwrap_or(i64::MAX));
+        self.disk_free.with_label_values(&["data"]).set(i64::try_from(usage.free_bytes).unwrap_or(i64::MAX));
         self.set("woad_disk_space", usage.space as u64);
-        self.set("woad_disk_reserved", i64::from(usage.reserved));
+        self.set("woad_disk_reserved", i64::from(usage.has_ballast));
         self.set("woad_fault", i64::from(cluster.shared.database.fatal_errors.first().is_some()));
     }
 

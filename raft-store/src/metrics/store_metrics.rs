@@ -20,12 +20,12 @@ fn table_label(table: Option<u16>) -> String {
 #[derive(Clone)]
 pub struct StoreMetrics {
     proposals: IntCounter,
-    commit: Histogram,
+    commit_latency: Histogram,
     guards: Histogram,
     mutations: Histogram,
     conflicts: IntCounterVec,
-    exhausted: IntCounterVec,
-    unknown: IntCounter,
+    retries_exhausted: IntCounterVec,
+    unknown_outcomes: IntCounter,
     read_index: Histogram,
     read_index_failed: IntCounter,
     read_index_rounds: IntCounter,
@@ -47,7 +47,7 @@ impl StoreMetrics {
     pub fn new() -> prometheus::Result<Self> {
         Ok(Self {
             proposals: IntCounter::new("woad_proposals_total", "Attempts sent to the leader.")?,
-            commit: histogram(
+            commit_latency: histogram(
                 "woad_commit_seconds",
                 "Time from the first send of an attempt until its outcome is applied on this node.",
                 &LATENCY_BUCKETS,
@@ -61,14 +61,14 @@ impl StoreMetrics {
                 ),
                 &["table"],
             )?,
-            exhausted: IntCounterVec::new(
+            retries_exhausted: IntCounterVec::new(
                 Opts::new(
                     "woad_transaction_exhausted_total",
                     "Transactions abandoned after too many attempts, by table, index or set ID of the last conflict.",
                 ),
                 &["table"],
             )?,
-            unknown: IntCounter::new(
+            unknown_outcomes: IntCounter::new(
                 "woad_transaction_unknown_total",
                 "Transactions whose outcome was still unknown at their deadline.",
             )?,
@@ -109,7 +109,7 @@ impl StoreMetrics {
     }
 
     pub(crate) fn record_commit_latency(&self, duration: Duration) {
-        self.commit.observe(duration.as_secs_f64());
+        self.commit_latency.observe(duration.as_secs_f64());
     }
 
     pub(crate) fn record_conflict(&self, table: Option<u16>) {
@@ -117,11 +117,11 @@ impl StoreMetrics {
     }
 
     pub(crate) fn record_retries_exhausted(&self, table: Option<u16>) {
-        self.exhausted.with_label_values(&[&table_label(table)]).inc();
+        self.retries_exhausted.with_label_values(&[&table_label(table)]).inc();
     }
 
     pub(crate) fn record_unknown_outcome(&self) {
-        self.unknown.inc();
+        self.unknown_outcomes.inc();
     }
 
     /// Counts a `ReadIndex` request to the leader, which all waiting reads share.
@@ -154,12 +154,12 @@ impl StoreMetrics {
             self.member_connections.collectors().into_iter().chain(self.anonymous_connections.collectors());
         let mut collectors: Vec<Box<dyn Collector>> = vec![
             Box::new(self.proposals.clone()),
-            Box::new(self.commit.clone()),
+            Box::new(self.commit_latency.clone()),
             Box::new(self.guards.clone()),
             Box::new(self.mutations.clone()),
             Box::new(self.conflicts.clone()),
-            Box::new(self.exhausted.clone()),
-            Box::new(self.unknown.clone()),
+            Box::new(self.retries_exhausted.clone()),
+            Box::new(self.unknown_outcomes.clone()),
             Box::new(self.read_index.clone()),
             Box::new(self.read_index_failed.clone()),
             Box::new(self.read_index_rounds.clone()),

@@ -20,7 +20,7 @@ const VOTE_HEADER: &str = "woad-vote-bin";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LogAnnouncement {
     /// The last entry of the member's log, or of the snapshot that it has just installed.
-    pub(super) last: Option<LogId>,
+    pub(super) last_log_id: Option<LogId>,
     /// The member's vote. Older versions do not send it.
     pub(super) vote: Option<Vote>,
 }
@@ -37,7 +37,7 @@ fn get_header<M: Message + Default>(metadata: &MetadataMap, header: &'static str
 
 impl LogAnnouncement {
     pub(super) fn write(&self, metadata: &mut MetadataMap) {
-        if let Some(last) = &self.last {
+        if let Some(last) = &self.last_log_id {
             insert_header(metadata, LAST_LOG_HEADER, &log_id_to_proto(last));
         }
         if let Some(vote) = &self.vote {
@@ -50,23 +50,24 @@ impl LogAnnouncement {
     pub(super) fn read(metadata: &MetadataMap) -> io::Result<Self> {
         let last = get_header(metadata, LAST_LOG_HEADER)?.map(log_id_from_proto).transpose()?;
         let vote = get_header(metadata, VOTE_HEADER)?.map(|vote| vote_from_proto(Some(vote))).transpose()?;
-        Ok(Self { last, vote })
+        Ok(Self { last_log_id: last, vote })
     }
 
     /// Returns whether the member has lost entries that it had acknowledged to a leader. That is not the case if it
     /// follows a later leader, which may have replaced the end of its log; this leader is then about to learn that it
     /// has been deposed.
-    pub(super) fn has_lost(&self, acknowledged: &AcknowledgedLog) -> bool {
-        self.last < Some(acknowledged.last) && self.vote.is_none_or(|vote| vote <= acknowledged.leader)
+    pub(super) fn has_lost_entries(&self, acknowledged: &AcknowledgedLog) -> bool {
+        self.last_log_id < Some(acknowledged.last_log_id)
+            && self.vote.is_none_or(|vote| vote <= acknowledged.leader_vote)
     }
 }
 
 /// The log position that a member has acknowledged to this leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AcknowledgedLog {
-    pub(super) last: LogId,
+    pub(super) last_log_id: LogId,
     /// The vote under which this node is the leader.
-    leader: Vote,
+    leader_vote: Vote,
 }
 
 /// Reports how far this leader has replicated to each member. It reports nothing before Raft starts, or while this node
@@ -86,7 +87,7 @@ impl ReplicationTracker {
         let metrics = self.0.get()?.metrics();
         let metrics = metrics.borrow_watched();
         let last = (*metrics.replication.as_ref()?.get(&member)?)?;
-        Some(AcknowledgedLog { last, leader: metrics.vote })
+        Some(AcknowledgedLog { last_log_id: last, leader_vote: metrics.vote })
     }
 }
 
@@ -105,7 +106,7 @@ mod tests {
     fn announcement_round_trips() {
         for announcement in [
             LogAnnouncement::default(),
-            LogAnnouncement { last: Some(last(7, 1 << 44)), vote: Some(Vote::new_committed(8, 3)) },
+            LogAnnouncement { last_log_id: Some(last(7, 1 << 44)), vote: Some(Vote::new_committed(8, 3)) },
         ] {
             let mut metadata = MetadataMap::new();
             announcement.write(&mut metadata);
@@ -120,11 +121,15 @@ mod tests {
 
     #[test]
     fn log_truncated_by_a_later_leader_does_not_count_as_data_loss() {
-        let acknowledged = AcknowledgedLog { last: last(1, 10), leader: Vote::new_committed(1, 2) };
-        let has_lost = |index, vote| LogAnnouncement { last: Some(last(1, index)), vote }.has_lost(&acknowledged);
-        assert!(!has_lost(10, Some(acknowledged.leader)) && !has_lost(11, None));
-        assert!(has_lost(4, Some(acknowledged.leader)) && has_lost(4, None), "an older version has no vote to tell");
-        assert!(LogAnnouncement::default().has_lost(&acknowledged));
+        let acknowledged = AcknowledgedLog { last_log_id: last(1, 10), leader_vote: Vote::new_committed(1, 2) };
+        let has_lost =
+            |index, vote| LogAnnouncement { last_log_id: Some(last(1, index)), vote }.has_lost_entries(&acknowledged);
+        assert!(!has_lost(10, Some(acknowledged.leader_vote)) && !has_lost(11, None));
+        assert!(
+            has_lost(4, Some(acknowledged.leader_vote)) && has_lost(4, None),
+            "an older version has no vote to tell"
+        );
+        assert!(LogAnnouncement::default().has_lost_entries(&acknowledged));
         assert!(!has_lost(4, Some(Vote::new_committed(2, 3))));
     }
 }

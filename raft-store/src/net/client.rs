@@ -31,7 +31,7 @@ use crate::convert::{
     vote_to_proto,
 };
 use crate::env::SharedEnv;
-use crate::fault::FatalErrorSink;
+use crate::fatal_error::FatalErrorSink;
 use crate::machine::{Snapshot, SnapshotSource};
 use crate::metrics::PeerFailureCounter;
 use crate::proto::peer_client::PeerClient;
@@ -57,7 +57,7 @@ pub(crate) struct NetworkFactory {
 impl NetworkFactory {
     fn create_network(&self, target: u64, node: &PeerNode, purpose: ChannelPurpose) -> PeerNetwork {
         let peer = RemotePeer {
-            from: self.node,
+            local_node: self.node,
             target,
             cluster_id: self.cluster_id.clone(),
             client: self.channels.client(target, &node.address, purpose),
@@ -113,14 +113,14 @@ pub(crate) struct PeerNetwork {
 /// each time might never reach the very follower that the quorum needs, so it continues in a task until openraft drops
 /// the client.
 struct SnapshotTransfer {
-    last: Option<LogId>,
+    last_log_id: Option<LogId>,
     task: AbortOnDropHandle<Result<Vote, tonic::Status>>,
     retention: LogRetention,
 }
 
 /// The connection to a peer, and the shared state that tracks that peer.
 struct RemotePeer {
-    from: u64,
+    local_node: u64,
     target: u64,
     cluster_id: String,
     client: PeerClient<Channel>,
@@ -176,7 +176,7 @@ impl RemotePeer {
     }
 
     fn timeout_error(&self, action: RPCTypes, timeout: Duration) -> RpcError {
-        RPCError::Timeout(Timeout { action, id: self.from, target: self.target, timeout })
+        RPCError::Timeout(Timeout { action, id: self.local_node, target: self.target, timeout })
     }
 
     /// Runs one RPC with a timeout.
@@ -213,7 +213,7 @@ impl RemotePeer {
             Ok(tonic::Response::new((response.into_inner(), announced)))
         };
         let (responses, announced) = self.call(RPCTypes::AppendEntries, STREAM_OPEN_TIMEOUT, announced).await?;
-        if let Some(had) = had.filter(|had| announced.has_lost(had)) {
+        if let Some(had) = had.filter(|had| announced.has_lost_entries(had)) {
             tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost log entries that it had acknowledged; rejecting it");
             self.gate.reject_as_behind(self.target);
             self.gate
@@ -229,7 +229,7 @@ impl RemotePeer {
         if !Mutant::ConfirmedByAppends.is_active() {
             return std::future::pending().await;
         }
-        let matched = || self.replication.acknowledged_by(self.target).map(|acknowledged| acknowledged.last);
+        let matched = || self.replication.acknowledged_by(self.target).map(|acknowledged| acknowledged.last_log_id);
         let before = matched();
         while matched() <= before {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -281,7 +281,7 @@ impl RemotePeer {
             }
             sent
         });
-        SnapshotTransfer { last, task: AbortOnDropHandle::new(task), retention }
+        SnapshotTransfer { last_log_id: last, task: AbortOnDropHandle::new(task), retention }
     }
 
     async fn request_vote(
@@ -407,7 +407,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         let peer = &self.peer;
         let to_error = |status: tonic::Status| peer.record_failure(RPCTypes::InstallSnapshot, &status);
-        let running = self.snapshot.take().filter(|transfer| transfer.last == snapshot.meta.last_log_id);
+        let running = self.snapshot.take().filter(|transfer| transfer.last_log_id == snapshot.meta.last_log_id);
         peer.gate.check_target(peer.target).map_err(to_error)?;
         let transfer = self.snapshot.insert(running.unwrap_or_else(|| peer.start_snapshot(vote, snapshot)));
         let joined = tokio::select! {

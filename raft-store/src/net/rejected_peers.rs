@@ -34,7 +34,7 @@ impl RejectedPeerCounter {
 
     pub(crate) fn take(&self) -> Vec<RejectedPeer> {
         let counts = std::mem::take(&mut *self.0.lock());
-        counts.into_iter().map(|((kind, from), count)| RejectedPeer { kind, from, count }).collect()
+        counts.into_iter().map(|((kind, from), count)| RejectedPeer { kind, ip: from, count }).collect()
     }
 }
 

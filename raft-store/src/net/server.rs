@@ -91,7 +91,7 @@ impl PeerService {
         // The order matters: the vote for a later leader is stored before the log is truncated for that leader.
         let last = self.cluster.last_stored_log_id();
         let vote = self.cluster.log.vote().map_err(|error| raft_unavailable_status(&error))?;
-        Ok(LogAnnouncement { last, vote })
+        Ok(LogAnnouncement { last_log_id: last, vote })
     }
 
     async fn handle_vote(

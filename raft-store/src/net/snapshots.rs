@@ -14,7 +14,7 @@ use tonic::{Status, Streaming};
 use crate::convert::vote_from_proto;
 use crate::disk::SharedVolume;
 use crate::env::SharedEnv;
-use crate::fault::FatalErrorSink;
+use crate::fatal_error::FatalErrorSink;
 use crate::machine::{ChunkReader, Snapshot, SnapshotReceiver, SnapshotSource, StreamHeader, parse_header};
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{SnapshotChunk, snapshot_chunk::Part};

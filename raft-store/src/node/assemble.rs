@@ -14,15 +14,16 @@ use super::start::{parse_advertised_address, wall_clock, write_member_file};
 use super::table_observer::InternalTableObserver;
 use super::{Node, OwnedResources, PeerRuntime};
 use crate::agreement::{AgreementMetrics, AgreementTasks, Quarantine};
+use crate::backfill::BackfillTask;
+use crate::background_tasks::BackgroundTasks;
+use crate::certificate_renewal::{CertificateRenewer, PeerCredentials};
 use crate::cluster::{CatchUpTracker, Cluster, HealthReports, NodeFiles, Nodes, PeerDirectory, Reachability};
 use crate::dial::PeerDialer;
 use crate::disk::{
     DataDirLock, Database, DiskMonitor, LogStore, OpenError, OpenFailure, Sentinel, SyncThread, classify_open_error,
 };
-use crate::duties::BackgroundTasks;
 use crate::env::SharedEnv;
-use crate::fault::FatalError;
-use crate::filling::BackfillTask;
+use crate::fatal_error::FatalError;
 use crate::machine::Raft;
 use crate::machine::{StateMachine, StateObserver};
 use crate::metrics::{PeerFailureCounter, StoreMetrics};
@@ -34,7 +35,6 @@ use crate::origin::{
     ClockOffsets, DiskAdmission, FreshnessTracker, InternalStore, LeaderClock, LeaderReads, ProposalForwarder,
     Proposer, ReadIndexClient, ReplicatedBackend,
 };
-use crate::renewal::{CertificateRenewer, PeerCredentials};
 use crate::tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
@@ -318,7 +318,7 @@ impl NodeBuilder {
                 sealer: Arc::clone(&sealer),
                 files: self.files.clone(),
                 env: self.env.clone(),
-                name: tls.name(),
+                peer_identity: tls.name(),
                 address,
                 lifetime_ms: self.options.certificate_lifetime_ms(),
             },
@@ -383,7 +383,7 @@ impl NodeBuilder {
         );
         let forwarder = ProposalForwarder::new(self.node, proposer.clone(), Arc::clone(&channels));
         let time = LeaderClock::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
-        let leader_reads = LeaderReads { raft: raft.clone(), acks, time };
+        let leader_reads = LeaderReads { raft: raft.clone(), acks, clock: time };
         let read_index = ReadIndexClient::start(
             raft.clone(),
             self.node,
@@ -459,7 +459,7 @@ impl NodeBuilder {
         });
         BackgroundTasks {
             cluster: Arc::clone(&cluster),
-            origin,
+            backend: origin,
             freshness: Arc::clone(&freshness),
             log: log.clone(),
             compaction: self.options.compaction,

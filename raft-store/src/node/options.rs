@@ -23,9 +23,9 @@ pub struct CompactionPolicy {
     /// A snapshot is built after this interval, if anything was written.
     pub snapshot_interval: Duration,
     /// Bytes of log that are retained for followers.
-    pub keep_bytes: u64,
+    pub retention_bytes: u64,
     /// How long log entries are retained for followers.
-    pub keep_for: Duration,
+    pub retention_period: Duration,
 }
 
 impl Default for CompactionPolicy {
@@ -33,8 +33,8 @@ impl Default for CompactionPolicy {
         Self {
             snapshot_bytes: 256 * 1024 * 1024,
             snapshot_interval: Duration::from_secs(600),
-            keep_bytes: 1024 * 1024 * 1024,
-            keep_for: Duration::from_secs(600),
+            retention_bytes: 1024 * 1024 * 1024,
+            retention_period: Duration::from_secs(600),
         }
     }
 }

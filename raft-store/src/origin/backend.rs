@@ -48,7 +48,7 @@ pub(crate) struct ReplicatedBackend {
     quarantine: Arc<Quarantine>,
 }
 
-const NOT_DONE: StoreError = StoreError::Unavailable { retry_after: RETRY_AFTER };
+const UNAVAILABLE: StoreError = StoreError::Unavailable { retry_after: RETRY_AFTER };
 
 fn abort_to_store_error(abort: &AbortError) -> StoreError {
     if abort.is_too_large() {
@@ -58,7 +58,7 @@ fn abort_to_store_error(abort: &AbortError) -> StoreError {
     } else if let Some(feature) = abort.needs_level() {
         StoreError::LevelTooLow(feature)
     } else if abort.is_backfilling() {
-        NOT_DONE
+        UNAVAILABLE
     } else {
         tracing::error!(%abort, "a transaction or read was aborted");
         StoreError::Stopped
@@ -111,7 +111,7 @@ impl ReplicatedBackend {
             View::open(&kv, &*self.shared.sealer, clock_sample.time).map_err(|abort| abort_to_store_error(&abort))?;
         let revision = view.position().applied;
         if revision < min_revision {
-            return Err(NOT_DONE);
+            return Err(UNAVAILABLE);
         }
         // The view's time is never behind the applied state, whereas a clock that was reset may be.
         let now = raft_store_core::Read::now(&view);
@@ -134,10 +134,10 @@ impl ReplicatedBackend {
         }
         let Ok(_waiting) = self.waiting.try_acquire() else {
             self.metrics.record_rejection("writes");
-            return Err(NOT_DONE);
+            return Err(UNAVAILABLE);
         };
         let permit = timeout_at(deadline, self.in_flight.acquire()).await;
-        permit.map_err(|_| NOT_DONE)?.map_err(|_| StoreError::Stopped)
+        permit.map_err(|_| UNAVAILABLE)?.map_err(|_| StoreError::Stopped)
     }
 
     pub(super) async fn run_transaction(
@@ -155,7 +155,7 @@ impl ReplicatedBackend {
         loop {
             let remaining = deadline.saturating_duration_since(Instant::now());
             if remaining.is_zero() {
-                return Err(NOT_DONE);
+                return Err(UNAVAILABLE);
             }
             let (entry, attempt) = match self.evaluate(f, min_revision, remaining)? {
                 Evaluation::ReadOnly(revision, clock_sample) => match confirmed {
@@ -198,7 +198,7 @@ impl ReplicatedBackend {
                     tracing::error!(?kind, "the leader rejected a proposal");
                     return Err(StoreError::Stopped);
                 }
-                SubmitOutcome::NotSent => return Err(NOT_DONE),
+                SubmitOutcome::NotSent => return Err(UNAVAILABLE),
                 SubmitOutcome::Unknown if Mutant::UnknownReevaluated.is_active() => {
                     self.back_off(&mut retries, None, deadline).await?;
                     continue;
@@ -224,7 +224,7 @@ impl ReplicatedBackend {
                 }
                 ApplyVerdict::LevelChanged => min_revision = min_revision.max(applied.index),
                 ApplyVerdict::Late | ApplyVerdict::TimeGuard => {
-                    self.shared.clock.reset(applied.stamp);
+                    self.shared.clock.reset(applied.timestamp);
                     min_revision = min_revision.max(applied.index);
                 }
             }
@@ -258,7 +258,7 @@ impl ReplicatedBackend {
                 // A short deadline shows nothing about the quorum, so only a full wait marks this replica as cut off.
                 self.freshness.record_timeout();
             }
-            NOT_DONE
+            UNAVAILABLE
         })
     }
 
@@ -269,7 +269,7 @@ impl ReplicatedBackend {
         let view = View::open(&kv, &*self.shared.sealer, now).map_err(|abort| abort_to_store_error(&abort))?;
         let revision = view.position().applied;
         if revision < min_revision {
-            return Err(NOT_DONE);
+            return Err(UNAVAILABLE);
         }
         f(&view).map_err(|abort| abort_to_store_error(&abort))?;
         Ok(revision)
@@ -295,7 +295,7 @@ impl ReplicatedBackend {
                     let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
                     if index < min_revision {
                         // The revision is in the future, and the read must not wait until something is written.
-                        return Err(NOT_DONE);
+                        return Err(UNAVAILABLE);
                     }
                 }
                 let revision = self.read_local(f, min_revision)?;
@@ -340,7 +340,7 @@ impl ReplicatedBackend {
         }
         let revision = self.read_local(f, Revision(0))?;
         // A pause during the evaluation may have used up the grace period.
-        let age = within_grace().ok_or(NOT_DONE)?;
+        let age = within_grace().ok_or(UNAVAILABLE)?;
         self.metrics.record_grace_read();
         Ok(StoreResponse { value: (), revision, age })
     }
@@ -353,7 +353,7 @@ impl Backend for ReplicatedBackend {
         f: &'a mut TxFn<'_>,
     ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         if self.quarantine.is_active() {
-            return Box::pin(std::future::ready(Err(NOT_DONE)));
+            return Box::pin(std::future::ready(Err(UNAVAILABLE)));
         }
         Box::pin(self.run_transaction(cx, f))
     }
@@ -365,7 +365,7 @@ impl Backend for ReplicatedBackend {
         f: &'a mut ViewFn<'_>,
     ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         if self.quarantine.is_active() {
-            return Box::pin(std::future::ready(Err(NOT_DONE)));
+            return Box::pin(std::future::ready(Err(UNAVAILABLE)));
         }
         Box::pin(self.read(cx, freshness, f))
     }

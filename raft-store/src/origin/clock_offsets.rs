@@ -75,7 +75,7 @@ impl ClockOffsets {
 
     /// Returns the next timestamp, which is never lower than the last one. Returns `None` if no median is known; the
     /// caller then repeats the last timestamp.
-    pub(crate) fn next_stamp(&self, local_node: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
+    pub(crate) fn next_timestamp(&self, local_node: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
         let now = to_millis(self.env.boot_time()).saturating_add(self.median(local_node, voters)?);
         Some(last.max(Timestamp(u64::try_from(now).unwrap_or_default())))
     }
@@ -91,7 +91,7 @@ mod tests {
         let offsets = ClockOffsets::new(env.clone());
         offsets.record(2, env.wall_ms(), Duration::ZERO);
         offsets.record(3, env.wall_ms() + 3_600_000, Duration::ZERO);
-        let stamp = offsets.next_stamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
+        let stamp = offsets.next_timestamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
         assert!(stamp.abs_diff(u64::try_from(env.wall_ms()).unwrap()) < 1_000);
     }
 
@@ -110,6 +110,6 @@ mod tests {
     #[test]
     fn without_a_majority_there_is_no_new_timestamp() {
         let offsets = ClockOffsets::new(SharedEnv::system());
-        assert_eq!(offsets.next_stamp(1, &[1, 2, 3], Timestamp(7)), None);
+        assert_eq!(offsets.next_timestamp(1, &[1, 2, 3], Timestamp(7)), None);
     }
 }

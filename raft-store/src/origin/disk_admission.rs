@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::growth::creates_records;
+use raft_store_core::disk_full::creates_records;
 use raft_store_core::{TableId, wire};
 
 use crate::cluster::PeerDirectory;

@@ -16,7 +16,7 @@ struct ClockReading {
 /// Tracks the replica's age, measured from the send time of the last successful `ReadIndex` that it has applied.
 pub(crate) struct FreshnessTracker {
     env: SharedEnv,
-    last: Mutex<Option<ClockReading>>,
+    last_success: Mutex<Option<ClockReading>>,
     /// Set by a timeout. Issuing reads then skip waiting for a quorum until a probe succeeds.
     cut_off: AtomicBool,
     /// The leader's process did not even accept the last connection.
@@ -33,7 +33,7 @@ impl FreshnessTracker {
     pub(crate) fn new(env: SharedEnv) -> Self {
         Self {
             env,
-            last: Mutex::default(),
+            last_success: Mutex::default(),
             cut_off: AtomicBool::new(false),
             leader_gone: AtomicBool::new(false),
             removed: AtomicBool::new(false),
@@ -47,7 +47,7 @@ impl FreshnessTracker {
 
     /// Records that the `ReadIndex` sent at that time has succeeded, and that its index is applied on this node.
     pub(crate) fn record_success(&self, sent_at: SendTime) {
-        let mut last = self.last.lock();
+        let mut last = self.last_success.lock();
         if last.is_none_or(|last| last.boot < sent_at.0.boot) {
             *last = Some(sent_at.0);
         }
@@ -97,7 +97,7 @@ impl FreshnessTracker {
         if self.is_removed() {
             return None;
         }
-        let last = (*self.last.lock())?;
+        let last = (*self.last_success.lock())?;
         let boot = self.env.boot_time().saturating_sub(last.boot);
         let wall = u64::try_from(self.env.wall_ms().saturating_sub(last.wall_ms)).unwrap_or_default();
         Some(boot.max(Duration::from_millis(wall)))

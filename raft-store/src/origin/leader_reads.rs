@@ -34,7 +34,7 @@ pub(crate) enum LeaderReadError {
 pub(crate) struct LeaderReads {
     pub(crate) raft: Raft,
     pub(crate) acks: Arc<HeartbeatAcks>,
-    pub(crate) time: LeaderClock,
+    pub(crate) clock: LeaderClock,
 }
 
 impl LeaderReads {
@@ -60,7 +60,7 @@ impl LeaderReads {
         let quorum = self.acks.wait_for_quorum(leader, first_heartbeat, membership.membership().get_joint_config());
         timeout_at(deadline, quorum).await.map_err(|_| LeaderReadError::NoQuorum)?;
         let voters: Vec<u64> = membership.voter_ids().collect();
-        let time = self.time.current_time(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
+        let time = self.clock.current_time(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
         Ok((linearizer.read_log_id().index(), time))
     }
 }

@@ -29,7 +29,7 @@ impl LeaderClock {
     pub(crate) fn current_time(&self, voters: &[u64]) -> Option<Timestamp> {
         let clock = &self.shared.clock;
         let sample = clock.sample();
-        let stamp = self.offsets.next_stamp(self.node, voters, clock.floor())?;
+        let stamp = self.offsets.next_timestamp(self.node, voters, clock.floor())?;
         clock.sync_to_leader(stamp, sample);
         Some(stamp)
     }

@@ -10,8 +10,8 @@ use std::time::Duration;
 use openraft::errors::ClientWriteError;
 use prost::Message;
 use raft_store_core::apply::find_early_conflict;
-use raft_store_core::check::{MalformedEntryError, validate_entry};
 use raft_store_core::limits::{MAX_DEADLINE_MS, MAX_ENTRY_BYTES};
+use raft_store_core::validate_entry::{MalformedEntryError, validate_entry};
 use raft_store_core::{ClusterLevel, Mutant, TableId, Timestamp, wire};
 use tokio::sync::mpsc;
 
@@ -45,17 +45,17 @@ pub(crate) struct IncomingProposal {
 pub(crate) struct ProposalRejection {
     pub(crate) attempt: Vec<u8>,
     pub(crate) kind: RejectionKind,
-    pub(crate) stamp: Timestamp,
+    pub(crate) timestamp: Timestamp,
 }
 
 impl ProposalRejection {
     pub(crate) fn into_message(self) -> proto::Rejection {
-        proto::Rejection { attempt: self.attempt, kind: self.kind as i32, stamp_ms: self.stamp.0 }
+        proto::Rejection { attempt: self.attempt, kind: self.kind as i32, stamp_ms: self.timestamp.0 }
     }
 
     pub(crate) fn from_message(message: proto::Rejection) -> Self {
         let kind = RejectionKind::try_from(message.kind).unwrap_or(RejectionKind::RefusalUnknown);
-        Self { attempt: message.attempt, kind, stamp: Timestamp(message.stamp_ms) }
+        Self { attempt: message.attempt, kind, timestamp: Timestamp(message.stamp_ms) }
     }
 }
 
@@ -99,7 +99,7 @@ impl Proposer {
             paused: Arc::clone(&paused),
             newer_origin: Arc::clone(&newer_origin),
             ready_leader: None,
-            last_stamp: Timestamp(0),
+            last_timestamp: Timestamp(0),
         };
         tokio::spawn(task.run(receiver));
         Self { queue: sender, paused, newer_origin }
@@ -137,7 +137,7 @@ struct ProposerTask {
     newer_origin: Arc<AtomicU64>,
     /// The leadership of this node for which all entries of earlier leaders have been applied.
     ready_leader: Option<LeaderId>,
-    last_stamp: Timestamp,
+    last_timestamp: Timestamp,
 }
 
 /// A validated and timestamped proposal that is ready to be appended.
@@ -145,12 +145,12 @@ struct StampedProposal {
     bytes: Vec<u8>,
     attempt: Vec<u8>,
     rejections: mpsc::Sender<ProposalRejection>,
-    stamp: Timestamp,
+    timestamp: Timestamp,
 }
 
 impl StampedProposal {
     fn reject(self, kind: RejectionKind) {
-        drop(self.rejections.try_send(ProposalRejection { attempt: self.attempt, kind, stamp: self.stamp }));
+        drop(self.rejections.try_send(ProposalRejection { attempt: self.attempt, kind, timestamp: self.timestamp }));
     }
 }
 
@@ -167,8 +167,8 @@ impl ProposerTask {
             };
             let mut stamped = Vec::with_capacity(batch.len());
             for incoming in batch.drain(..) {
-                let last_stamp = self.last_stamp.max(self.shared.clock.floor());
-                self.last_stamp = self.offsets.next_stamp(self.node, &voters, last_stamp).unwrap_or(last_stamp);
+                let last_stamp = self.last_timestamp.max(self.shared.clock.floor());
+                self.last_timestamp = self.offsets.next_timestamp(self.node, &voters, last_stamp).unwrap_or(last_stamp);
                 match self.find_rejection_reason(&incoming, level, &voters) {
                     Some(kind) => self.reject(&incoming, kind),
                     None => stamped.push(self.stamp_proposal(incoming)),
@@ -195,13 +195,14 @@ impl ProposerTask {
         if !matches!(waited, Ok(Ok(_))) {
             return None;
         }
-        self.last_stamp = self.last_stamp.max(self.shared.progress.lock().position.clock);
+        self.last_timestamp = self.last_timestamp.max(self.shared.progress.lock().position.clock);
         self.ready_leader = Some(leader);
         self.raft.as_leader().ok().map(|current| *current.leader_id()).filter(|current| *current == leader)
     }
 
     fn reject(&self, incoming: &IncomingProposal, kind: RejectionKind) {
-        let rejection = ProposalRejection { attempt: incoming.entry.attempt.clone(), kind, stamp: self.last_stamp };
+        let rejection =
+            ProposalRejection { attempt: incoming.entry.attempt.clone(), kind, timestamp: self.last_timestamp };
         // A full channel means that the origin is not reading rejections. It will resend.
         drop(incoming.rejections.try_send(rejection));
     }
@@ -227,7 +228,7 @@ impl ProposerTask {
             tracing::error!(origin = incoming.origin, ?malformed, "rejected a malformed proposal");
             return Some(RejectionKind::RefusalMalformed);
         }
-        if entry.deadline_ms > self.last_stamp.0.saturating_add(MAX_DEADLINE_MS) {
+        if entry.deadline_ms > self.last_timestamp.0.saturating_add(MAX_DEADLINE_MS) {
             return Some(RejectionKind::RefusalDeadlineTooFar);
         }
         if incoming.is_resend {
@@ -238,7 +239,7 @@ impl ProposerTask {
             }
             return None;
         }
-        if entry.deadline_ms < self.last_stamp.0 {
+        if entry.deadline_ms < self.last_timestamp.0 {
             return Some(RejectionKind::RefusalLate);
         }
         if entry.level != level.0 {
@@ -251,14 +252,14 @@ impl ProposerTask {
     }
 
     fn stamp_proposal(&self, mut incoming: IncomingProposal) -> StampedProposal {
-        incoming.entry.stamp_ms = self.last_stamp.0;
+        incoming.entry.timestamp_ms = self.last_timestamp.0;
         incoming.entry.origin = incoming.origin;
         let bytes = incoming.entry.encode_to_vec();
         StampedProposal {
             bytes,
             attempt: incoming.entry.attempt,
             rejections: incoming.rejections,
-            stamp: self.last_stamp,
+            timestamp: self.last_timestamp,
         }
     }
 
@@ -267,14 +268,14 @@ impl ProposerTask {
             proposal.reject(RejectionKind::RefusalBusy);
             return;
         }
-        let StampedProposal { bytes, attempt, rejections, stamp } = proposal;
+        let StampedProposal { bytes, attempt, rejections, timestamp: stamp } = proposal;
         let responder = CallbackResponder::new(move |result: openraft::raft::ClientWriteResult<_>| {
             let kind = match result {
                 Ok(_) => return,
                 Err(ClientWriteError::ForwardToLeader(_)) => RejectionKind::RefusalNotLeader,
                 Err(_) => RejectionKind::RefusalDiscarded,
             };
-            drop(rejections.try_send(ProposalRejection { attempt, kind, stamp }));
+            drop(rejections.try_send(ProposalRejection { attempt, kind, timestamp: stamp }));
         });
         let sent = self.raft.write(Proposal(bytes.into())).with_leader(leader).responder(responder).await;
         if let Err(error) = sent {

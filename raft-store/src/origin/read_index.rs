@@ -45,7 +45,7 @@ pub(crate) struct ReadIndexClient {
     node: u64,
     shared: Arc<SharedState>,
     freshness: Arc<FreshnessTracker>,
-    time: LeaderClock,
+    clock: LeaderClock,
 }
 
 impl ReadIndexClient {
@@ -60,7 +60,7 @@ impl ReadIndexClient {
         metrics: Arc<StoreMetrics>,
     ) -> Self {
         let (requests, receiver) = mpsc::channel(MAX_READERS);
-        let time = leader_reads.time.clone();
+        let time = leader_reads.clock.clone();
         let task = ReadIndexTask {
             stream: Mutex::default(),
             raft: raft.clone(),
@@ -77,7 +77,7 @@ impl ReadIndexClient {
             async move { task.fetch_index().await }
         };
         tokio::spawn(batch_requests(Arc::clone(&freshness), receiver, fetch));
-        Self { requests, raft, node, shared, freshness, time }
+        Self { requests, raft, node, shared, freshness, clock: time }
     }
 
     /// Returns the applied index if this node is the only member, in which case no confirmation is needed.
@@ -100,7 +100,7 @@ impl ReadIndexClient {
     pub(crate) async fn confirm(&self, timeout: Duration) -> Result<Revision, ReadIndexError> {
         let sent = self.freshness.start_request();
         if let Some(index) = self.single_node_index()
-            && self.time.current_time(&[self.node]).is_some()
+            && self.clock.current_time(&[self.node]).is_some()
         {
             self.freshness.record_success(sent);
             return Ok(index);

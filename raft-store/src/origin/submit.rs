@@ -100,7 +100,7 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                             | RejectionKind::RefusalUnknownTable
                     );
                     if !is_retryable && (!in_doubt || Mutant::EarlyConflict.is_active()) {
-                        return SubmitOutcome::Rejected(rejection.kind, rejection.stamp);
+                        return SubmitOutcome::Rejected(rejection.kind, rejection.timestamp);
                     }
                 }
                 SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged
@@ -187,7 +187,7 @@ const fn is_definite_rejection(kind: RejectionKind) -> bool {
 /// meantime, the first outcome may no longer be retained, and this replica may have missed it by installing a snapshot.
 /// The outcome is then unknown.
 fn interpret_outcome(applied: AppliedEntry, entry: &wire::TxEntry, in_doubt: bool) -> SubmitOutcome {
-    let may_be_forgotten = applied.stamp.0 > entry.deadline_ms.saturating_add(OUTCOME_GUARANTEED_MS);
+    let may_be_forgotten = applied.timestamp.0 > entry.deadline_ms.saturating_add(OUTCOME_GUARANTEED_MS);
     let is_negative = applied.verdict != ApplyVerdict::Committed && !applied.duplicate;
     if in_doubt && is_negative && may_be_forgotten { SubmitOutcome::Unknown } else { SubmitOutcome::Applied(applied) }
 }

@@ -34,12 +34,12 @@ struct ScriptedSender {
 const ATTEMPT: AttemptId = AttemptId([9; 16]);
 
 fn late_outcome(stamp: u64) -> AppliedEntry {
-    AppliedEntry { verdict: ApplyVerdict::Late, stamp: Timestamp(stamp), ..committed_outcome() }
+    AppliedEntry { verdict: ApplyVerdict::Late, timestamp: Timestamp(stamp), ..committed_outcome() }
 }
 
 fn committed_outcome() -> AppliedEntry {
     let (index, stamp) = (Revision(77), Timestamp(5));
-    AppliedEntry { attempt: ATTEMPT, verdict: ApplyVerdict::Committed, index, stamp, duplicate: false }
+    AppliedEntry { attempt: ATTEMPT, verdict: ApplyVerdict::Committed, index, timestamp: stamp, duplicate: false }
 }
 
 impl ProposalSender for ScriptedSender {
@@ -56,7 +56,7 @@ impl ProposalSender for ScriptedSender {
         let (sender, rejection) = oneshot::channel();
         match behaviour {
             SendBehaviour::Rejected(kind) => {
-                drop(sender.send(ProposalRejection { attempt: attempt.id, kind, stamp: Timestamp(3) }));
+                drop(sender.send(ProposalRejection { attempt: attempt.id, kind, timestamp: Timestamp(3) }));
             }
             SendBehaviour::Lost => drop(sender),
             SendBehaviour::Stuck => std::future::pending().await,

@@ -94,7 +94,7 @@ async fn force_new_cluster(
         load_progress(&kv)?,
         first_log_index(incarnation, survivor_data.env.wall_ms()),
     );
-    apply_log_tail(&survivor_data.tail, &mut new_cluster)?;
+    apply_log_tail(&survivor_data.unapplied_entries, &mut new_cluster)?;
     let address = survivor_data.options.peer_advertise.clone();
     let next_data_key = keyring::next_key_id(&new_cluster.view()?)?;
     new_cluster.run_step(&|tx| {
@@ -113,7 +113,8 @@ async fn force_new_cluster(
         new_cluster.run_step(&**step)?;
     }
     let earlier = earlier_keys::list(&new_cluster.view()?)?;
-    let term = survivor_data.vote.map_or(0, |vote| vote.leader_id.term).max(survivor_data.last.leader_id.term) + 1;
+    let term =
+        survivor_data.vote.map_or(0, |vote| vote.leader_id.term).max(survivor_data.last_log_id.leader_id.term) + 1;
     let changes = new_cluster.finish(credentials.id, term)?;
     // The atomic write: state, log, vote and owner change together.
     survivor_data.database.begin_new_log(&kv, changes.state, &changes.meta)?;

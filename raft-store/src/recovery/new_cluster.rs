@@ -82,7 +82,7 @@ impl<'a> NewClusterBuilder<'a> {
             let mut tx = Tx::new(View::open(&self.overlay, sealer, stamp)?);
             f(&mut tx)?;
             let entry = tx.finish(AttemptId(env.random_id()), stamp.plus_ms(DEADLINE_MS))?;
-            wire::TxEntry { stamp_ms: stamp.0, origin: node, ..entry }
+            wire::TxEntry { timestamp_ms: stamp.0, origin: node, ..entry }
         };
         match self.apply(self.next_index, &entry)? {
             ApplyVerdict::Committed => {

@@ -67,13 +67,13 @@ impl StateLoader {
         self.dir.join(format!("run-{section}"))
     }
 
-    /// Loads one piece of a section; see [`crate::backup::StatePiece`].
+    /// Loads one piece of a section; see [`crate::backup::StateBatch`].
     ///
     /// # Errors
     /// When the piece is malformed or out of order, or the disk fails.
     pub fn load_piece(&mut self, section: &str, reader: &mut dyn Read) -> Result<(), RestoreError> {
         if !["state", "outcomes"].contains(&section) {
-            return Err(RestoreError::Content(format!(
+            return Err(RestoreError::InvalidBackup(format!(
                 "it has a section {section:?}, which this version does not know"
             )));
         }
@@ -86,7 +86,7 @@ impl StateLoader {
         while let Some(key) = framing::read_part(reader)? {
             let value = framing::read_part(reader)?.ok_or_else(|| malformed("backup: a key has no value"))?;
             if !open.last_key.is_empty() && key <= open.last_key {
-                return Err(RestoreError::Content("its records are out of order".to_owned()));
+                return Err(RestoreError::InvalidBackup("its records are out of order".to_owned()));
             }
             open.writer.put(&key, &value)?;
             open.last_key = key;
@@ -129,7 +129,7 @@ impl RebuiltState {
     fn from_database(env: SharedEnv, dir: PathBuf, database: Database) -> Result<Self, RestoreError> {
         let progress = load_progress(&StateView::open(&database)?)?;
         if progress.log_id.is_none() {
-            return Err(RestoreError::Content("it contains no state".to_owned()));
+            return Err(RestoreError::InvalidBackup("it contains no state".to_owned()));
         }
         let (found, supported) = (progress.position.level.0, ClusterLevel::SUPPORTED.0);
         if found > supported {
@@ -187,7 +187,7 @@ impl RebuiltState {
             }
             has_applied = true;
             let outcome = apply_entry(&mut self.progress, &mut overlay, entry);
-            outcome.map_err(|error| RestoreError::Content(error.to_string()))?;
+            outcome.map_err(|error| RestoreError::InvalidBackup(error.to_string()))?;
         }
         if has_applied {
             write_position(&self.progress, &mut overlay);
@@ -228,7 +228,7 @@ impl RebuiltState {
                 Err(error) => drop(first_error.get_or_insert(error)),
             }
         }
-        Err(RestoreError::Key(
+        Err(RestoreError::WrongClusterKey(
             first_error.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string()),
         ))
     }

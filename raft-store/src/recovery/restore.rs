@@ -47,7 +47,7 @@ pub enum RestoreError {
     Io(#[from] io::Error),
     /// The backup's content is invalid.
     #[error("invalid backup: {0}")]
-    Content(String),
+    InvalidBackup(String),
     /// Log entries are missing.
     #[error("the log after entry {after} is missing; it resumes at entry {next}")]
     LogGap {
@@ -58,7 +58,7 @@ pub enum RestoreError {
     },
     /// None of the available cluster keys opens the state.
     #[error("the recovery bundle does not open this state: {0}")]
-    Key(String),
+    WrongClusterKey(String),
     /// The new cluster could not be created.
     #[error(transparent)]
     Recovery(#[from] RecoveryError),
@@ -66,7 +66,7 @@ pub enum RestoreError {
 
 impl From<AbortError> for RestoreError {
     fn from(error: AbortError) -> Self {
-        Self::Content(error.to_string())
+        Self::InvalidBackup(error.to_string())
     }
 }
 
@@ -85,9 +85,9 @@ pub struct RestoreSession {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestoreStateKind {
     /// The state at the restore point, which the new cluster continues from.
-    Point,
+    RestorePoint,
     /// The last known state of the old cluster.
-    Last,
+    LastKnown,
 }
 
 /// The result of a completed restore.
@@ -145,8 +145,8 @@ impl RestoreSession {
     /// When the disk fails.
     pub fn load(&self, state: RestoreStateKind) -> Result<StateLoader, RestoreError> {
         let name = match state {
-            RestoreStateKind::Point => POINT_DIR,
-            RestoreStateKind::Last => "last",
+            RestoreStateKind::RestorePoint => POINT_DIR,
+            RestoreStateKind::LastKnown => "last",
         };
         StateLoader::begin(self.env.clone(), &self.work_dir.join(name))
     }
@@ -171,7 +171,7 @@ impl RestoreSession {
             let highest = list_nodes(view)?.iter().map(|node| node.id).max().unwrap_or_default();
             Ok((highest + 1, keyring::rewrap_all(view, &current_key, &key, &fill)?, keyring::next_key_id(view)?))
         })?;
-        let keys = keys.map_err(|error| RestoreError::Key(error.to_string()))?;
+        let keys = keys.map_err(|error| RestoreError::WrongClusterKey(error.to_string()))?;
         // Anyone with an old bundle and an old backup knows the old data keys.
         let new_data_key = keyring::DataKey::generate(next_data_key, &fill);
         let new_data_key = keyring::wrap_key(&new_data_key, &key, &fill).map_err(state_error)?;
@@ -186,9 +186,12 @@ impl RestoreSession {
 
         let sealer = std::sync::Arc::clone(&point.sealer);
         let founder = FoundingNode { env: &self.env, options: &self.options, sealer: &sealer, node };
-        let mut builder =
-            RestoreBuilder { founder, point: &mut point, next_index: first_log_index(incarnation, self.env.wall_ms()) };
-        if builder.point.progress.position.level < ClusterLevel::SUPPORTED {
+        let mut builder = RestoreBuilder {
+            founder,
+            restored_state: &mut point,
+            next_index: first_log_index(incarnation, self.env.wall_ms()),
+        };
+        if builder.restored_state.progress.position.level < ClusterLevel::SUPPORTED {
             builder.run_steps(&[Box::new(|tx| {
                 tx.raise_level(ClusterLevel::SUPPORTED);
                 Ok(())
@@ -274,26 +277,26 @@ fn collect_cluster_keys(
 /// Converts the state at the restore point into the new cluster's state.
 struct RestoreBuilder<'a> {
     founder: FoundingNode<'a>,
-    point: &'a mut RebuiltState,
+    restored_state: &'a mut RebuiltState,
     next_index: u64,
 }
 
 impl RestoreBuilder<'_> {
     fn run_steps(&mut self, steps: &[RecoveryStep<'_>]) -> Result<(), RestoreError> {
-        let kv = StateView::open(&self.point.database)?;
+        let kv = StateView::open(&self.restored_state.database)?;
         let mut new_cluster = NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index);
         for step in steps {
             new_cluster.run_step(&**step)?;
         }
         self.next_index = new_cluster.next_index;
         let batch = new_cluster.overlay.into_batch();
-        self.point.progress = new_cluster.progress;
+        self.restored_state.progress = new_cluster.progress;
         drop(kv);
-        Ok(self.point.database.write(batch).map_err(crate::disk::io_error)?)
+        Ok(self.restored_state.database.write(batch).map_err(crate::disk::io_error)?)
     }
 
     fn finish(self, cluster: crate::trust::ClusterId, term: u64) -> Result<(), RestoreError> {
-        let database = &self.point.database;
+        let database = &self.restored_state.database;
         let kv = StateView::open(database)?;
         let changes =
             NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index).finish(cluster, term)?;

@@ -9,6 +9,7 @@ use openraft::storage::RaftLogReader;
 use raft_store_core::Revision;
 
 use super::{INCARNATION_BITS, RecoveryError};
+use crate::certificate_renewal::CertificateRenewer;
 use crate::cluster::NodeFiles;
 use crate::disk::{DataDirLock, Database, LogStore, Sentinel, SyncThread};
 use crate::env::SharedEnv;
@@ -16,7 +17,6 @@ use crate::machine::StateMachine;
 use crate::net::{ChannelPurpose, PeerChannels, TlsDialer};
 use crate::node::{self, NodeOptions, StartError};
 use crate::proto;
-use crate::renewal::CertificateRenewer;
 use crate::trust::{ClusterId, KeyringSealer, NodeIdentity, PeerTls, WallClock};
 use crate::types::{Entry, LogId, Membership, Vote};
 
@@ -69,9 +69,9 @@ pub(super) struct SurvivorData {
     pub(super) machine: StateMachine,
     pub(super) sealer: Arc<KeyringSealer>,
     pub(super) vote: Option<Vote>,
-    pub(super) last: LogId,
+    pub(super) last_log_id: LogId,
     /// The log entries that have not been applied.
-    pub(super) tail: Vec<Entry>,
+    pub(super) unapplied_entries: Vec<Entry>,
     /// The last membership in the log, or else the applied one.
     pub(super) membership: Membership,
     identity: NodeIdentity,
@@ -126,8 +126,8 @@ impl SurvivorData {
             machine,
             sealer,
             vote,
-            last,
-            tail,
+            last_log_id: last,
+            unapplied_entries: tail,
             membership,
             identity,
             _lock: lock,
@@ -156,7 +156,7 @@ impl SurvivorData {
 
     /// Returns the incarnation that the survivor's log belongs to.
     pub(super) const fn incarnation(&self) -> u64 {
-        self.last.index >> INCARNATION_BITS
+        self.last_log_id.index >> INCARNATION_BITS
     }
 
     /// Queries every other voter, and builds the report.
@@ -183,8 +183,8 @@ impl SurvivorData {
         Ok(SurvivorReport {
             cluster: self.cluster.to_string(),
             node: self.node,
-            last_term: self.last.leader_id.term,
-            last_index: self.last.index,
+            last_term: self.last_log_id.leader_id.term,
+            last_index: self.last_log_id.index,
             applied: self.machine.0.applied_index().0,
             is_voter: voters.contains(&self.node),
             other_voters,
@@ -201,7 +201,7 @@ impl SurvivorData {
             sealer: Arc::clone(&self.sealer),
             files: self.files.clone(),
             env: self.env.clone(),
-            name: self.identity.name(),
+            peer_identity: self.identity.name(),
             address: node::parse_advertised_address(&self.options)?,
             lifetime_ms: self.options.certificate_lifetime_ms(),
         };
@@ -217,7 +217,7 @@ impl SurvivorData {
         let request = proto::HelloRequest {
             cluster_id: self.cluster.to_string(),
             node: self.node,
-            last: Some(crate::convert::log_id_to_proto(&self.last)),
+            last: Some(crate::convert::log_id_to_proto(&self.last_log_id)),
             supported_level: raft_store_core::ClusterLevel::SUPPORTED.0,
             version: self.options.version.clone(),
             applied: self.machine.0.applied_index().0,

@@ -33,27 +33,27 @@ pub struct RaftStatus {
     /// The node that the member considers the leader.
     pub leader: Option<u64>,
     /// The last entry of the member's log.
-    pub last: Option<LogPosition>,
+    pub last_log: Option<LogPosition>,
     /// The highest entry that the member knows to be committed.
     pub committed: Option<LogPosition>,
     /// The last entry applied.
     pub applied: Option<LogPosition>,
     /// The index of the last entry in the member's snapshot; zero if it has none.
-    pub snapshot: u64,
+    pub snapshot_index: u64,
     /// The last entry purged from the member's log.
     pub purged: Option<LogPosition>,
     /// The voters known to the member.
     pub voters: Vec<u64>,
     /// Whether a membership change is still uncommitted.
-    pub is_changing: bool,
+    pub is_changing_membership: bool,
     /// All members known to the member.
     pub members: Vec<u64>,
     /// Whether Raft is running.
     pub running: bool,
     /// The numbers of snapshots built and installed.
-    pub snapshots: (u64, u64),
+    pub snapshot_counts: (u64, u64),
     /// The numbers of entries applied, of conflicts among them, and of duplicates among them.
-    pub entries: (u64, u64, u64),
+    pub entry_counts: (u64, u64, u64),
 }
 
 fn to_log_position(id: crate::types::LogId) -> LogPosition {
@@ -73,17 +73,17 @@ impl Node {
             vote: (vote.leader_id.term, vote.leader_id.node_id, vote.committed),
             is_leader: metrics.state == openraft::ServerState::Leader,
             leader: metrics.current_leader,
-            last: last.map(to_log_position),
+            last_log: last.map(to_log_position),
             committed: metrics.local_committed.map(to_log_position),
             applied: self.cluster.shared.progress.lock().log_id.map(to_log_position),
-            snapshot: self.cluster.shared.snapshots.index(),
+            snapshot_index: self.cluster.shared.snapshots.index(),
             purged: purged.map(to_log_position),
             voters: metrics.membership_config.membership().voter_ids().collect(),
-            is_changing: metrics.membership_config.log_id() != metrics.committed_membership_config.log_id(),
+            is_changing_membership: metrics.membership_config.log_id() != metrics.committed_membership_config.log_id(),
             members: members_until_removal(&metrics).into_keys().collect(),
             running: metrics.running_state.is_ok(),
-            snapshots: (stats.snapshots_built.get(), stats.snapshots_installed.get()),
-            entries: (stats.entries.get(), stats.conflicts.get(), stats.duplicates.get()),
+            snapshot_counts: (stats.snapshots_built.get(), stats.snapshots_installed.get()),
+            entry_counts: (stats.entries.get(), stats.conflicts.get(), stats.duplicates.get()),
         }
     }
 
@@ -96,7 +96,7 @@ impl Node {
 
     /// Returns the last entry that the member would announce to a leader now.
     #[must_use]
-    pub fn announced_last(&self) -> Option<LogPosition> {
+    pub fn announced_last_log(&self) -> Option<LogPosition> {
         self.cluster.last_stored_log_id().map(to_log_position)
     }
 
@@ -121,7 +121,7 @@ impl Node {
         let outcomes = view.prefix(Keyspace::Outcomes, &[]).map_err(std::io::Error::other)?;
         let stamps = outcomes.into_iter().map(|(key, value)| {
             let index = key.try_into().map(u64::from_be_bytes).map_err(|_| crate::convert::malformed("outcome"))?;
-            Ok((index, OutcomeRecord::decode(value.as_slice())?.stamp_ms))
+            Ok((index, OutcomeRecord::decode(value.as_slice())?.timestamp_ms))
         });
         stamps.collect()
     }

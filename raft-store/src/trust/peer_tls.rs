@@ -71,10 +71,10 @@ impl fmt::Debug for WallClock {
 /// renewed certificate is presented from the next handshake on.
 pub struct PeerTls {
     name: PeerIdentity,
-    trusted: ArcSwap<TrustedCas>,
+    trusted_cas: ArcSwap<TrustedCas>,
     /// Incremented whenever the trusted CAs change.
     trust_version: AtomicU64,
-    presented: IdentityResolver,
+    identity_resolver: IdentityResolver,
     /// The expiry time of the presented certificate, in ms.
     not_after_ms: AtomicU64,
     /// The CA that issued the presented certificate.
@@ -121,7 +121,16 @@ impl PeerTls {
         let not_after_ms = AtomicU64::new(identity.not_after().0);
         let issuer_pin = ArcSwapOption::from_pointee(find_issuer_pin(identity));
         let trust_version = AtomicU64::new(0);
-        Ok(Self { name, trusted, trust_version, presented, not_after_ms, issuer_pin, provider, clock })
+        Ok(Self {
+            name,
+            trusted_cas: trusted,
+            trust_version,
+            identity_resolver: presented,
+            not_after_ms,
+            issuer_pin,
+            provider,
+            clock,
+        })
     }
 
     /// Returns this node's identity.
@@ -138,7 +147,7 @@ impl PeerTls {
         if identity.name() != self.name {
             return Err(PeerTlsError::IdentityMismatch { expected: self.name.to_string(), found: identity.name() });
         }
-        self.presented.0.store(Arc::new(to_certified_key(identity, &self.provider)?));
+        self.identity_resolver.0.store(Arc::new(to_certified_key(identity, &self.provider)?));
         self.not_after_ms.store(identity.not_after().0, Ordering::Relaxed);
         self.issuer_pin.store(find_issuer_pin(identity).map(Arc::new));
         Ok(())
@@ -156,7 +165,7 @@ impl PeerTls {
     /// # Errors
     /// When one of them is not a valid certificate. Nothing changes then.
     pub fn set_trusted_cas(&self, ca_certificates: &[CertificateDer<'static>]) -> Result<(), PeerTlsError> {
-        self.trusted.store(Arc::new(TrustedCas::from_certificates(ca_certificates)?));
+        self.trusted_cas.store(Arc::new(TrustedCas::from_certificates(ca_certificates)?));
         self.trust_version.fetch_add(1, Ordering::Release);
         Ok(())
     }
@@ -164,13 +173,13 @@ impl PeerTls {
     /// Returns whether exactly these CAs are trusted, in this order.
     #[must_use]
     pub fn trusts_exactly(&self, ca_certificates: &[CertificateDer<'_>]) -> bool {
-        self.trusted.load().certificates == ca_certificates
+        self.trusted_cas.load().certificates == ca_certificates
     }
 
     /// Returns the pins of the trusted CAs.
     #[must_use]
     pub fn trusted_pins(&self) -> Vec<CaPin> {
-        self.trusted.load().certificates.iter().filter_map(|der| CaPin::from_certificate(der)).collect()
+        self.trusted_cas.load().certificates.iter().filter_map(|der| CaPin::from_certificate(der)).collect()
     }
 
     /// Returns a counter that increases whenever the trusted CAs change.
@@ -182,7 +191,7 @@ impl PeerTls {
     pub(crate) fn is_still_trusted(&self, presented: &[CertificateDer<'_>]) -> bool {
         let Some((leaf, intermediates)) = presented.split_first() else { return false };
         let algorithms = self.provider.signature_verification_algorithms.all;
-        verify::is_issued_by(leaf, intermediates, &self.trusted.load().roots, algorithms)
+        verify::is_issued_by(leaf, intermediates, &self.trusted_cas.load().roots, algorithms)
     }
 
     /// Returns the expiry time of the presented certificate.
@@ -198,11 +207,11 @@ impl PeerTls {
     /// # Errors
     /// When the provider lacks TLS 1.3.
     pub fn server_config(&self) -> Result<Arc<ServerConfig>, PeerTlsError> {
-        let verifier = MemberClientVerifier::new(&self.trusted.load().roots, &self.provider, self.name.cluster)?;
+        let verifier = MemberClientVerifier::new(&self.trusted_cas.load().roots, &self.provider, self.name.cluster)?;
         let mut config = ServerConfig::builder_with_details(Arc::clone(&self.provider), Arc::new(self.clock.clone()))
             .with_protocol_versions(&[&TLS13])?
             .with_client_cert_verifier(Arc::new(verifier))
-            .with_cert_resolver(Arc::new(self.presented.clone()));
+            .with_cert_resolver(Arc::new(self.identity_resolver.clone()));
         config.alpn_protocols = vec![ALPN.to_vec()];
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
@@ -217,9 +226,9 @@ impl PeerTls {
     /// When the provider lacks TLS 1.3.
     pub fn client_config(&self, expected: NodeId) -> Result<Arc<ClientConfig>, PeerTlsError> {
         let expected = PeerIdentity { cluster: self.name.cluster, node: expected };
-        let verifier = MemberServerVerifier::new(&self.trusted.load().roots, &self.provider, expected);
+        let verifier = MemberServerVerifier::new(&self.trusted_cas.load().roots, &self.provider, expected);
         let config = client_config_builder(&self.provider, &self.clock, Arc::new(verifier))?;
-        Ok(Arc::new(apply_client_defaults(config.with_client_cert_resolver(Arc::new(self.presented.clone())))))
+        Ok(Arc::new(apply_client_defaults(config.with_client_cert_resolver(Arc::new(self.identity_resolver.clone())))))
     }
 
     /// Returns the identity that a handshake has authenticated, or `None` for a connection without a client

@@ -330,7 +330,7 @@ fn long_chains_are_rejected_without_being_parsed() {
     let client = client_presenting(&member_tls(&ca, 1, 9), 1, chain, identity.private_key());
     assert_eq!(
         expect_rejection(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap())),
-        PeerCertificateError::LongChain
+        PeerCertificateError::ChainTooLong
     );
 }
 

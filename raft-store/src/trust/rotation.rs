@@ -26,10 +26,10 @@ pub struct Rotations;
 pub struct RotationRow {
     /// The ID of the new cluster key.
     #[prost(bytes = "vec", tag = "1")]
-    pub cluster_key: Vec<u8>,
+    pub cluster_key_id: Vec<u8>,
     /// The node that generated the new key, and is the first to have it.
     #[prost(uint64, tag = "2")]
-    pub holder: u64,
+    pub key_holder_node: u64,
     /// The new CA's certificate (DER).
     #[prost(bytes = "vec", tag = "3")]
     pub ca_certificate: Vec<u8>,
@@ -141,7 +141,7 @@ pub fn load_confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow,
 /// Returns whether a node has confirmed the rotation's current phase.
 fn has_confirmed(row: &RotationRow, target: RotationTarget, confirmed: &ConfirmationRow) -> bool {
     match target {
-        RotationTarget::ClusterKey => confirmed.cluster_key == row.cluster_key,
+        RotationTarget::ClusterKey => confirmed.cluster_key == row.cluster_key_id,
         RotationTarget::Ca => {
             let pin =
                 CaPin::from_certificate(&CertificateDer::from(row.ca_certificate.as_slice())).map(|pin| pin.0.to_vec());
@@ -265,7 +265,7 @@ pub fn begin_key_rotation(
     wrappings: &[(u32, WrappedKey)],
 ) -> Result<(), AbortError> {
     earlier_keys::archive(tx, current)?;
-    let abandoned_key = find_in_progress(tx, RotationTarget::ClusterKey)?.map(|row| row.cluster_key);
+    let abandoned_key = find_in_progress(tx, RotationTarget::ClusterKey)?.map(|row| row.cluster_key_id);
     for (id, wrapping) in wrappings {
         keyring::rewrap(tx, *id, |current| {
             current.retain(|current| Some(&current.cluster_key) != abandoned_key.as_ref());
@@ -276,7 +276,7 @@ pub fn begin_key_rotation(
     put_rotation(
         tx,
         RotationTarget::ClusterKey,
-        RotationRow { cluster_key: key.0.to_vec(), holder, started_ms, ..RotationRow::default() },
+        RotationRow { cluster_key_id: key.0.to_vec(), key_holder_node: holder, started_ms, ..RotationRow::default() },
     )?;
     cluster_record::reset_custody(tx)?;
     events::record(tx, events::ROTATION_STARTED, RotationTarget::ClusterKey.name().to_owned(), format!("key={key}"));
@@ -334,16 +334,16 @@ pub fn finish_key_rotation(
     let Some(row) = find_in_progress(tx, RotationTarget::ClusterKey)? else { return Ok(false) };
     let is_rotating_ca = find_in_progress(tx, RotationTarget::Ca)?.is_some();
     if is_rotating_ca
-        || wrapping.cluster_key != row.cluster_key
+        || wrapping.cluster_key != row.cluster_key_id
         || !pending_nodes(tx, RotationTarget::ClusterKey, &row, nodes)?.is_empty()
         || tx.get::<DataKeys>(&data_key)?.is_some()
     {
         return Ok(false);
     }
-    keyring::retain_wrappings(tx, &row.cluster_key, data_key)?;
+    keyring::retain_wrappings(tx, &row.cluster_key_id, data_key)?;
     keyring::add(tx, data_key, wrapping)?;
     tx.delete::<Rotations>(&RotationTarget::ClusterKey.key())?;
-    let detail = format!("key={}", HEXLOWER.encode(&row.cluster_key));
+    let detail = format!("key={}", HEXLOWER.encode(&row.cluster_key_id));
     events::record(tx, events::ROTATION_ENDED, RotationTarget::ClusterKey.name().to_owned(), detail);
     Ok(true)
 }

@@ -48,15 +48,15 @@ impl OpenKeyring {
 /// A [`Sealer`] that uses the replicated keyring. Without a cluster key, every call fails with
 /// [`SealError::NodeSealed`].
 pub struct KeyringSealer {
-    fill: Box<SharedFillRandom>,
+    fill_random: Box<SharedFillRandom>,
     cluster_key: ArcSwapOption<ClusterKey>,
-    ring: ArcSwapOption<OpenKeyring>,
+    keyring: ArcSwapOption<OpenKeyring>,
 }
 
 impl KeyringSealer {
     /// Creates a sealer for a node that has no cluster key yet. `fill` generates the nonces.
     pub fn new(fill: impl Fn(&mut [u8]) + Send + Sync + 'static) -> Self {
-        Self { fill: Box::new(fill), cluster_key: ArcSwapOption::empty(), ring: ArcSwapOption::empty() }
+        Self { fill_random: Box::new(fill), cluster_key: ArcSwapOption::empty(), keyring: ArcSwapOption::empty() }
     }
 
     /// Initialises the sealer with the first data key of a new keyring before that is stored, because the transaction
@@ -66,7 +66,7 @@ impl KeyringSealer {
     /// [`KeyringError::Damaged`] when the crypto provider fails.
     pub fn init_with_first_key(&self, cluster_key: ClusterKey, first: &DataKey) -> Result<(), KeyringError> {
         let ring = OpenKeyring::from_keys(Revision(0), std::iter::once((first, true)))?;
-        self.ring.store(Some(Arc::new(ring)));
+        self.keyring.store(Some(Arc::new(ring)));
         self.cluster_key.store(Some(Arc::new(cluster_key)));
         Ok(())
     }
@@ -97,7 +97,7 @@ impl KeyringSealer {
         });
         Ok(ring.map(|ring| {
             let ring = Arc::new(ring);
-            self.ring.rcu(|current| match current {
+            self.keyring.rcu(|current| match current {
                 Some(current) if current.revision > ring.revision => Some(Arc::clone(current)),
                 _ => Some(Arc::clone(&ring)),
             });
@@ -107,13 +107,13 @@ impl KeyringSealer {
     /// Returns whether the node can neither seal nor open fields.
     #[must_use]
     pub fn is_sealed(&self) -> bool {
-        self.ring.load().is_none()
+        self.keyring.load().is_none()
     }
 
     /// Returns the ID of the data key that is currently used for sealing.
     #[must_use]
     pub fn sealing_key_id(&self) -> Option<u32> {
-        self.ring.load().as_ref().map(|ring| ring.sealing_key_id)
+        self.keyring.load().as_ref().map(|ring| ring.sealing_key_id)
     }
 
     /// Returns the cluster key, to be sent to a joining node.
@@ -125,15 +125,16 @@ impl KeyringSealer {
 
 impl Sealer for KeyringSealer {
     fn seal(&self, record: &[u8], plaintext: &[u8]) -> Result<SealedValue, SealError> {
-        let ring = self.ring.load();
+        let ring = self.keyring.load();
         let ring = ring.as_ref().ok_or(SealError::NodeSealed)?;
         let key = ring.keys.get(&ring.sealing_key_id).ok_or(SealError::NodeSealed)?;
-        let body = cluster_key::seal(key, record, plaintext, &self.fill).map_err(|_| SealError::InvalidCiphertext)?;
+        let body =
+            cluster_key::seal(key, record, plaintext, &self.fill_random).map_err(|_| SealError::InvalidCiphertext)?;
         Ok(SealedValue([&[FORMAT_VERSION], ring.sealing_key_id.to_be_bytes().as_slice(), &body].concat()))
     }
 
     fn open(&self, record: &[u8], sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, SealError> {
-        let ring = self.ring.load();
+        let ring = self.keyring.load();
         let ring = ring.as_ref().ok_or(SealError::NodeSealed)?;
         let (version, rest) = sealed.0.split_first().ok_or(SealError::InvalidCiphertext)?;
         let (id, body) = rest.split_first_chunk::<4>().ok_or(SealError::InvalidCiphertext)?;

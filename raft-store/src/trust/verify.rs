@@ -26,7 +26,7 @@ use super::x509;
 pub enum PeerCertificateError {
     /// The certificate does not identify a node.
     #[error("the certificate does not identify a cluster node")]
-    Nameless,
+    NoPeerIdentity,
     /// The certificate belongs to a node of another cluster.
     #[error("the certificate belongs to another cluster: {0}")]
     ForeignCluster(PeerIdentity),
@@ -40,7 +40,7 @@ pub enum PeerCertificateError {
     },
     /// The chain is longer than any that this cluster issues.
     #[error("the certificate chain is too long")]
-    LongChain,
+    ChainTooLong,
     /// No certificate in the chain has the key that the join token pins.
     #[error("the server's CA does not match the join token's pin")]
     PinMismatch,
@@ -72,11 +72,11 @@ pub fn peer_certificate_error(error: &Error) -> Option<&PeerCertificateError> {
 }
 
 fn check_chain_length(intermediates: &[CertificateDer<'_>]) -> Result<(), Error> {
-    if intermediates.len() < MAX_CHAIN_LEN { Ok(()) } else { Err(PeerCertificateError::LongChain.into()) }
+    if intermediates.len() < MAX_CHAIN_LEN { Ok(()) } else { Err(PeerCertificateError::ChainTooLong.into()) }
 }
 
 fn read_peer_identity(end_entity: &CertificateDer<'_>) -> Result<PeerIdentity, Error> {
-    PeerIdentity::from_certificate(end_entity).map_err(|_| PeerCertificateError::Nameless.into())
+    PeerIdentity::from_certificate(end_entity).map_err(|_| PeerCertificateError::NoPeerIdentity.into())
 }
 
 /// Returns whether a certificate was issued by one of these CAs, regardless of its validity period.

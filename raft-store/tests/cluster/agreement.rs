@@ -99,7 +99,7 @@ async fn wait_until_all_report(members: &[TestMember], at: Revision, expected: A
 }
 
 fn is_quarantined(member: &TestMember) -> bool {
-    member.node().health().quarantined.is_some()
+    member.node().health().quarantine_reason.is_some()
 }
 
 async fn make_leader(members: &[TestMember], expected: usize) {
@@ -137,7 +137,7 @@ async fn equal_replicas_agree_during_writes() {
     wait_until_all_report(&members, at, AgreementOutcome::Agreed).await;
     writes.await.unwrap();
     let observed = control(&members[2]).agreement();
-    assert_eq!(observed.verified.0, at.0);
+    assert_eq!(observed.last_verified.0, at.0);
     assert!(members.iter().all(|member| !is_quarantined(member)));
     stop_all(members).await;
 }
@@ -220,7 +220,7 @@ async fn when_all_replicas_differ_all_alarm_and_none_is_quarantined() {
 async fn node_that_receives_the_round_in_a_snapshot_is_still_compared() {
     let mut members = start_cluster(|options| {
         options.compaction.snapshot_bytes = 16 * 1024;
-        options.compaction.keep_bytes = 1024;
+        options.compaction.retention_bytes = 1024;
     })
     .await;
     let offline = (wait_for_leader(&members).await + 1) % 3;

@@ -24,8 +24,8 @@ async fn copy_state(source: &BackupSource) -> BackupCopy {
     let mut copy = source.copy_state(&StoreRequest::new("test")).await.unwrap();
     let at = copy.position().index;
     let mut state = Vec::new();
-    while let Some(piece) = copy.next_piece().unwrap() {
-        state.push((piece.section, piece.plain));
+    while let Some(piece) = copy.next_batch().unwrap() {
+        state.push((piece.section, piece.plaintext));
     }
     BackupCopy { state, state_index: at, log: Vec::new(), last_log_index: at }
 }
@@ -35,12 +35,12 @@ impl BackupCopy {
         while let Some(piece) = source.copy_log(self.last_log_index, 4096).await.unwrap() {
             assert_eq!(piece.first, self.last_log_index + 1);
             self.last_log_index = piece.last;
-            self.log.push(piece.plain);
+            self.log.push(piece.plaintext);
         }
     }
 
     fn load(&self, session: &RestoreSession) -> RebuiltState {
-        let mut loader = session.load(RestoreStateKind::Point).unwrap();
+        let mut loader = session.load(RestoreStateKind::RestorePoint).unwrap();
         for (section, plain) in &self.state {
             loader.load_piece(section, &mut plain.as_slice()).unwrap();
         }
@@ -149,7 +149,7 @@ async fn cluster_is_restored_to_a_log_index_and_others_join_it() {
     assert!(get(&members[1].store(), Freshness::Linearizable, 1).await.is_err());
     wait_until("the old member's calls are noted", || {
         let error = members[0].node().control().take_rejected_peers();
-        error.iter().any(|peer| peer.kind == OTHER_CLUSTER && peer.from.is_some())
+        error.iter().any(|peer| peer.kind == OTHER_CLUSTER && peer.ip.is_some())
     })
     .await;
     for member in five.iter_mut().chain(&mut members) {
@@ -176,7 +176,7 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
     drop(source);
     member.stop().await;
 
-    assert!(matches!(restore(&member, &after, ReplayLimit::End, &old), Err(RestoreError::Key(_))));
+    assert!(matches!(restore(&member, &after, ReplayLimit::End, &old), Err(RestoreError::WrongClusterKey(_))));
     assert!(member.options.data_dir.join("member").exists(), "a rejected request changes nothing");
     let restored = restore(&member, &before, ReplayLimit::End, &new).unwrap();
     // The new cluster's bundle opens the backups of the previous cluster, whichever key they were sealed with.
@@ -194,12 +194,12 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
 async fn log_needed_by_backups_is_retained_up_to_a_limit() {
     let small = |options: &mut raft_store::NodeOptions| {
         options.compaction.snapshot_bytes = 4096;
-        options.compaction.keep_bytes = 1024;
+        options.compaction.retention_bytes = 1024;
     };
     let (mut member, _) = init_member_with_bundle(small).await;
     let source = member.node().backup();
     let (after, _) = source.applied();
-    source.set_log_retention(Some(BackupLogRetention { after, max_bytes: 1 << 30 }));
+    source.set_log_retention(Some(BackupLogRetention { last_saved_index: after, max_bytes: 1 << 30 }));
     let status = || member.node().control().status();
     let store = member.store();
     let mut id = 0;
@@ -217,7 +217,7 @@ async fn log_needed_by_backups_is_retained_up_to_a_limit() {
     let snapshot = status().snapshot;
     write_until("a snapshot that would allow a purge", &|| status().snapshot > snapshot.max(after) + 200).await;
     assert!(source.copy_log(after, 1 << 20).await.unwrap().is_some_and(|copy| copy.first == after + 1));
-    source.set_log_retention(Some(BackupLogRetention { after, max_bytes: 1024 }));
+    source.set_log_retention(Some(BackupLogRetention { last_saved_index: after, max_bytes: 1024 }));
     write_until("the limit lets it go", &|| status().purged > after).await;
     assert!(source.copy_log(after, 1 << 20).await.is_err());
     member.stop().await;

@@ -203,7 +203,7 @@ async fn without_a_quorum_linearizable_reads_fail_fast_and_issuing_reads_use_the
 async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
     let small = |options: &mut raft_store::NodeOptions| {
         options.compaction.snapshot_bytes = 16 * 1024;
-        options.compaction.keep_bytes = 1024;
+        options.compaction.retention_bytes = 1024;
     };
     let mut node1 = init_member(small).await;
     let purged = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;

@@ -49,7 +49,7 @@ fn op_strategy() -> impl Strategy<Value = Op> {
 #[derive(Default)]
 struct Observations {
     increments: BTreeMap<u64, (u64, u64)>,
-    named: BTreeMap<u8, u64>,
+    ids_by_name: BTreeMap<u8, u64>,
     unknown: u64,
     succeeded: u64,
 }
@@ -113,7 +113,7 @@ async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observati
             let row = Item { name: format!("unique-{name}"), ..new_item(0) };
             match insert(store, 100_000 + id, row).await {
                 Ok(true) => {
-                    let before = observations.lock().named.insert(*name, id);
+                    let before = observations.lock().ids_by_name.insert(*name, id);
                     assert_eq!(before, None, "the name {name} was given twice");
                 }
                 Ok(false) => {}
@@ -283,7 +283,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         .unwrap()
         .value;
     assert!(owners.iter().all(|count| *count <= QUOTA), "{owners:?}");
-    for (name, id) in &observations.named {
+    for (name, id) in &observations.ids_by_name {
         assert_eq!(named[name], 100_000 + id, "the acknowledged holder of {name}");
     }
     drop(store);

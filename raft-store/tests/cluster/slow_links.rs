@@ -62,7 +62,7 @@ const JOIN_LINK_RATE: u32 = 1024 * 1024;
 
 fn keep_short_log(options: &mut NodeOptions) {
     options.compaction.snapshot_bytes = 32 * 1024;
-    options.compaction.keep_bytes = 8 * 1024;
+    options.compaction.retention_bytes = 8 * 1024;
 }
 
 /// Writes about 3 MB.

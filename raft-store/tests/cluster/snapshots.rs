@@ -31,7 +31,7 @@ fn copy_directory(from: &Path, to: &Path) {
 async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follower() {
     let mut node1 = init_member(|options| {
         options.compaction.snapshot_bytes = 4 * 1024;
-        options.compaction.keep_bytes = 1024;
+        options.compaction.retention_bytes = 1024;
     })
     .await;
     let (snapshots, saved) = (node1.options.data_dir.join("snapshots"), tempfile::tempdir().unwrap());

@@ -58,7 +58,7 @@ impl ClusterSetup {
 
 /// Returns the path of the last release's binary, if `scripts/released.sh` has built it and `WOAD_RELEASED_PROGRAM`
 /// points to it.
-pub(crate) fn released_program() -> Option<PathBuf> {
+pub(crate) fn released_binary() -> Option<PathBuf> {
     std::env::var_os("WOAD_RELEASED_PROGRAM").map(PathBuf::from).filter(|program| program.is_file())
 }
 
@@ -86,22 +86,22 @@ pub(crate) struct ClusterFixture {
     scim: ScimClient,
     public_client: TestApplication,
     confidential_client: TestApplication,
-    service: PrivateKeyJwtClient,
+    private_key_jwt_client: PrivateKeyJwtClient,
     users: Vec<(TestUser, Browser)>,
     mfa_user: Option<(TestUser, AuthenticatorApp)>,
     /// The user names that may exist, for the check of I2.
     pub(crate) user_names: BTreeSet<String>,
-    runs: usize,
+    run_count: usize,
 }
 
 impl ClusterFixture {
     /// Starts the nodes, and creates the realm, clients and users that the workload needs.
     pub(crate) async fn create(lab: &Testbed, setup: ClusterSetup, environment: &[(String, String)]) -> Result<Self> {
         let (running, total) = setup.node_counts();
-        let (mut sites, disks) = lab.create_sites(total, environment)?;
+        let (mut sites, disks) = lab.create_node_specs(total, environment)?;
         for site in &mut sites {
             site.node_settings = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
-            site.program = (setup == ClusterSetup::LastRelease).then(released_program).flatten();
+            site.program = (setup == ClusterSetup::LastRelease).then(released_binary).flatten();
         }
         let proxies = if setup == ClusterSetup::Proxied { start_proxies(&mut sites).await? } else { Vec::new() };
         let mut cluster = Cluster::start_from_specs(sites, running, lab.dir()).await?;
@@ -144,17 +144,17 @@ impl ClusterFixture {
             scim,
             public_client,
             confidential_client,
-            service,
+            private_key_jwt_client: service,
             users,
             mfa_user,
             user_names,
-            runs: 0,
+            run_count: 0,
         })
     }
 
     /// Returns the participants for a new run of the workload against the running nodes.
     pub(crate) fn participants(&mut self) -> Result<Participants> {
-        self.runs += 1;
+        self.run_count += 1;
         let ca_pem = self.cluster.ca.pem().to_owned();
         let serving = self.cluster.running_nodes();
         let mut nodes = Vec::new();
@@ -172,10 +172,10 @@ impl ClusterFixture {
             client: self.client.clone(),
             public_client: self.public_client.clone(),
             confidential_client: self.confidential_client.clone(),
-            service: self.service.clone(),
+            private_key_jwt_client: self.private_key_jwt_client.clone(),
             users,
             mfa_user: self.mfa_user.clone(),
-            run_number: self.runs,
+            run_number: self.run_count,
         })
     }
 

@@ -22,7 +22,7 @@ struct RaftObservations {
     /// The highest term of each node, by node ID.
     terms: BTreeMap<u64, u64>,
     /// By term and node: the node's last log index when it was first seen as the leader. That entry is its own.
-    elected: BTreeMap<(u64, u64), u64>,
+    index_at_election: BTreeMap<(u64, u64), u64>,
     /// For each term, the leader that committed an entry of its own.
     leaders: BTreeMap<u64, u64>,
     violations: Vec<Violation>,
@@ -48,7 +48,7 @@ impl RaftObservations {
         }
         // A leader reports itself as the leader.
         if state == "leader" && number("leader") == Some(node) {
-            let own_entry = *self.elected.entry((term, node)).or_insert(number("last_log")?);
+            let own_entry = *self.index_at_election.entry((term, node)).or_insert(number("last_log")?);
             if number("applied")? >= own_entry {
                 let leader = *self.leaders.entry(term).or_insert(node);
                 if leader != node {

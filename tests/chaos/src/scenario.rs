@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::Result;
 
 use crate::cli::Profile;
-use crate::fixture::{ClusterFixture, ClusterSetup, released_program};
+use crate::fixture::{ClusterFixture, ClusterSetup, released_binary};
 use crate::report::ScenarioReport;
 use crate::scenario_run::{ScenarioRun, ScenarioStats};
 use crate::teardown;
@@ -19,7 +19,7 @@ use crate::verdict::{OrViolation as _, Verdict};
 /// machine.
 const SCENARIO_TIMEOUT: Duration = Duration::from_secs(300);
 
-const NO_RELEASED_PROGRAM: &str =
+const NO_RELEASED_BINARY: &str =
     "WOAD_RELEASED_PROGRAM is not the path of the last release's binary; make upgrade-check builds it";
 
 /// The body of a scenario: injects the fault, verifies that it took effect, and removes it.
@@ -41,20 +41,20 @@ pub(crate) struct Scenario {
 
 /// Runs scenarios. Holds the clusters that scenarios share, and the resources from which new clusters are created.
 pub(crate) struct ScenarioRunner {
-    lab: Arc<Testbed>,
+    testbed: Arc<Testbed>,
     environment: Vec<(String, String)>,
     fixtures: BTreeMap<ClusterSetup, ClusterFixture>,
 }
 
 impl ScenarioRunner {
     pub(crate) fn new(lab: Testbed, environment: Vec<(String, String)>) -> Self {
-        Self { lab: Arc::new(lab), environment, fixtures: BTreeMap::new() }
+        Self { testbed: Arc::new(lab), environment, fixtures: BTreeMap::new() }
     }
 
     async fn take_or_create_fixture(&mut self, setup: ClusterSetup) -> Result<ClusterFixture> {
         match self.fixtures.remove(&setup) {
             Some(fixture) => Ok(fixture),
-            None => ClusterFixture::create(&self.lab, setup, &self.environment).await,
+            None => ClusterFixture::create(&self.testbed, setup, &self.environment).await,
         }
     }
 
@@ -62,8 +62,8 @@ impl ScenarioRunner {
     pub(crate) async fn run(&mut self, scenario: &'static Scenario) -> ScenarioReport {
         let start = Instant::now();
         let (stats, verdict) = match &scenario.run {
-            Ok(_) if scenario.setup == ClusterSetup::LastRelease && released_program().is_none() => {
-                (ScenarioStats::default(), Verdict::NotPossible(NO_RELEASED_PROGRAM))
+            Ok(_) if scenario.setup == ClusterSetup::LastRelease && released_binary().is_none() => {
+                (ScenarioStats::default(), Verdict::NotPossible(NO_RELEASED_BINARY))
             }
             Ok(scenario_fn) => self.run_and_check(scenario, *scenario_fn).await,
             Err(reason) => (ScenarioStats::default(), Verdict::NotPossible(reason)),
@@ -80,7 +80,7 @@ impl ScenarioRunner {
             Ok(fixture) => fixture,
             Err(error) => return (ScenarioStats::default(), Verdict::Broken(format!("{error:#}"))),
         };
-        let mut ctx = match ScenarioRun::begin(Arc::clone(&self.lab), fixture).await {
+        let mut ctx = match ScenarioRun::begin(Arc::clone(&self.testbed), fixture).await {
             Ok(ctx) => ctx,
             Err(error) => return (ScenarioStats::default(), Verdict::Broken(format!("{error:#}"))),
         };
@@ -101,7 +101,7 @@ impl ScenarioRunner {
             }
             verdict = Verdict::Fail(violations);
         }
-        if let Err(error) = self.lab.heal() {
+        if let Err(error) = self.testbed.heal() {
             verdict = Verdict::Broken(format!("cannot heal the network: {error:#}"));
         }
         let stats = ctx.stats.clone();

@@ -74,7 +74,7 @@ pub(crate) struct ScenarioRun {
     /// The nodes that are expected to be out of the cluster at the end.
     pub(crate) removed_nodes: BTreeSet<usize>,
     /// When the fault ended, if the scenario continues after that. The recovery time is measured from here.
-    pub(crate) fault_ended: Option<Instant>,
+    pub(crate) fault_ended_at: Option<Instant>,
     traffic: Traffic,
     started_at: Instant,
 }
@@ -90,7 +90,7 @@ impl ScenarioRun {
             stats,
             violations,
             removed_nodes,
-            fault_ended: None,
+            fault_ended_at: None,
             traffic,
             started_at: Instant::now(),
         };
@@ -169,7 +169,7 @@ impl ScenarioRun {
     /// Ends all faults, and verifies that the cluster recovers and that all acknowledged data is present.
     pub(crate) async fn finish_and_verify(&mut self) -> Result<()> {
         self.testbed.heal()?;
-        let fault_ended = self.fault_ended.unwrap_or_else(Instant::now);
+        let fault_ended = self.fault_ended_at.unwrap_or_else(Instant::now);
         let recovered = self.wait_until_recovered(fault_ended + recovery_timeout()).await;
         self.stats.recovery_time = fault_ended.elapsed();
         self.traffic.stop().await;
@@ -240,9 +240,9 @@ impl ScenarioRun {
             records.presentations.values().filter(|presented| presented.is_contended() && presented.was_accepted());
         self.stats.accepted_kinds = accepted.map(|presented| presented.kind).collect();
         self.stats.operations = records.operations;
-        self.stats.unknown = records.unknown;
-        self.stats.acknowledged = records.acknowledged.len();
-        self.stats.unavailable = unavailability::longest_gap(&records.acknowledged, self.started_at, Instant::now());
+        self.stats.unknown = records.unknown_outcomes;
+        self.stats.acknowledged = records.acknowledged_at.len();
+        self.stats.unavailable = unavailability::longest_gap(&records.acknowledged_at, self.started_at, Instant::now());
     }
 }
 

@@ -5,8 +5,8 @@ use std::sync::{Arc, OnceLock};
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::{StoredRecord, Timestamp};
 use woad_identity::Caller;
-use woad_identity::keys::{GeneratedKey, KeyCache, Signer, SigningAlg};
-use woad_identity::realm::{self, ClientRegistrationPolicy, Realms};
+use woad_identity::realms::realm::{self, ClientRegistrationPolicy, Realms};
+use woad_identity::tokens::keys::{GeneratedKey, KeyCache, Signer, SigningAlg};
 use woad_identity::{Kid, fuzz};
 use woad_test_realm::new_realm;
 

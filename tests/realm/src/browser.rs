@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use axum::Router;
 use http::header::{CONTENT_TYPE, SET_COOKIE};
 use url::form_urlencoded::Serializer;
-use woad_identity::opaque::OpaqueToken;
+use woad_identity::opaque_token::OpaqueToken;
 
 use crate::FORM_CONTENT_TYPE;
 use crate::markup::{self, HtmlElement};

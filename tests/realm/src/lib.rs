@@ -14,8 +14,8 @@
 )]
 #![expect(clippy::must_use_candidate, reason = "a test may do without an answer")]
 
+pub mod accessible_names;
 mod browser;
-pub mod controls;
 mod isolated;
 pub mod markup;
 mod realm;
@@ -24,9 +24,9 @@ mod token;
 
 use std::sync::OnceLock;
 
-use woad_identity::client::ClientSecret;
-use woad_identity::keys::{GeneratedKey, read_keystore};
-use woad_identity::realm::{HostName, Issuer, NewRealm, Settings};
+use woad_identity::clients::client::ClientSecret;
+use woad_identity::realms::realm::{HostName, Issuer, NewRealm, Settings};
+use woad_identity::tokens::keys::{GeneratedKey, read_keystore};
 use woad_identity::{RealmId, UserId};
 
 pub use browser::{Browser, PageExt, encode_form};

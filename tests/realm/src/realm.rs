@@ -7,16 +7,17 @@ use std::time::Duration;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::{AbortError, Read, Revision, Store, TableDescriptor, Timestamp, Tx, TxDecision, View};
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::client::{self, ClientPatch, NewClient};
-use woad_identity::consent::{Consent, ConsentEntry, Consents};
-use woad_identity::identity_source::{IdentitySource, IdentitySources};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::password::{HashParams, PasswordHash, hash};
+use woad_identity::authentication::password::{HashParams, PasswordHash, hash};
+use woad_identity::authentication::session::{Amr, SessionParams};
+use woad_identity::authentication::signin::{self, NewSession, PasswordProof};
+use woad_identity::clients::client::{self, ClientPatch, NewClient};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
 use woad_identity::restore::{HeldEndDate, HeldEndDates};
-use woad_identity::session::{Amr, SessionParams};
-use woad_identity::signin::{self, NewSession, PasswordProof};
-use woad_identity::user::{self, Email, NewUser, Provenance, UserPatch};
-use woad_identity::{Caller, ClientId, GroupId, RealmId, TxResult, UserId, realm};
+use woad_identity::tokens::consent::{Consent, ConsentEntry, Consents};
+use woad_identity::users::identity_source::{IdentitySource, IdentitySources};
+use woad_identity::users::user::{self, Email, NewUser, Provenance, UserPatch};
+use woad_identity::{Caller, ClientId, GroupId, RealmId, TxResult, UserId};
 
 use crate::{ANNA, HOST_NAME, NOW_MS, client_secret, new_realm, signing_keys, vo};
 
@@ -170,8 +171,8 @@ impl TestRealm {
     pub fn record_audit_event(&self, event_name: &str, object: &str) {
         self.commit(|tx| {
             let (realm, caller) = (vo(), Caller::system());
-            let allowed = woad_identity::domain::unchecked_access(&realm, &caller);
-            woad_identity::domain::record_event(tx, &allowed, event_name, object, serde_json::Value::Null).unwrap();
+            let allowed = woad_identity::unchecked::unchecked_access(&realm, &caller);
+            woad_identity::unchecked::record_event(tx, &allowed, event_name, object, serde_json::Value::Null).unwrap();
         });
     }
 
@@ -187,7 +188,7 @@ impl TestRealm {
         let token = OpaqueToken::from_random(&[self.revision().0.to_be_bytes(); 4].concat().try_into().unwrap());
         let amr = vec![Amr::Password];
         let seed = SessionParams { hash: token.hash(), amr, ip: None, user_agent: String::new() };
-        let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+        let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
         let proof = PasswordProof { verified: true, rehash: None };
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();

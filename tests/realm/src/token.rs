@@ -1,15 +1,16 @@
 //! The test client `robot` and its access tokens.
 
 use raft_store_core::Read;
-use woad_identity::audience::Audience;
-use woad_identity::client::{
+use woad_identity::authentication::session::Amr;
+use woad_identity::clients::client::{
     AuthMethod, ClientPatch, ClientProof, GrantType, NewClient, PresentedCredentials, authenticate,
 };
-use woad_identity::keys::KeyCache;
-use woad_identity::scope::ScopeList;
-use woad_identity::session::Amr;
-use woad_identity::token::{GrantId, IssueTokenRequest, TokenSubject, UserSubject, decide, issue};
-use woad_identity::{ClientId, UserId, realm};
+use woad_identity::realms::realm;
+use woad_identity::tokens::audience::Audience;
+use woad_identity::tokens::keys::KeyCache;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::{GrantId, IssueTokenRequest, TokenSubject, UserSubject, decide, issue};
+use woad_identity::{ClientId, UserId};
 
 use crate::{TestRealm, client_secret, vo};
 
@@ -45,13 +46,19 @@ impl TestRealm {
                 Some(user) => {
                     let amr = vec![Amr::Password];
                     let (grant, auth_time_ms) = (GrantId([5; 16]), view.now().0);
-                    let subject = UserSubject { user, grant, auth_time_ms, amr, groups: None };
+                    let subject = UserSubject { user, grant_id: grant, auth_time_ms, amr, group_limit: None };
                     (TokenSubject::User(subject), GrantType::AuthorizationCode)
                 }
             };
             let scopes = Some(&scopes);
-            let request =
-                IssueTokenRequest { client: &client, subject, grant, scopes, audience: &audience, expires_in: None };
+            let request = IssueTokenRequest {
+                client: &client,
+                subject,
+                grant_type: grant,
+                scopes,
+                audience: &audience,
+                expires_in: None,
+            };
             let permit = decide(view, &realm, &request)?.unwrap();
             let signer = KeyCache::new().signer(view, &vo(), realm.row.access_token_alg()?)?.unwrap();
             Ok(issue(&permit, &signer, [3; 16], None).unwrap().sign(&signer).unwrap())

@@ -25,7 +25,7 @@ struct SimulatedClient {
 
 /// All clients, and the knowledge that they share.
 pub(crate) struct ClientPool {
-    all: Vec<SimulatedClient>,
+    clients: Vec<SimulatedClient>,
     call_count: u64,
     /// Codes that were minted and are not known to be used.
     codes: Vec<u64>,
@@ -38,7 +38,7 @@ pub(crate) struct ClientPool {
     /// Whether every call uses the longest timeout.
     pub(crate) uses_max_timeout: bool,
     /// Nodes that are sent no writes, as long as another is open.
-    pub(crate) read_only: BTreeSet<u64>,
+    pub(crate) read_only_nodes: BTreeSet<u64>,
 }
 
 impl ClientPool {
@@ -46,32 +46,32 @@ impl ClientPool {
         let secrets = [0; FAMILY_COUNT as usize];
         let all = vec![SimulatedClient::default(); CLIENT_COUNT];
         Self {
-            all,
+            clients: all,
             call_count: 0,
             codes: Vec::new(),
             secrets,
             tokens: Vec::new(),
             max_think_ticks,
             uses_max_timeout,
-            read_only: BTreeSet::new(),
+            read_only_nodes: BTreeSet::new(),
         }
     }
 
     /// Returns whether no client is waiting for a response.
     pub(crate) fn is_idle(&self) -> bool {
-        self.all.iter().all(|client| !client.is_busy)
+        self.clients.iter().all(|client| !client.is_busy)
     }
 
     /// Returns the calls that start in this tick, each at one of the open members.
     pub(crate) fn start_calls(&mut self, tick: u64, open: &[u64], rng: &mut SmallRng) -> Vec<ClientCall> {
         let mut calls = Vec::new();
-        for index in 0..self.all.len() {
-            if self.all[index].is_busy || self.all[index].next_call_tick > tick || open.is_empty() {
+        for index in 0..self.clients.len() {
+            if self.clients[index].is_busy || self.clients[index].next_call_tick > tick || open.is_empty() {
                 continue;
             }
-            let op = self.all[index].retry.take().unwrap_or_else(|| self.choose_operation(index, rng));
+            let op = self.clients[index].retry.take().unwrap_or_else(|| self.choose_operation(index, rng));
             self.call_count += 1;
-            let writable: Vec<u64> = open.iter().copied().filter(|node| !self.read_only.contains(node)).collect();
+            let writable: Vec<u64> = open.iter().copied().filter(|node| !self.read_only_nodes.contains(node)).collect();
             let nodes = if matches!(op, Operation::Write(_)) && !writable.is_empty() { &writable } else { open };
             let node = nodes[rng.random_range(0..nodes.len())];
             let timeout = [150, 400, 1_000, 2_000, 5_000][rng.random_range(0..5)];
@@ -83,7 +83,7 @@ impl ClientPool {
                 operation: op,
                 timeout: Duration::from_millis(timeout),
             };
-            self.all[index].is_busy = true;
+            self.clients[index].is_busy = true;
             calls.push(call);
         }
         calls
@@ -91,7 +91,7 @@ impl ClientPool {
 
     /// Updates the clients' state with the outcome of a call.
     pub(crate) fn record_outcome(&mut self, call: ClientCall, outcome: CallOutcome, tick: u64) {
-        let client = &mut self.all[call.client];
+        let client = &mut self.clients[call.client];
         client.is_busy = false;
         // The think time is derived from the call's ID, because hosts must not draw from the simulator's random number
         // generator.
@@ -100,23 +100,23 @@ impl ClientPool {
             CallOutcome::Committed { revision, result, .. } => {
                 client.highest_revision = client.highest_revision.max(revision.0);
                 match call.operation {
-                    Operation::Write(WriteOperation::Mint { code }) => self.codes.push(code),
+                    Operation::Write(WriteOperation::IssueCode { code }) => self.codes.push(code),
                     Operation::Write(WriteOperation::Rotate { family, .. }) if result < NO_VALUE - 1 => {
                         self.secrets[usize::try_from(family % FAMILY_COUNT).unwrap()] = result;
                     }
                     _ => {}
                 }
             }
-            CallOutcome::Answered { revision, result, .. } => {
+            CallOutcome::ReadOnly { revision, result, .. } => {
                 client.highest_revision = client.highest_revision.max(revision.0);
-                if let Operation::Read(ReadOperation::Issue { client }, _) = call.operation
+                if let Operation::Read(ReadOperation::CanIssue { client }, _) = call.operation
                     && result == 1
                 {
                     self.tokens.push((client, revision.0));
                 }
             }
-            CallOutcome::NotDone if !call.id.is_multiple_of(3) => client.retry = Some(call.operation),
-            CallOutcome::NotDone | CallOutcome::Unknown => {}
+            CallOutcome::NotApplied if !call.id.is_multiple_of(3) => client.retry = Some(call.operation),
+            CallOutcome::NotApplied | CallOutcome::Unknown => {}
         }
     }
 
@@ -124,15 +124,15 @@ impl ClientPool {
         let id = self.call_count + 1;
         let below = |rng: &mut SmallRng, n: u64| rng.random_range(0..n);
         let write = match rng.random_range(0..100) {
-            0..8 => WriteOperation::Mint { code: id },
+            0..8 => WriteOperation::IssueCode { code: id },
             8..18 => {
                 let Some(last) = self.codes.len().checked_sub(1) else {
-                    return Operation::Write(WriteOperation::Mint { code: id });
+                    return Operation::Write(WriteOperation::IssueCode { code: id });
                 };
                 // Sometimes two clients have the same code, and sometimes a code is used a second time.
                 let chosen = rng.random_range(last.saturating_sub(4)..=last);
                 let code = if rng.random_bool(0.3) { self.codes.remove(chosen) } else { self.codes[chosen] };
-                WriteOperation::Consume { code }
+                WriteOperation::ConsumeCode { code }
             }
             18..26 => {
                 let slot = below(rng, FAMILY_COUNT);
@@ -143,10 +143,10 @@ impl ClientPool {
                 WriteOperation::Rotate { family, presented }
             }
             26..32 => WriteOperation::Increment { counter: below(rng, 3) },
-            32..37 => WriteOperation::Take { slot: below(rng, 2) },
-            37..42 => WriteOperation::GiveBack { slot: below(rng, 2) },
+            32..37 => WriteOperation::TakeSlot { slot: below(rng, 2) },
+            37..42 => WriteOperation::ReleaseSlot { slot: below(rng, 2) },
             42..45 => WriteOperation::Set { register: below(rng, 3) },
-            45..49 => WriteOperation::Acquire { lease: below(rng, 3), ms: rng.random_range(200..2_500) },
+            45..49 => WriteOperation::AcquireLease { lease: below(rng, 3), duration_ms: rng.random_range(200..2_500) },
             49..54 => WriteOperation::Join { group: below(rng, 2) },
             54..57 => WriteOperation::Leave { group: below(rng, 2) },
             57..60 => WriteOperation::Create { name: below(rng, 4) },
@@ -171,17 +171,20 @@ impl ClientPool {
             9..14 => {
                 let grace = [0, 500, 2_000, 10_000][rng.random_range(0..4)];
                 let freshness = Freshness::Issuing { grace: Duration::from_millis(grace) };
-                return Operation::Read(ReadOperation::Issue { client: below(rng, 3) }, freshness);
+                return Operation::Read(ReadOperation::CanIssue { client: below(rng, 3) }, freshness);
             }
             14..17 if !self.tokens.is_empty() => {
                 let (client, issued) = self.tokens[rng.random_range(0..self.tokens.len())];
-                return Operation::Read(ReadOperation::Introspect { client, issued }, Freshness::Linearizable);
+                return Operation::Read(
+                    ReadOperation::Introspect { client, issued_revision: issued },
+                    Freshness::Linearizable,
+                );
             }
-            _ => ReadOperation::Receipt { of: (self.call_count + 1).saturating_sub(below(rng, 60)) },
+            _ => ReadOperation::Receipt { transaction_id: (self.call_count + 1).saturating_sub(below(rng, 60)) },
         };
         let freshness = match rng.random_range(0..10) {
             0..6 => Freshness::Linearizable,
-            6..8 => Freshness::AtLeast(Revision(self.all[index].highest_revision)),
+            6..8 => Freshness::AtLeast(Revision(self.clients[index].highest_revision)),
             _ => Freshness::Local,
         };
         Operation::Read(read, freshness)

@@ -35,7 +35,7 @@ pub(crate) struct TrafficShaping {
 
 /// The location of one end of a connection.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct SocketEnds {
+pub(crate) struct SocketEndpoints {
     /// The index of the host that owns the socket.
     pub(crate) host: usize,
     pub(crate) peer: IpAddr,
@@ -44,7 +44,7 @@ pub(crate) struct SocketEnds {
 }
 
 struct SocketState {
-    ends: SocketEnds,
+    endpoints: SocketEndpoints,
     shaping: TrafficShaping,
     /// Segments that are held back, with their arrival times. An empty one is the end of the stream.
     backlog: VecDeque<(Instant, io::Result<Vec<u8>>)>,
@@ -54,7 +54,7 @@ struct SocketState {
 
 #[derive(Default)]
 struct Sockets {
-    next: SocketId,
+    next_id: SocketId,
     open: BTreeMap<SocketId, SocketState>,
 }
 
@@ -65,25 +65,27 @@ pub(crate) struct Connections(Arc<SyncCell<Sockets>>);
 impl Connections {
     /// Registers a stream of `host` until the result is dropped.
     pub(crate) fn register(&self, stream: TcpStream, host: usize, is_client: bool) -> io::Result<ShapedStream> {
-        let ends = SocketEnds { host, peer: stream.peer_addr()?.ip(), is_client };
+        let ends = SocketEndpoints { host, peer: stream.peer_addr()?.ip(), is_client };
         let state = SocketState {
-            ends,
+            endpoints: ends,
             shaping: TrafficShaping::default(),
             backlog: VecDeque::new(),
             is_reset: false,
             reader: None,
         };
         let id = self.0.with(|sockets| {
-            sockets.next += 1;
-            sockets.open.insert(sockets.next, state);
-            sockets.next
+            sockets.next_id += 1;
+            sockets.open.insert(sockets.next_id, state);
+            sockets.next_id
         });
         Ok(ShapedStream { stream, id, connections: self.clone(), last_delivery: Instant::now(), timer: None })
     }
 
     /// Returns the open sockets that match, oldest first.
-    pub(crate) fn find(&self, matches: impl Fn(SocketEnds) -> bool) -> Vec<SocketId> {
-        self.0.with(|sockets| sockets.open.iter().filter(|(_, state)| matches(state.ends)).map(|(id, _)| *id).collect())
+    pub(crate) fn find(&self, matches: impl Fn(SocketEndpoints) -> bool) -> Vec<SocketId> {
+        self.0.with(|sockets| {
+            sockets.open.iter().filter(|(_, state)| matches(state.endpoints)).map(|(id, _)| *id).collect()
+        })
     }
 
     /// Sets how these sockets receive, including what is already held back.

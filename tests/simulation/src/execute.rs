@@ -48,19 +48,19 @@ pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
 fn to_outcome(result: Result<(bool, u64, u64, Revision, Duration), StoreError>) -> CallOutcome {
     match result {
         Ok((true, value, now, revision, _)) => CallOutcome::Committed { revision, result: value, now },
-        Ok((false, value, now, revision, age)) => CallOutcome::Answered { revision, result: value, now, age },
+        Ok((false, value, now, revision, age)) => CallOutcome::ReadOnly { revision, result: value, now, age },
         Err(StoreError::OutcomeUnknown { .. }) => CallOutcome::Unknown,
-        Err(_) => CallOutcome::NotDone,
+        Err(_) => CallOutcome::NotApplied,
     }
 }
 
 fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<TxDecision<u64>, AbortError> {
     Ok(match write {
-        WriteOperation::Mint { code } => match tx.insert::<Codes>(code, row(id, 0))? {
+        WriteOperation::IssueCode { code } => match tx.insert::<Codes>(code, row(id, 0))? {
             Ok(()) => TxDecision::Commit(0),
             Err(_) => TxDecision::NoWrite(NO_VALUE),
         },
-        WriteOperation::Consume { code } => match tx.get::<Codes>(&code)? {
+        WriteOperation::ConsumeCode { code } => match tx.get::<Codes>(&code)? {
             Some(found) => {
                 tx.delete::<Codes>(&code)?;
                 TxDecision::Commit(found.row.a)
@@ -77,11 +77,11 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             let next = tx.get::<Counters>(&counter)?.map_or(0, |found| found.row.a) + 1;
             put::<Counters>(tx, counter, row(next, id), next)?
         }
-        WriteOperation::Take { slot } => match tx.get::<Slots>(&slot)? {
+        WriteOperation::TakeSlot { slot } => match tx.get::<Slots>(&slot)? {
             None => put::<Slots>(tx, slot, row(id, 0), id)?,
             Some(held) => TxDecision::NoWrite(held.row.a),
         },
-        WriteOperation::GiveBack { slot } => match tx.get::<Slots>(&slot)? {
+        WriteOperation::ReleaseSlot { slot } => match tx.get::<Slots>(&slot)? {
             Some(held) => {
                 tx.delete::<Slots>(&slot)?;
                 TxDecision::Commit(held.row.a)
@@ -92,7 +92,7 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             tx.put_blind::<Registers>(&register, &row(id, 0))?;
             TxDecision::Commit(id)
         }
-        WriteOperation::Acquire { lease, ms } => {
+        WriteOperation::AcquireLease { lease, duration_ms: ms } => {
             if let Some(held) = tx.get::<Leases>(&lease)? {
                 TxDecision::NoWrite(held.row.a)
             } else {
@@ -154,9 +154,11 @@ pub(crate) fn run_query(view: &View<'_>, read: ReadOperation) -> Result<u64, Abo
         ReadOperation::Lease { lease } => view.get::<Leases>(&lease)?.map_or(NO_VALUE, |found| found.row.a),
         ReadOperation::Group { group } => view.all::<MembersByGroup>(&group)?.len() as u64,
         ReadOperation::Name { name } => view.find::<UsersByName>(&name)?.map_or(NO_VALUE, |found| found.key),
-        ReadOperation::Issue { client } => view.get::<Clients>(&client)?.map_or(1, |found| found.row.a),
+        ReadOperation::CanIssue { client } => view.get::<Clients>(&client)?.map_or(1, |found| found.row.a),
         ReadOperation::Introspect { client, .. } => view.marker::<NotBefore>(&client)?.map_or(0, |at| at.0),
-        ReadOperation::Receipt { of } => view.get::<Receipts>(&of)?.map_or(NO_VALUE, |found| found.revision.0),
+        ReadOperation::Receipt { transaction_id: of } => {
+            view.get::<Receipts>(&of)?.map_or(NO_VALUE, |found| found.revision.0)
+        }
     })
 }
 

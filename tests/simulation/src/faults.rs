@@ -50,24 +50,24 @@ pub(crate) const FAULT_KINDS: [&str; 26] = [
 /// An action scheduled for a later tick, usually the end of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ScheduledAction {
-    Start(usize),
+    StartHost(usize),
     /// Repairs the links between these pairs of hosts.
-    Repair(Vec<(usize, usize)>),
-    Release(usize, usize),
-    Latency(usize, usize),
-    Loss(usize, usize),
-    Disk(usize),
-    Clock(usize),
+    RepairLinks(Vec<(usize, usize)>),
+    ReleaseLink(usize, usize),
+    ResetLatency(usize, usize),
+    EndPacketLoss(usize, usize),
+    ResetDiskLatency(usize),
+    ResetClock(usize),
     /// Crashes a host.
-    Kill(usize),
+    CrashHost(usize),
     /// Switches off a removed host.
-    Off(usize),
+    PowerOff(usize),
     /// Cuts off a leader that could send but not receive, together with one follower.
-    Strand(StrandedLeader),
+    StrandLeader(StrandedLeader),
     /// Removes the delay from these sockets.
-    Shaping(Vec<SocketId>),
+    ResetShaping(Vec<SocketId>),
     /// Lets clients send writes to a host again.
-    ReadOnly(usize),
+    AllowWrites(usize),
 }
 
 #[derive(Default)]
@@ -120,7 +120,7 @@ impl FaultInjector {
             let is_removed = simulation.shared.borrow().hosts[at].is_removed;
             if is_removed && self.removed_hosts.insert(at) {
                 let after = simulation.rng.random_range(100..3_000);
-                self.scheduled.push((tick + after, ScheduledAction::Off(at)));
+                self.scheduled.push((tick + after, ScheduledAction::PowerOff(at)));
             }
         }
     }
@@ -154,10 +154,10 @@ impl FaultInjector {
         for (a, b) in &links {
             simulation.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
         }
-        self.scheduled.push((until, ScheduledAction::Repair(links)));
+        self.scheduled.push((until, ScheduledAction::RepairLinks(links)));
         if simulation.rng.random_bool(0.4) {
             let at = tick + simulation.rng.random_range(10..300);
-            self.scheduled.push((at, ScheduledAction::Kill(leader)));
+            self.scheduled.push((at, ScheduledAction::CrashHost(leader)));
         }
     }
 
@@ -219,50 +219,52 @@ impl FaultInjector {
                 for (a, b) in &links {
                     simulation.sim.partition(name(*a).as_str(), name(*b).as_str());
                 }
-                self.scheduled.push((until, ScheduledAction::Repair(links)));
+                self.scheduled.push((until, ScheduledAction::RepairLinks(links)));
             }
             33..41 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 100, 3_000);
                 simulation.shared.borrow_mut().record_fault("one-way", &format!("{a} to {b} until {until}"));
                 simulation.sim.partition_oneway(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::Repair(vec![(target_host, other)])));
+                self.scheduled.push((until, ScheduledAction::RepairLinks(vec![(target_host, other)])));
             }
             41..50 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 50, 1_200);
                 simulation.shared.borrow_mut().record_fault("hold", &format!("{a} and {b} until {until}"));
                 simulation.sim.hold(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::Release(target_host, other)));
+                self.scheduled.push((until, ScheduledAction::ReleaseLink(target_host, other)));
             }
             50..60 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 3_000);
                 let ms = simulation.rng.random_range(30..400);
                 simulation.shared.borrow_mut().record_fault("latency", &format!("{a} and {b} {ms} ms until {until}"));
                 simulation.sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_millis(ms));
-                self.scheduled.push((until, ScheduledAction::Latency(target_host, other)));
+                self.scheduled.push((until, ScheduledAction::ResetLatency(target_host, other)));
             }
             60..68 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 2_000);
                 let rate = simulation.rng.random_range(0.005..0.1);
                 simulation.shared.borrow_mut().record_fault("loss", &format!("{a} and {b} {rate:.3} until {until}"));
                 simulation.sim.set_link_fail_rate(a.as_str(), b.as_str(), rate);
-                self.scheduled.push((until, ScheduledAction::Loss(target_host, other)));
+                self.scheduled.push((until, ScheduledAction::EndPacketLoss(target_host, other)));
             }
             68..76 => {
                 let until = random_end(simulation, 300, 3_000);
                 let ms = simulation.rng.random_range(10..1_300);
                 simulation.shared.borrow_mut().record_fault("slow-disk", &format!("{a} {ms} ms until {until}"));
                 simulation.shared.borrow().hosts[target_host].flush_us.set((ms * 100, ms * 1_000));
-                self.scheduled.push((until, ScheduledAction::Disk(target_host)));
+                self.scheduled.push((until, ScheduledAction::ResetDiskLatency(target_host)));
             }
-            76..82 if !self.scheduled.iter().any(|(_, scheduled)| matches!(scheduled, ScheduledAction::Clock(_))) => {
+            76..82
+                if !self.scheduled.iter().any(|(_, scheduled)| matches!(scheduled, ScheduledAction::ResetClock(_))) =>
+            {
                 let target_host = *self.skewed_host.get_or_insert(target_host);
                 let a = name(target_host);
                 let until = random_end(simulation, 500, 6_000);
                 let ms: i64 = simulation.rng.random_range(1_000..4_000_000);
                 let ms = if simulation.rng.random_bool(0.5) { ms } else { -ms };
                 simulation.shared.borrow_mut().record_fault("clock-jump", &format!("{a} by {ms} ms until {until}"));
-                simulation.shared.borrow().hosts[target_host].machine.skew_ms.set(ms);
-                self.scheduled.push((until, ScheduledAction::Clock(target_host)));
+                simulation.shared.borrow().hosts[target_host].env.skew_ms.set(ms);
+                self.scheduled.push((until, ScheduledAction::ResetClock(target_host)));
             }
             82..85 => {
                 simulation.shared.borrow_mut().trace_line(&"fault: corrupt the next run of a snapshot");
@@ -314,25 +316,25 @@ impl FaultInjector {
         let torn = simulation.rng.random_bool(0.5);
         let part: u64 = simulation.rng.random();
         simulation.crash_host(at, |pending| if torn { usize::try_from(part).unwrap_or(0) % (pending + 1) } else { 0 });
-        self.scheduled.push((until, ScheduledAction::Start(at)));
+        self.scheduled.push((until, ScheduledAction::StartHost(at)));
     }
 
     fn run_action(&mut self, simulation: &mut SimulatedCluster, scheduled: ScheduledAction) {
         simulation.shared.borrow_mut().trace_line(&format!("scheduled action {scheduled:?}"));
         let name = |at: usize| format!("n{}", at + 1);
         match scheduled {
-            ScheduledAction::Start(at) => simulation.start_host(at),
-            ScheduledAction::Repair(links) => {
+            ScheduledAction::StartHost(at) => simulation.start_host(at),
+            ScheduledAction::RepairLinks(links) => {
                 for (a, b) in links {
                     simulation.sim.repair(name(a).as_str(), name(b).as_str());
                     self.links_with_faults.remove(&ordered_pair(a, b));
                 }
             }
-            ScheduledAction::Release(a, b) => {
+            ScheduledAction::ReleaseLink(a, b) => {
                 simulation.sim.release(name(a).as_str(), name(b).as_str());
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
-            ScheduledAction::Latency(a, b) => {
+            ScheduledAction::ResetLatency(a, b) => {
                 simulation.sim.set_link_latency(name(a).as_str(), name(b).as_str(), Duration::from_millis(2));
                 simulation.sim.set_link_max_message_latency(
                     name(a).as_str(),
@@ -341,31 +343,31 @@ impl FaultInjector {
                 );
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
-            ScheduledAction::Loss(a, b) => {
+            ScheduledAction::EndPacketLoss(a, b) => {
                 simulation.sim.set_link_fail_rate(name(a).as_str(), name(b).as_str(), 0.0);
                 simulation.sim.repair(name(a).as_str(), name(b).as_str());
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
-            ScheduledAction::Strand(stranded) => self.cut_off_stranded_leader(simulation, stranded),
-            ScheduledAction::Shaping(sockets) => simulation.connections.shape(&sockets, TrafficShaping::default()),
-            ScheduledAction::ReadOnly(at) => {
-                simulation.shared.borrow_mut().clients.read_only.remove(&(at as u64 + 1));
+            ScheduledAction::StrandLeader(stranded) => self.cut_off_stranded_leader(simulation, stranded),
+            ScheduledAction::ResetShaping(sockets) => simulation.connections.shape(&sockets, TrafficShaping::default()),
+            ScheduledAction::AllowWrites(at) => {
+                simulation.shared.borrow_mut().clients.read_only_nodes.remove(&(at as u64 + 1));
             }
-            ScheduledAction::Disk(at) => simulation.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
-            ScheduledAction::Clock(at) => simulation.shared.borrow().hosts[at].machine.skew_ms.set(0),
-            ScheduledAction::Kill(at) => {
+            ScheduledAction::ResetDiskLatency(at) => simulation.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
+            ScheduledAction::ResetClock(at) => simulation.shared.borrow().hosts[at].env.skew_ms.set(0),
+            ScheduledAction::CrashHost(at) => {
                 let (tick, up) = (simulation.shared.borrow().tick, simulation.shared.borrow().hosts[at].is_up);
                 if up && !self.removed_hosts.contains(&at) {
                     let until = tick + simulation.rng.random_range(300..2_500);
                     self.crash(simulation, at, until);
                 }
             }
-            ScheduledAction::Off(at) => {
+            ScheduledAction::PowerOff(at) => {
                 let up = simulation.shared.borrow().hosts[at].is_up;
                 if up {
                     simulation.crash_host(at, |pending| pending);
                 }
-                self.scheduled.retain(|(_, scheduled)| *scheduled != ScheduledAction::Start(at));
+                self.scheduled.retain(|(_, scheduled)| *scheduled != ScheduledAction::StartHost(at));
             }
         }
     }
@@ -377,21 +379,23 @@ impl FaultInjector {
         self.schedule_slow_drain_end(tick);
         let mut scheduled = std::mem::take(&mut self.scheduled);
         scheduled.sort_by_key(|(at, _)| *at);
-        scheduled.retain(|(_, scheduled_action)| !matches!(scheduled_action, ScheduledAction::Kill(_)));
+        scheduled.retain(|(_, scheduled_action)| !matches!(scheduled_action, ScheduledAction::CrashHost(_)));
         for (_, scheduled_action) in &mut scheduled {
-            if let ScheduledAction::Strand(stranded) = *scheduled_action {
-                *scheduled_action = ScheduledAction::Repair(self.faulty_links(stranded.leader));
+            if let ScheduledAction::StrandLeader(stranded) = *scheduled_action {
+                *scheduled_action = ScheduledAction::RepairLinks(self.faulty_links(stranded.leader));
             }
         }
         // Hosts that are switched off stay off.
         let off: Vec<usize> = scheduled
             .iter()
             .filter_map(
-                |(_, scheduled_action)| if let ScheduledAction::Off(at) = scheduled_action { Some(*at) } else { None },
+                |(_, scheduled_action)| {
+                    if let ScheduledAction::PowerOff(at) = scheduled_action { Some(*at) } else { None }
+                },
             )
             .collect();
         for (_, scheduled_action) in scheduled {
-            if !matches!(scheduled_action, ScheduledAction::Start(at) if off.contains(&at)) {
+            if !matches!(scheduled_action, ScheduledAction::StartHost(at) if off.contains(&at)) {
                 self.run_action(simulation, scheduled_action);
             }
         }

@@ -32,14 +32,14 @@ impl SequentialModel {
     /// Returns the transaction's result if it writes nothing, or `None` if it commits.
     pub(crate) fn result_without_write(&self, write: WriteOperation, now: u64) -> Option<u64> {
         match write {
-            WriteOperation::Mint { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
-            WriteOperation::Consume { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
+            WriteOperation::IssueCode { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
+            WriteOperation::ConsumeCode { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
             WriteOperation::Rotate { family, .. } => {
                 self.families.get(&family).and_then(|(_, is_revoked)| is_revoked.then_some(NO_VALUE))
             }
-            WriteOperation::Take { slot } => self.slots.get(&slot).copied(),
-            WriteOperation::GiveBack { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
-            WriteOperation::Acquire { lease, .. } => self.lease_holder(lease, now),
+            WriteOperation::TakeSlot { slot } => self.slots.get(&slot).copied(),
+            WriteOperation::ReleaseSlot { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
+            WriteOperation::AcquireLease { lease, .. } => self.lease_holder(lease, now),
             WriteOperation::Join { group } => {
                 let members = self.groups.get(&group).map_or(0, BTreeSet::len);
                 (members >= MAX_GROUP_MEMBERS).then_some(members as u64)
@@ -70,11 +70,11 @@ impl SequentialModel {
         }
         self.receipts.insert(id, revision);
         Ok(match write {
-            WriteOperation::Mint { code } => {
+            WriteOperation::IssueCode { code } => {
                 self.codes.insert(code, id);
                 0
             }
-            WriteOperation::Consume { code } => self.codes.remove(&code).unwrap_or(NO_VALUE),
+            WriteOperation::ConsumeCode { code } => self.codes.remove(&code).unwrap_or(NO_VALUE),
             WriteOperation::Rotate { family, presented } => {
                 let current = self.families.get(&family).copied();
                 match current {
@@ -93,16 +93,16 @@ impl SequentialModel {
                 *count += 1;
                 *count
             }
-            WriteOperation::Take { slot } => {
+            WriteOperation::TakeSlot { slot } => {
                 self.slots.insert(slot, id);
                 id
             }
-            WriteOperation::GiveBack { slot } => self.slots.remove(&slot).unwrap_or(NO_VALUE),
+            WriteOperation::ReleaseSlot { slot } => self.slots.remove(&slot).unwrap_or(NO_VALUE),
             WriteOperation::Set { register } => {
                 self.registers.insert(register, id);
                 id
             }
-            WriteOperation::Acquire { lease, ms } => {
+            WriteOperation::AcquireLease { lease, duration_ms: ms } => {
                 self.leases.insert(lease, (id, now + ms));
                 id
             }
@@ -140,9 +140,9 @@ impl SequentialModel {
             ReadOperation::Lease { lease } => self.lease_holder(lease, now).unwrap_or(NO_VALUE),
             ReadOperation::Group { group } => self.groups.get(&group).map_or(0, BTreeSet::len) as u64,
             ReadOperation::Name { name } => self.names.get(&name).copied().unwrap_or(NO_VALUE),
-            ReadOperation::Issue { client } => u64::from(self.clients.get(&client).copied().unwrap_or(true)),
+            ReadOperation::CanIssue { client } => u64::from(self.clients.get(&client).copied().unwrap_or(true)),
             ReadOperation::Introspect { client, .. } => self.markers.get(&client).copied().unwrap_or(0),
-            ReadOperation::Receipt { of } => self.receipts.get(&of).copied().unwrap_or(NO_VALUE),
+            ReadOperation::Receipt { transaction_id: of } => self.receipts.get(&of).copied().unwrap_or(NO_VALUE),
         }
     }
 }

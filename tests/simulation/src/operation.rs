@@ -8,11 +8,11 @@ use raft_store_core::{Freshness, Revision};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WriteOperation {
     /// Creates a single-use code.
-    Mint {
+    IssueCode {
         code: u64,
     },
     /// Uses up a single-use code.
-    Consume {
+    ConsumeCode {
         code: u64,
     },
     /// Rotates a family's secret. `presented` must be the currently valid secret, or the family is revoked.
@@ -23,10 +23,10 @@ pub(crate) enum WriteOperation {
     Increment {
         counter: u64,
     },
-    Take {
+    TakeSlot {
         slot: u64,
     },
-    GiveBack {
+    ReleaseSlot {
         slot: u64,
     },
     /// Writes a register without reading it.
@@ -34,9 +34,9 @@ pub(crate) enum WriteOperation {
         register: u64,
     },
     /// Acquires a lease for `ms` of cluster time, if it is free.
-    Acquire {
+    AcquireLease {
         lease: u64,
-        ms: u64,
+        duration_ms: u64,
     },
     /// Adds a member, if the group has room.
     Join {
@@ -91,17 +91,17 @@ pub(crate) enum ReadOperation {
         name: u64,
     },
     /// Whether tokens may be issued to the client.
-    Issue {
+    CanIssue {
         client: u64,
     },
     /// The client's revocation marker, which decides whether a token is active.
     Introspect {
         client: u64,
-        issued: u64,
+        issued_revision: u64,
     },
     /// The receipt of a transaction.
     Receipt {
-        of: u64,
+        transaction_id: u64,
     },
 }
 
@@ -129,9 +129,9 @@ pub(crate) enum CallOutcome {
     /// Committed at `revision` with this result, after being evaluated at the time `now`.
     Committed { revision: Revision, result: u64, now: u64 },
     /// Answered without a write from a view at this revision.
-    Answered { revision: Revision, result: u64, now: u64, age: Duration },
+    ReadOnly { revision: Revision, result: u64, now: u64, age: Duration },
     /// The operation certainly had no effect.
-    NotDone,
+    NotApplied,
     /// The operation may or may not have taken effect.
     Unknown,
 }

@@ -33,8 +33,8 @@ struct PendingCall {
 enum TransactionStatus {
     Open,
     Committed { revision: u64, result: u64, now: u64 },
-    Answered,
-    NotDone,
+    ReadOnly,
+    NotApplied,
     Unknown,
 }
 
@@ -56,7 +56,7 @@ pub(crate) struct Oracle {
     /// The highest revision that any client has seen.
     highest_revision: u64,
     /// The times at which the highest seen revision increased, with the new revision.
-    history: Vec<(Duration, u64)>,
+    revision_history: Vec<(Duration, u64)>,
     pub(crate) counts: OutcomeCounts,
 }
 
@@ -64,8 +64,8 @@ pub(crate) struct Oracle {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct OutcomeCounts {
     pub(crate) committed: u64,
-    pub(crate) answered: u64,
-    pub(crate) not_done: u64,
+    pub(crate) read_only: u64,
+    pub(crate) not_applied: u64,
     pub(crate) unknown: u64,
     pub(crate) in_grace: u64,
 }
@@ -83,15 +83,15 @@ impl Oracle {
         if revision > self.highest_revision {
             self.highest_revision = revision;
             // Hosts run one after the other within a step.
-            let last = self.history.last().map_or(at, |(last, _)| at.max(*last));
-            self.history.push((last, revision));
+            let last = self.revision_history.last().map_or(at, |(last, _)| at.max(*last));
+            self.revision_history.push((last, revision));
         }
     }
 
     /// Returns the highest revision that any client had seen by the given time.
     fn highest_revision_at(&self, at: Duration) -> u64 {
-        let later = self.history.partition_point(|(when, _)| *when <= at);
-        later.checked_sub(1).and_then(|last| self.history.get(last)).map_or(0, |(_, revision)| *revision)
+        let later = self.revision_history.partition_point(|(when, _)| *when <= at);
+        later.checked_sub(1).and_then(|last| self.revision_history.get(last)).map_or(0, |(_, revision)| *revision)
     }
 
     /// Records and checks the outcome of an operation. `true_ms` is the true time.
@@ -115,8 +115,8 @@ impl Oracle {
                 self.record_revision(revision.0, at);
                 TransactionStatus::Committed { revision: revision.0, result, now }
             }
-            CallOutcome::Answered { revision, result, now, age } => {
-                self.counts.answered += 1;
+            CallOutcome::ReadOnly { revision, result, now, age } => {
+                self.counts.read_only += 1;
                 check_clock_lead(&call, now, true_ms)?;
                 self.check_freshness(&call, min_revision, revision.0, age, at)?;
                 self.check_receipt(&call, revision.0, result)?;
@@ -128,11 +128,11 @@ impl Oracle {
                     id,
                 });
                 self.record_revision(revision.0, at);
-                TransactionStatus::Answered
+                TransactionStatus::ReadOnly
             }
-            CallOutcome::NotDone => {
-                self.counts.not_done += 1;
-                TransactionStatus::NotDone
+            CallOutcome::NotApplied => {
+                self.counts.not_applied += 1;
+                TransactionStatus::NotApplied
             }
             CallOutcome::Unknown => {
                 self.counts.unknown += 1;
@@ -182,12 +182,14 @@ impl Oracle {
 
     /// Checks a receipt that was read against the known status of its transaction.
     fn check_receipt(&self, call: &ClientCall, at: u64, found: u64) -> Result<(), Violation> {
-        let Operation::Read(ReadOperation::Receipt { of: call_id }, _) = call.operation else { return Ok(()) };
+        let Operation::Read(ReadOperation::Receipt { transaction_id: call_id }, _) = call.operation else {
+            return Ok(());
+        };
         match self.transactions.get(&call_id).map(|(_, status)| *status) {
             Some(TransactionStatus::Committed { revision, .. }) if revision <= at && found != revision => Err(format!(
                 "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {found}"
             )),
-            Some(TransactionStatus::NotDone | TransactionStatus::Answered) if found != NO_VALUE => {
+            Some(TransactionStatus::NotApplied | TransactionStatus::ReadOnly) if found != NO_VALUE => {
                 Err(format!("phantom: transaction {call_id} was reported as not done, but is committed at {found}"))
             }
             None if found != NO_VALUE => {
@@ -209,7 +211,7 @@ impl Oracle {
         for (id, (revision, result, now)) in &found {
             let Some((write, status)) = self.transactions.get(id) else { return Err(format!("phantom: {id}")) };
             match status {
-                TransactionStatus::NotDone | TransactionStatus::Answered => {
+                TransactionStatus::NotApplied | TransactionStatus::ReadOnly => {
                     return Err(format!("phantom: {id} {write:?} ended as {status:?}, but is committed at {revision}"));
                 }
                 TransactionStatus::Committed {

@@ -25,7 +25,7 @@ struct MemberHistory {
 impl MemberHistory {
     const fn total(&self) -> (u64, u64, u64, u64) {
         let (built, installed, conflicts, duplicates) = self.earlier_counts;
-        let (snapshots, entries) = (self.status.snapshots, self.status.entries);
+        let (snapshots, entries) = (self.status.snapshot_counts, self.status.entry_counts);
         (built + snapshots.0, installed + snapshots.1, conflicts + entries.1, duplicates + entries.2)
     }
 }
@@ -44,7 +44,7 @@ pub(crate) struct RaftSafetyChecker {
     /// The state digest at each applied index, and the first node that had it.
     digests: BTreeMap<u64, ([u8; 32], u64)>,
     /// The highest vote that each node has answered.
-    answered_votes: BTreeMap<u64, (u64, u64, bool)>,
+    granted_votes: BTreeMap<u64, (u64, u64, bool)>,
     pub(crate) elections: u64,
     newest_leader: Option<u64>,
     pub(crate) digests_compared: u64,
@@ -69,8 +69,8 @@ impl RaftSafetyChecker {
         if let Some(member) = self.members.get_mut(&id) {
             member.has_restarted = true;
             member.earlier_counts = member.total();
-            member.status.snapshots = (0, 0);
-            member.status.entries = (0, 0, 0);
+            member.status.snapshot_counts = (0, 0);
+            member.status.entry_counts = (0, 0, 0);
         }
     }
 
@@ -90,7 +90,7 @@ impl RaftSafetyChecker {
         let status = node.raft_status();
         // A leader permanently rejects a member that announces too low a position, so this must also hold during a
         // snapshot installation.
-        let (announced, applied) = (node.announced_last(), status.applied);
+        let (announced, applied) = (node.announced_last_log(), status.applied);
         if announced < applied {
             return Err(format!("announcement: node {id} announces {announced:?} but has applied {applied:?}"));
         }
@@ -101,7 +101,7 @@ impl RaftSafetyChecker {
         let restarted = std::mem::take(&mut member.has_restarted);
         let before = std::mem::replace(&mut member.status, status.clone());
         if let Some(vote) = node.granted_vote() {
-            let highest = self.answered_votes.entry(id).or_default();
+            let highest = self.granted_votes.entry(id).or_default();
             *highest = (*highest).max(vote);
         }
         if before == status && !restarted {
@@ -109,7 +109,7 @@ impl RaftSafetyChecker {
         }
         Self::check_index_order(id, &status)?;
         if restarted {
-            let answered = self.answered_votes.get(&id).copied().unwrap_or_default();
+            let answered = self.granted_votes.get(&id).copied().unwrap_or_default();
             let stored = poll_ready(node.stored_vote()).map_err(|error| format!("node {id}: vote: {error}"))?;
             if stored.unwrap_or_default() < answered {
                 return Err(format!("vote: node {id} had answered {answered:?}, but its disk has {stored:?}"));
@@ -117,7 +117,7 @@ impl RaftSafetyChecker {
         } else if status.vote < before.vote {
             return Err(format!("vote: node {id} went back from {:?} to {:?}", before.vote, status.vote));
         }
-        if restarted || before.last != status.last || before.purged != status.purged {
+        if restarted || before.last_log != status.last_log || before.purged != status.purged {
             let settled = before.committed.filter(|_| !restarted);
             self.check_log_matching(id, node, &status, settled.map_or(0, |at| at.index))?;
         }
@@ -130,8 +130,8 @@ impl RaftSafetyChecker {
 
     fn check_index_order(id: u64, status: &RaftStatus) -> Result<(), Violation> {
         let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
-        let [purged, snapshot, applied] = [index(status.purged), status.snapshot, index(status.applied)];
-        let last = index(status.last);
+        let [purged, snapshot, applied] = [index(status.purged), status.snapshot_index, index(status.applied)];
+        let last = index(status.last_log);
         if purged <= snapshot && snapshot <= applied && applied <= last {
             return Ok(());
         }

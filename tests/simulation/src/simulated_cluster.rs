@@ -57,7 +57,7 @@ fn new_host(index: usize, seed: u64) -> Host {
         id: index as u64 + 1,
         start_mode: if index == 0 { StartMode::Init } else { StartMode::Join },
         disk: FakeDisk::default(),
-        machine: HostEnv::new(seed ^ (index as u64 + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15)),
+        env: HostEnv::new(seed ^ (index as u64 + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15)),
         flush_us: Arc::new(SyncCell::new(FLUSH_US)),
         dir: tempfile::tempdir().unwrap(),
         is_up: false,
@@ -80,7 +80,7 @@ async fn run_host(
     let (parts, start_mode) = {
         let state = shared.borrow();
         let host = &state.hosts[index];
-        let (machine, flush_us) = (Arc::clone(&host.machine), Arc::clone(&host.flush_us));
+        let (machine, flush_us) = (Arc::clone(&host.env), Arc::clone(&host.flush_us));
         let parts = SimulatedNodeParts {
             node: host.id,
             address: format!("{}:{PORT}", host.name),
@@ -92,14 +92,14 @@ async fn run_host(
                 raft_store::env::Env::fill_random(&*machine, &mut random);
                 Duration::from_micros(from + u64::from_le_bytes(random) % (to - from))
             }),
-            env: SharedEnv(Arc::clone(&host.machine) as _),
+            env: SharedEnv(Arc::clone(&host.env) as _),
             dialer: Arc::new(SimulatedDialer { node: host.id, host: index, connections: connections.clone() }),
             acceptor: Box::new(SimulatedListener { listener, host: index, connections }),
             compaction: CompactionPolicy {
                 snapshot_bytes: 24 * 1024,
                 snapshot_interval: Duration::from_secs(2),
-                keep_bytes: 12 * 1024,
-                keep_for: Duration::from_millis(800),
+                retention_bytes: 12 * 1024,
+                retention_period: Duration::from_millis(800),
             },
             tables: crate::tables::tables(),
         };
@@ -358,7 +358,7 @@ impl SimulatedCluster {
             let node = self.shared.borrow().hosts[index].node.clone();
             let Some(node) = node else { return Ok(false) };
             let status = node.raft_status();
-            if status.is_changing || !status.voters.contains(&self.shared.borrow().hosts[index].id) {
+            if status.is_changing_membership || !status.voters.contains(&self.shared.borrow().hosts[index].id) {
                 return Ok(false);
             }
             digests.push(self.safety_checker.check_digest(index as u64, &node)?);
@@ -400,8 +400,8 @@ impl SimulatedCluster {
         let ticks = state.tick;
         for (name, count) in [
             ("committed", counts.committed),
-            ("answered", counts.answered),
-            ("not-done", counts.not_done),
+            ("answered", counts.read_only),
+            ("not-done", counts.not_applied),
             ("unknown", counts.unknown),
             ("in-grace", counts.in_grace),
             ("elections", elections),

@@ -40,7 +40,7 @@ pub(crate) struct Host {
     pub(crate) id: u64,
     pub(crate) start_mode: StartMode,
     pub(crate) disk: FakeDisk,
-    pub(crate) machine: Arc<HostEnv>,
+    pub(crate) env: Arc<HostEnv>,
     /// The range of flush durations, in µs.
     pub(crate) flush_us: Arc<SyncCell<(u64, u64)>>,
     pub(crate) dir: TempDir,

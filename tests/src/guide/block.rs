@@ -12,7 +12,7 @@ pub struct CommandBlock {
     /// The names of the hosts to run it on, in order.
     pub hosts: Vec<String>,
     /// The name under which its output is saved.
-    pub save: Option<String>,
+    pub save_as: Option<String>,
     /// The name of a saved output to use as standard input.
     pub stdin: Option<String>,
     /// The commands.
@@ -27,7 +27,13 @@ fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
     let named = parse_attributes(attribute_text);
     let text = |name: &str| named.get(name).map(|value| (*value).to_owned());
     let on = named.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
-    CommandBlock { line, hosts: on.unwrap_or_default(), save: text("save"), stdin: text("stdin"), text: String::new() }
+    CommandBlock {
+        line,
+        hosts: on.unwrap_or_default(),
+        save_as: text("save"),
+        stdin: text("stdin"),
+        text: String::new(),
+    }
 }
 
 /// Extracts a section, from its heading to the next heading of the same or a higher level. All other lines are left

@@ -39,7 +39,7 @@ fn render_block(block: &CommandBlock, text: &str) -> String {
     if let Some(name) = &block.stdin {
         let _ = write!(out, " <\"$ROOT/{name}\"");
     }
-    if let Some(name) = &block.save {
+    if let Some(name) = &block.save_as {
         let _ = write!(out, " >\"$ROOT/{name}\"");
     }
     out.push('\n');

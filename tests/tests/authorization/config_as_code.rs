@@ -215,7 +215,7 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     };
     let https = fixture.cluster.nodes[2].https.clone();
     let token = async |scope| {
-        anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access)
+        anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access_token)
     };
     let (read_token, write_token) = (token("iam:admin.read").await?, token("iam:admin.write").await?);
     for (token, realm) in

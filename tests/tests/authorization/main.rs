@@ -1,10 +1,10 @@
 //! System tests of roles, access decisions, events, configuration as code, and the token verification libraries.
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
+mod authzen;
 mod config_as_code;
-mod decisions;
 mod events;
 mod fixture;
 mod sites;
-mod tokens;
+mod token_roles;
 mod verifier_libraries;

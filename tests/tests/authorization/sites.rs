@@ -35,7 +35,7 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
             TokenSet::from_response(
                 portal.redeem_code(&node.https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?,
             )?
-            .access,
+            .access_token,
         );
     }
     let input = json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });

@@ -132,7 +132,8 @@ impl VerifierPair {
 
 async fn obtain_client_token(fixture: &Fixture, client: &Client) -> Result<String> {
     let form = [("grant_type", "client_credentials"), ("scope", "storage.read:/data"), ("audience", AUDIENCE)];
-    Ok(TokenSet::from_response(fixture.cluster.nodes[0].https.post_as_client("/token", client, &form).await?)?.access)
+    Ok(TokenSet::from_response(fixture.cluster.nodes[0].https.post_as_client("/token", client, &form).await?)?
+        .access_token)
 }
 
 async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &str) -> Result<TokenSet> {
@@ -174,15 +175,19 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     let portal = TestApplication::register(&first.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let (mira, ben) =
         (sign_in_new_user(fixture, &portal, "mira").await?, sign_in_new_user(fixture, &portal, "ben").await?);
-    verifiers.assert_result(&mira.id, "invalid", json!({})).await?;
+    verifiers.assert_result(&mira.id_token, "invalid", json!({})).await?;
     for (group, expected) in [("/cms", true), ("cms", true), ("cm", false)] {
-        verifiers.assert_result(&mira.access, expected, json!({ "group": group })).await?;
+        verifiers.assert_result(&mira.access_token, expected, json!({ "group": group })).await?;
     }
-    let revoke = async { first.https.revoke(&portal.client, &mira.refresh).await?.expect_status(200).map(drop) };
-    verifiers.assert_revoked_after(&mira.access, "its grant is revoked", revoke).await?;
-    verifiers.assert_revoked_after(&ben.access, "its user is suspended", run_woadctl("user suspend main ben")).await?;
+    let revoke = async { first.https.revoke(&portal.client, &mira.refresh_token).await?.expect_status(200).map(drop) };
+    verifiers.assert_revoked_after(&mira.access_token, "its grant is revoked", revoke).await?;
+    verifiers
+        .assert_revoked_after(&ben.access_token, "its user is suspended", run_woadctl("user suspend main ben"))
+        .await?;
     let zoe = sign_in_new_user(fixture, &portal, "zoe").await?;
-    verifiers.assert_revoked_after(&zoe.access, "its user is erased", run_woadctl("user erase main zoe --yes")).await?;
+    verifiers
+        .assert_revoked_after(&zoe.access_token, "its user is erased", run_woadctl("user erase main zoe --yes"))
+        .await?;
 
     // Enough revocations that the list is paginated for a verifier that reads all of it.
     let mut extra = Vec::new();
@@ -193,7 +198,7 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     let mut fresh_verifiers = VerifierPair::new(fixture, &find_python().context("no Python")?)?;
     fresh_verifiers.assert_result(&one, "stale", json!({})).await?;
     fresh_verifiers.refresh(true).await?;
-    for token in extra.iter().chain([&one, &other, &mira.access, &ben.access, &zoe.access]) {
+    for token in extra.iter().chain([&one, &other, &mira.access_token, &ben.access_token, &zoe.access_token]) {
         fresh_verifiers.assert_result(token, "revoked", json!({})).await?;
     }
     first.https.post_as_client("/revocations", &portal.client, &[]).await?.expect_status(403)?;

@@ -59,12 +59,12 @@ pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(fixture:
     fixture.check_response("of another client", &other.redeem_code(&https, &code).await?, 400, "invalid_grant");
     let tokens = TokenSet::from_response(application.redeem_code(&https, &code).await?)?;
 
-    let refresh = tokens.refresh.as_str();
+    let refresh = tokens.refresh_token.as_str();
     for (name, token) in [
         ("refresh: cut", &refresh[..refresh.len() - 1]),
         ("refresh: longer", &format!("{refresh}A")),
-        ("refresh: an access token", &tokens.access),
-        ("refresh: an ID token", &tokens.id),
+        ("refresh: an access token", &tokens.access_token),
+        ("refresh: an ID token", &tokens.id_token),
         ("refresh: an unsigned token", "eyJhbGciOiJub25lIn0.eyJqdGkiOiJ4In0."),
     ] {
         fixture.check_response(name, &application.refresh(&https, token).await?, 400, "invalid_grant");

@@ -34,7 +34,7 @@ async fn assert_start_fails(node: &mut Node, case: &str, expected_message: &str)
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_process_on_a_data_directory_exits_with_an_explanation() -> Result<()> {
-    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, spare: 1, ..ClusterSetup::default() }).await?;
+    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, spare_nodes: 1, ..ClusterSetup::default() }).await?;
     let first = cluster.node(0)?.data_dir();
     // The spare node has its own ports and socket, but the first node's data directory.
     let config = fs::read_to_string(cluster.node(1)?.config_path())?;

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::raw::{RawConnection, RawResponse};
+use woad_tests::raw_connection::{RawConnection, RawResponse};
 use woad_tests::{
     Browser, Client, ClientType, Cluster, HOST, HttpResponse, Node, PASSWORD, Realm, ScimClient, TestApplication,
     TestUser,

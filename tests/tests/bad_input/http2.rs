@@ -1,7 +1,7 @@
 //! HTTP/2 frame floods (CVE-2023-44487, CVE-2024-27316 and similar).
 
 use anyhow::Result;
-use woad_tests::raw::RawConnection;
+use woad_tests::raw_connection::RawConnection;
 
 use crate::fixture::Fixture;
 

@@ -14,7 +14,7 @@ mod forged_tokens;
 mod forms;
 mod framing;
 mod http2;
-mod joining;
+mod join_tokens;
 mod methods;
 mod paths;
 mod peer_port;

@@ -189,7 +189,7 @@ pub(crate) async fn malformed_json_and_unauthorized_tokens_are_rejected(fixture:
     for (name, token, status) in [
         ("nobody", "", 401),
         ("nonsense", "nonsense", 401),
-        ("a user", &tokens.access, 403),
+        ("a user", &tokens.access_token, 403),
         ("a client", &client_token, 403),
     ] {
         for (method, path) in [

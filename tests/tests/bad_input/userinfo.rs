@@ -11,7 +11,7 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
     let https = fixture.target().https.clone();
     let tokens = application.sign_in(&mut fixture.browser(), &https, &user, "openid profile").await?;
     let client_token = fixture.cluster.nodes[1].https.obtain_token(&fixture.client).await?;
-    let (access, path) = (tokens.access.as_str(), "/userinfo");
+    let (access, path) = (tokens.access_token.as_str(), "/userinfo");
     let get = |value: &str| https.request(Method::GET, path).header("authorization", value.to_owned());
     let form = |pairs: &[(&str, &str)]| https.request(Method::POST, path).form(pairs);
     let (truncated, upper) = (&access[..access.len() - 4], access.to_uppercase());
@@ -21,7 +21,7 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
         ("an empty token", get("Bearer "), 400, "invalid_request"),
         ("a cut token", get(&format!("Bearer {truncated}")), 401, "invalid_token"),
         ("another case", get(&format!("Bearer {upper}")), 401, "invalid_token"),
-        ("an ID token", get(&format!("Bearer {}", tokens.id)), 401, "invalid_token"),
+        ("an ID token", get(&format!("Bearer {}", tokens.id_token)), 401, "invalid_token"),
         ("a client's own token", get(&format!("Bearer {client_token}")), 403, "insufficient_scope"),
         ("in the query", https.request(Method::GET, &format!("{path}?access_token={access}")), 400, "invalid_request"),
         ("twice", get(&format!("Bearer {access}")).header("authorization", format!("Bearer {access}")), 400, ""),

@@ -118,7 +118,7 @@ async fn scrubbed_copy_is_anonymous_and_its_users_can_sign_in() -> Result<()> {
     let mut browser = Browser::new(&endpoints, &realm.issuer);
     let code = application.obtain_code(&mut browser, &user(TEST_PASSWORD), "openid").await?;
     let tokens = TokenSet::from_response(application.redeem_code(&endpoints[0], &code).await?)?;
-    ensure!(!tokens.access.is_empty());
+    ensure!(!tokens.access_token.is_empty());
     ensure!(node.admin.get_json("/v1/cluster").await?["state"] == json!("leader"));
     copy.finish().await
 }

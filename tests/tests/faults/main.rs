@@ -7,7 +7,9 @@
     reason = "a test may stop at the first surprise and shows its figures"
 )]
 
+mod cluster_health;
 mod cluster_time;
+mod cluster_verify;
 mod deleted_group;
 mod disabled_client;
 mod disk;
@@ -25,5 +27,3 @@ mod replaced_node;
 mod rolled_back_data;
 mod session_failover;
 mod stalled_membership;
-mod verdict;
-mod verify;

@@ -40,7 +40,8 @@ impl Fixture {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_until_promoted() -> Result<()> {
     const READ_REPLICA: usize = 3;
-    let mut fixture = Fixture::with_setup(ClusterSetup { spare: 1, ..ClusterSetup::default() }, json!({})).await?;
+    let mut fixture =
+        Fixture::with_setup(ClusterSetup { spare_nodes: 1, ..ClusterSetup::default() }, json!({})).await?;
     let created =
         fixture.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect_status(201)?;
     let token = created.json()?["token"].as_str().context("no token")?.to_owned();

@@ -12,7 +12,8 @@ const TIMEOUT: Duration = Duration::from_secs(45);
 
 impl Fixture {
     pub(crate) async fn with_small_snapshots(spare: usize) -> Result<Self> {
-        Self::with_setup(ClusterSetup { nodes: 3, spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({})).await
+        Self::with_setup(ClusterSetup { nodes: 3, spare_nodes: spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({}))
+            .await
     }
 
     /// Writes on the given nodes until each of them has purged its log beyond `index`.

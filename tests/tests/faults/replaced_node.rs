@@ -28,7 +28,8 @@ fn spawn_replace_command(node: &Node, old: u64, token: &Path) -> Result<Child> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result<()> {
-    let mut fixture = Fixture::with_setup(ClusterSetup { spare: 1, ..ClusterSetup::default() }, json!({})).await?;
+    let mut fixture =
+        Fixture::with_setup(ClusterSetup { spare_nodes: 1, ..ClusterSetup::default() }, json!({})).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let (lost, admin_node) = (leader, (leader + 1) % 3);
     let old = fixture.node(lost).status_number("node").await?;

@@ -26,15 +26,15 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
         let page = browser.open(&application.authorization_url(SCOPE, &[("prompt", "none")])).await?;
         ensure!(!page.parameter("code").is_empty(), "not signed in: {page:?}");
         let again = TokenSet::from_response(application.redeem_code(other, &page.parameter("code")).await?)?;
-        other.get_with_bearer("/userinfo", &again.access).await?.expect_status(200)?;
+        other.get_with_bearer("/userinfo", &again.access_token).await?.expect_status(200)?;
     }
     // The code and refresh token that the killed node issued are valid, but only once.
     let redeemed = TokenSet::from_response(application.redeem_code(&others[0], &code).await?)?;
-    let refreshed = TokenSet::from_response(application.refresh(&others[1], &tokens.refresh).await?)?;
+    let refreshed = TokenSet::from_response(application.refresh(&others[1], &tokens.refresh_token).await?)?;
     fixture.cluster.node_mut(leader)?.start(None)?;
     fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
     let restarted = &fixture.node(leader).https;
-    for token in [&redeemed.access, &refreshed.access] {
+    for token in [&redeemed.access_token, &refreshed.access_token] {
         let introspection = restarted.introspect(&fixture.client, token).await?;
         ensure!(introspection.active() == Some(true), "at the node that is back: {}", introspection.body);
     }

@@ -3,7 +3,7 @@
 
 use anyhow::{Result, ensure};
 use woad_tests::HOST;
-use woad_tests::raw::RawConnection;
+use woad_tests::raw_connection::RawConnection;
 
 use crate::fixture::Fixture;
 

@@ -3,12 +3,12 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
+mod brute_force;
 mod descriptors;
 mod fixture;
 mod frames;
-mod guesses;
 mod idle;
 mod memory;
 mod password_hashing;
-mod rates;
+mod rate_limit;
 mod slow;

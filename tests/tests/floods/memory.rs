@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::task::JoinSet;
-use woad_tests::raw::RawConnection;
+use woad_tests::raw_connection::RawConnection;
 use woad_tests::{eventually, skip_test};
 
 use crate::fixture::{Fixture, TARGET, TIMEOUT, raise_file_limit};

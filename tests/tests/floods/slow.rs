@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use tokio::io::AsyncWriteExt as _;
-use woad_tests::raw::RawConnection;
+use woad_tests::raw_connection::RawConnection;
 
 use crate::fixture::{Fixture, open_idle_connections, raise_file_limit, source_ip};
 

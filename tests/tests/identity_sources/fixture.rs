@@ -13,11 +13,11 @@ use woad_tests::{
 
 pub(crate) const SCOPE: &str = "openid profile email offline_access wlcg.groups";
 const OUTGOING: &str = "[outgoing]\nallow = ['127.0.0.0/8']\n";
-pub(crate) const PATIENCE: Duration = Duration::from_secs(80);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(80);
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
-    pub(crate) gate: LoadBalancer,
+    pub(crate) load_balancer: LoadBalancer,
     pub(crate) realm: Realm,
     pub(crate) portal: TestApplication,
     /// A client that may introspect tokens.
@@ -49,7 +49,7 @@ pub(crate) fn decode_claims(token: &str) -> Result<Value> {
 /// Returns the groups in the access token, sorted and separated by spaces.
 pub(crate) fn token_groups(tokens: &TokenSet) -> Result<String> {
     let mut all: Vec<String> =
-        serde_json::from_value(decode_claims(&tokens.access)?["wlcg.groups"].clone()).unwrap_or_default();
+        serde_json::from_value(decode_claims(&tokens.access_token)?["wlcg.groups"].clone()).unwrap_or_default();
     all.sort();
     Ok(all.join(" "))
 }
@@ -92,7 +92,7 @@ impl Fixture {
         cluster.register_secret(Slapd::BIND_PASSWORD);
         Ok(Self {
             cluster,
-            gate,
+            load_balancer: gate,
             realm,
             portal,
             storage,
@@ -151,7 +151,7 @@ impl Fixture {
                 self.admin().get_json(&format!("/v1/realms/main/identity-managers/{id}")).await.ok()?["sync"].clone();
             predicate(&sync).then(|| sync["last"].clone())
         };
-        Ok(eventually("the directory is read", PATIENCE, poll).await?.0)
+        Ok(eventually("the directory is read", TIMEOUT, poll).await?.0)
     }
 
     /// Synchronises a source and returns the report.
@@ -210,13 +210,13 @@ impl Fixture {
     }
 
     pub(crate) async fn refresh(&self, tokens: &TokenSet) -> Result<TokenSet> {
-        TokenSet::from_response(self.portal.refresh(self.endpoint(), &tokens.refresh).await?)
+        TokenSet::from_response(self.portal.refresh(self.endpoint(), &tokens.refresh_token).await?)
     }
 
     /// Returns whether any node reports the access token as active.
     pub(crate) async fn is_active_anywhere(&self, tokens: &TokenSet) -> Result<bool> {
         for node in self.cluster.endpoints() {
-            if node.introspect(&self.storage, &tokens.access).await?.active() != Some(false) {
+            if node.introspect(&self.storage, &tokens.access_token).await?.active() != Some(false) {
                 return Ok(true);
             }
         }

@@ -48,7 +48,7 @@ async fn directory_users_sign_in_with_their_groups_and_removals_apply_to_the_nex
     ensure!(token_groups(&fixture.sign_in("Mueller").await?)? == "/lab /lab/atlas /lab/production");
     ensure!(fixture.failed_login_status("mueller", "another password").await? == 403);
     let tokens = fixture.sign_in("alice@lab.example").await?;
-    ensure!(decode_claims(&tokens.access)?["sub"] == fixture.get_user("alice").await?["id"]);
+    ensure!(decode_claims(&tokens.access_token)?["sub"] == fixture.get_user("alice").await?["id"]);
     ensure!(fixture.sync("lab").await?["changed"] == 0, "a synchronisation finds other groups than a sign-in");
 
     slapd.modify(&remove_member_ldif("cms", "alice"))?;
@@ -69,7 +69,7 @@ async fn directory_users_sign_in_with_their_groups_and_removals_apply_to_the_nex
     );
 
     slapd.modify(&format!("dn: {}\nchangetype: delete\n", Slapd::user_dn("alice")))?;
-    ensure!(fixture.portal.refresh(fixture.endpoint(), &tokens.refresh).await?.error() == "invalid_grant");
+    ensure!(fixture.portal.refresh(fixture.endpoint(), &tokens.refresh_token).await?.error() == "invalid_grant");
     fixture.cluster.finish().await
 }
 
@@ -138,7 +138,7 @@ async fn directory_outage_causes_no_lockout_and_cached_data_is_used_as_configure
     let tokens = fixture.refresh(&tokens).await?;
     ensure!(token_groups(&tokens)?.contains("/lab/cms"));
     fixture.update_source("lab", &json!({ "keep_for": "0" })).await?;
-    fixture.portal.refresh(fixture.endpoint(), &tokens.refresh).await?.expect_status(503)?;
+    fixture.portal.refresh(fixture.endpoint(), &tokens.refresh_token).await?.expect_status(503)?;
     ensure!(
         fixture.sync("lab").await?["suspended"] == 0 && fixture.woadctl("source list")?.contains("could not be read")
     );
@@ -167,7 +167,7 @@ async fn user_renamed_in_the_directory_keeps_their_account() -> Result<()> {
     ))?;
     ensure!(fixture.sync("lab").await?["suspended"] == 0);
     let after = fixture.sign_in("alicia").await?;
-    ensure!(decode_claims(&after.access)?["sub"] == decode_claims(&before.access)?["sub"]);
+    ensure!(decode_claims(&after.access_token)?["sub"] == decode_claims(&before.access_token)?["sub"]);
     ensure!(token_groups(&fixture.refresh(&before).await?)? == "/lab /lab/cms /local");
     ensure!(fixture.get_user("alicia").await?["emails"][0]["value"] == "alicia@lab.example");
     fixture.cluster.finish().await
@@ -238,13 +238,13 @@ async fn users_keep_their_sub_when_moved_between_identity_sources() -> Result<()
     ensure!(fixture.failed_login_status("alice", PASSWORD).await? == 403, "the old password still counts");
     let mut browser = fixture.browser();
     let page = fixture.log_in(&mut browser, "alice", password).await?;
-    ensure!(decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access)?["sub"] == local.id);
+    ensure!(decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access_token)?["sub"] == local.id);
     ensure!(token_groups(&fixture.refresh(&tokens).await?)?.contains("/lab/cms"));
 
     ensure!(fixture.woadctl("source delete lab --yes").is_err());
     fixture.woadctl("source move --from lab --to local --yes")?;
     fixture.woadctl("source delete lab --yes")?;
-    ensure!(decode_claims(&fixture.refresh(&fixture.refresh(&tokens).await?).await?.access)?["sub"] == local.id);
+    ensure!(decode_claims(&fixture.refresh(&fixture.refresh(&tokens).await?).await?.access_token)?["sub"] == local.id);
     fixture.cluster.finish().await
 }
 

@@ -3,7 +3,8 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod endpoint;
+mod attribute_endpoint;
+mod console_setup;
 mod fixture;
 mod ldap;
 mod mock_entity;
@@ -13,7 +14,6 @@ mod mock_saml_idp;
 mod oidc_provider;
 mod oidc_provider_products;
 mod openid_federation;
-mod organisation;
 mod samba;
 mod saml_federation;
 mod saml_idp;

@@ -6,7 +6,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{Browser, BrowserPage, HtmlForm, PASSWORD, TestUser, eventually};
 
-use crate::fixture::{Fixture, PATIENCE, SCOPE, decode_claims, merge, page_contains, token_groups};
+use crate::fixture::{Fixture, SCOPE, TIMEOUT, decode_claims, merge, page_contains, token_groups};
 use crate::mock_oidc_provider::{MockProvider, SECRET, generate_key, sign_jwt, start_login};
 
 pub(crate) fn mira_claims() -> Value {
@@ -28,7 +28,7 @@ pub(crate) fn has_session(browser: &Browser) -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn known_email_with_another_sub_is_linked_only_after_signing_in() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({})).await?;
-    let first = decode_claims(&provider.sign_in(&fixture, "op", &mira_claims()).await?.access)?;
+    let first = decode_claims(&provider.sign_in(&fixture, "op", &mira_claims()).await?.access_token)?;
     ensure!(first["sub"] == fixture.get_user("mira").await?["id"]);
     let (browser, page) = provider
         .log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "sub": "2002", "preferred_username": "new" })))
@@ -44,7 +44,7 @@ async fn known_email_with_another_sub_is_linked_only_after_signing_in() -> Resul
     let page = browser.log_in(page, "alice", PASSWORD).await?;
     ensure!(page_contains(&browser.submit(&page.form("sure")?).await?, "You can now sign in with"));
     let tokens = provider.sign_in(&fixture, "op", &upstream_claims).await?;
-    ensure!(decode_claims(&tokens.access)?["sub"] == alice.id && token_groups(&tokens)?.is_empty());
+    ensure!(decode_claims(&tokens.access_token)?["sub"] == alice.id && token_groups(&tokens)?.is_empty());
 
     // From the account page, try to link an upstream identity that belongs to another local user.
     let redirect = browser.open("/login/with/op?link=true").await?;
@@ -65,7 +65,9 @@ async fn unverified_email_cannot_take_over_an_account() -> Result<()> {
     let tokens = provider.sign_in(&fixture, "op", &attacker).await?;
     let other = fixture.get_user("alice@op").await?;
     ensure!(
-        decode_claims(&tokens.access)?["sub"] == other["id"] && other["id"] != alice.id && other["emails"] == json!([])
+        decode_claims(&tokens.access_token)?["sub"] == other["id"]
+            && other["id"] != alice.id
+            && other["emails"] == json!([])
     );
     fixture.cluster.finish().await
 }
@@ -163,7 +165,7 @@ async fn previously_linked_identities_sign_in_at_the_indigo_callback_url() -> Re
         .await?;
     ensure!(redirect.parameter("prompt") == "login", "{redirect:?}");
     let page = browser.open(&provider.callback_url(&redirect, &mira_claims())?).await?;
-    let id = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.id)?;
+    let id = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.id_token)?;
     ensure!(id["sub"] == alice.id && id["amr"] == json!(["ext"]), "{id}");
     fixture.cluster.finish().await
 }
@@ -180,7 +182,7 @@ async fn nodes_start_while_a_provider_is_down_and_its_button_reports_the_outage(
     let warns = async || {
         page_contains(&fixture.browser().open("/login").await.ok()?, "Institute can't be reached").then_some(())
     };
-    eventually("the button says it", PATIENCE, warns).await?;
+    eventually("the button says it", TIMEOUT, warns).await?;
     ensure!(start_login(&fixture, &mut fixture.browser(), "op").await?.has_input("password"));
     fixture.cluster.finish().await
 }
@@ -194,7 +196,7 @@ async fn provider_sign_in_must_satisfy_the_rule_and_is_trusted_for_a_limited_tim
     let staff = merge(&mira_claims(), &json!({ "hd": "op.example" }));
     let tokens = provider.sign_in(&fixture, "op", &staff).await?;
     fixture.update_source("op", &json!({ "vouches_for": "1ms" })).await?;
-    let response = fixture.portal.refresh(fixture.endpoint(), &tokens.refresh).await?;
+    let response = fixture.portal.refresh(fixture.endpoint(), &tokens.refresh_token).await?;
     ensure!(response.body.contains("sign in again at their identity provider"), "{}", response.body);
     fixture.cluster.finish().await
 }
@@ -207,7 +209,7 @@ async fn upstream_mfa_is_trusted_only_if_configured() -> Result<()> {
     ensure!(!has_session(&provider.log_in(&fixture, "op", &with_mfa).await?.0));
     fixture.update_source("op", &json!({ "second_factor": "https://refeds.org/profile/mfa" })).await?;
     ensure!(!has_session(&provider.log_in(&fixture, "op", &mira_claims()).await?.0));
-    ensure!(decode_claims(&provider.sign_in(&fixture, "op", &with_mfa).await?.id)?["acr"] == with_mfa["acr"]);
+    ensure!(decode_claims(&provider.sign_in(&fixture, "op", &with_mfa).await?.id_token)?["acr"] == with_mfa["acr"]);
     fixture.cluster.finish().await
 }
 
@@ -266,7 +268,7 @@ async fn accounts_outlive_their_organisation() -> Result<()> {
         );
         let tokens = provider.sign_in(&fixture, "op", &upstream_claims).await?;
         ensure!(token_groups(&tokens)? == "/acme");
-        ids.push((name, decode_claims(&tokens.access)?["sub"].take()));
+        ids.push((name, decode_claims(&tokens.access_token)?["sub"].take()));
     }
     let stranded = fixture.call("GET", "/reports/stranded?group=acme", &Value::Null).await?.json()?;
     ensure!(stranded["rows"].as_array().is_some_and(|rows| rows.len() == 3), "{stranded}");

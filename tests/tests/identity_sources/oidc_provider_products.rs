@@ -38,7 +38,7 @@ async fn only_listed_microsoft_tenants_can_sign_in() -> Result<()> {
     let (browser, page) = provider.log_in(&fixture, "ms", &claims_for(UNLISTED_TENANT)).await?;
     ensure!(!has_session(&browser) && page_contains(&page, "Your organisation at Microsoft is not among"), "{page:?}");
     let is_logged = async || fixture.cluster.nodes[0].log().contains(UNLISTED_TENANT).then_some(());
-    woad_tests::eventually("the log names the tenant", crate::fixture::PATIENCE, is_logged).await?;
+    woad_tests::eventually("the log names the tenant", crate::fixture::TIMEOUT, is_logged).await?;
     fixture.cluster.finish().await
 }
 
@@ -100,7 +100,7 @@ async fn github_has_no_id_token_and_identifies_users_by_number() -> Result<()> {
     let mut subs = Vec::new();
     for login in ["octocat", "renamed"] {
         provider.set_response("/user", 200, json!({ "id": 583_231, "login": login, "name": "Mona", "email": null }));
-        subs.push(decode_claims(&provider.sign_in(&fixture, "github", &json!({})).await?.access)?["sub"].clone());
+        subs.push(decode_claims(&provider.sign_in(&fixture, "github", &json!({})).await?.access_token)?["sub"].clone());
     }
     ensure!(subs[0] == subs[1] && fixture.get_user("renamed").await?["id"] == subs[0]);
     ensure!(provider.requests_to("/user")[0].authorization == "Bearer opaque");

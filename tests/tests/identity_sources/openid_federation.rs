@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 use woad_tests::saml::unix_now;
 use woad_tests::{BrowserPage, Client, DocumentServer, HttpResponse, PASSWORD, TestCa, TestUser, TokenSet, eventually};
 
-use crate::fixture::{Fixture, PATIENCE, SCOPE, as_text, decode_claims, merge};
+use crate::fixture::{Fixture, SCOPE, TIMEOUT, as_text, decode_claims, merge};
 use crate::mock_entity::MockEntity;
 
 const REDIRECT_URI: &str = "https://notebook.example/back";
@@ -21,10 +21,10 @@ const NULL: Value = Value::Null;
 struct FederationFixture {
     fixture: Fixture,
     server: Arc<DocumentServer>,
-    strict: MockEntity,
-    open: MockEntity,
-    network: MockEntity,
-    notebook: MockEntity,
+    strict_anchor: MockEntity,
+    open_anchor: MockEntity,
+    intermediate: MockEntity,
+    relying_party: MockEntity,
     ca_file: NamedTempFile,
 }
 
@@ -42,11 +42,18 @@ impl FederationFixture {
         let server = Arc::new(DocumentServer::start(&ca).await?);
         let [strict, open, network, notebook] =
             ["strict", "open", "network", "notebook"].map(|name| MockEntity::new(&server, name));
-        let federation =
-            Self { fixture, strict: strict?, open: open?, network: network?, notebook: notebook?, server, ca_file };
+        let federation = Self {
+            fixture,
+            strict_anchor: strict?,
+            open_anchor: open?,
+            intermediate: network?,
+            relying_party: notebook?,
+            server,
+            ca_file,
+        };
         federation
             .fixture
-            .update_realm_settings(&json!({ "federation_anchors": federation.strict.to_pinned_anchor() }))
+            .update_realm_settings(&json!({ "federation_anchors": federation.strict_anchor.to_pinned_anchor() }))
             .await?;
         TestUser::create(federation.fixture.admin(), &federation.fixture.realm, "alice").await?;
         federation.reset_statements().map(|()| federation)
@@ -54,17 +61,17 @@ impl FederationFixture {
 
     /// Publishes every link of the trust chains, without policies.
     fn reset_statements(&self) -> Result<()> {
-        for anchor in [&self.strict, &self.open] {
+        for anchor in [&self.strict_anchor, &self.open_anchor] {
             anchor.publish(&[], &NULL)?;
-            anchor.publish_subordinate(&self.network, &NULL)?;
+            anchor.publish_subordinate(&self.intermediate, &NULL)?;
         }
-        self.network.publish(&[&self.strict, &self.open], &NULL)?;
-        self.network.publish_subordinate(&self.notebook, &NULL)
+        self.intermediate.publish(&[&self.strict_anchor, &self.open_anchor], &NULL)?;
+        self.intermediate.publish_subordinate(&self.relying_party, &NULL)
     }
 
     fn build_metadata(&self, extra: &Value) -> Value {
         let base = json!({
-            "client_name": "Notebook", "redirect_uris": [REDIRECT_URI], "scope": "openid profile email offline_access", "jwks": self.notebook.jwks(),
+            "client_name": "Notebook", "redirect_uris": [REDIRECT_URI], "scope": "openid profile email offline_access", "jwks": self.relying_party.jwks(),
             "grant_types": ["authorization_code", "refresh_token"], "contacts": ["own@example.org"],
         });
         json!({ "metadata": { "openid_relying_party": merge(&base, extra) } })
@@ -72,7 +79,7 @@ impl FederationFixture {
 
     fn build_registration(&self, extra: &Value) -> Result<String> {
         let base = merge(&self.build_metadata(&NULL), &json!({ "aud": self.fixture.realm.issuer }));
-        self.notebook.build_configuration(&[&self.network], &merge(&base, extra))
+        self.relying_party.build_configuration(&[&self.intermediate], &merge(&base, extra))
     }
 
     async fn register(&self, request: &str) -> Result<HttpResponse> {
@@ -96,20 +103,21 @@ impl FederationFixture {
     }
 
     fn authorize_url(&self, parameters: &[(&str, &str)]) -> Result<String> {
-        let base = [("client_id", self.notebook.id.as_str()), ("response_type", "code")];
+        let base = [("client_id", self.relying_party.id.as_str()), ("response_type", "code")];
         let url = Url::parse_with_params(REDIRECT_URI, base.iter().chain(parameters))?;
         Ok(format!("/authorize?{}", url.query().unwrap_or_default()))
     }
 
     fn signed_authorize_url(&self) -> Result<String> {
         let params = json!({ "aud": self.fixture.realm.issuer, "response_type": "code", "redirect_uri": REDIRECT_URI, "scope": "openid offline_access" });
-        self.authorize_url(&[("request", &self.notebook.sign("oauth-authz-req+jwt", &params)?)])
+        self.authorize_url(&[("request", &self.relying_party.sign("oauth-authz-req+jwt", &params)?)])
     }
 
     /// Posts a form, authenticated as the notebook client.
     async fn post(&self, path: &str, form: &[(&str, &str)]) -> Result<HttpResponse> {
-        let assertion =
-            self.notebook.sign("JWT", &json!({ "sub": self.notebook.id, "aud": self.fixture.realm.issuer }))?;
+        let assertion = self
+            .relying_party
+            .sign("JWT", &json!({ "sub": self.relying_party.id, "aud": self.fixture.realm.issuer }))?;
         let proof = [
             ("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"),
             ("client_assertion", &assertion),
@@ -120,7 +128,7 @@ impl FederationFixture {
     async fn find_client(&self) -> Result<Value> {
         let clients = self.fixture.call("GET", "/clients", &NULL).await?.expect_status(200)?.json()?;
         let mut clients = clients["clients"].as_array().into_iter().flatten();
-        clients.find(|client| client["client_id"] == self.notebook.id).cloned().context("no such client")
+        clients.find(|client| client["client_id"] == self.relying_party.id).cloned().context("no such client")
     }
 }
 
@@ -128,14 +136,14 @@ impl FederationFixture {
 async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires() -> Result<()> {
     let mut federation = FederationFixture::new(3, "").await?;
     let scopes = json!({ "subset_of": ["openid", "profile", "offline_access"] });
-    federation.strict.publish_subordinate(
-        &federation.network,
+    federation.strict_anchor.publish_subordinate(
+        &federation.intermediate,
         &metadata_policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })),
     )?;
     let named = json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": unix_now() + 12 });
     let below = metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
-    federation.network.publish_subordinate(&federation.notebook, &merge(&named, &below))?;
-    federation.notebook.publish(&[&federation.network], &federation.build_metadata(&NULL))?;
+    federation.intermediate.publish_subordinate(&federation.relying_party, &merge(&named, &below))?;
+    federation.relying_party.publish(&[&federation.intermediate], &federation.build_metadata(&NULL))?;
 
     let mut browser = federation.fixture.browser();
     let page = browser.open(&federation.signed_authorize_url()?).await?;
@@ -143,14 +151,14 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
     ensure!(client["client_name"] == "Notebook of the lab" && client["scope"] == "openid offline_access", "{client}");
     ensure!(
         client["contacts"] == json!(["own@example.org", "anchor@example.org"])
-            && client["trust_anchor"] == federation.strict.id
+            && client["trust_anchor"] == federation.strict_anchor.id
     );
     let unsigned =
         federation.fixture.browser().open(&federation.authorize_url(&[("redirect_uri", REDIRECT_URI)])?).await?;
     ensure!(unsigned.parameter("error") == "invalid_request", "{unsigned:?}");
 
     // The intermediate drops the client.
-    federation.network.publish_subordinate(&federation.notebook, &json!({ "exp": unix_now() - 1 }))?;
+    federation.intermediate.publish_subordinate(&federation.relying_party, &json!({ "exp": unix_now() - 1 }))?;
     let has_expired = async || {
         federation
             .fixture
@@ -160,7 +168,7 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
             .ok()
             .filter(|page| !page.has_input("password"))
     };
-    let (expired, _) = eventually("the chain ends", PATIENCE, has_expired).await?;
+    let (expired, _) = eventually("the chain ends", TIMEOUT, has_expired).await?;
     ensure!(expired.response()?.status == 400 || expired.response()?.status == 403, "{expired:?}");
     let pushed = [("response_type", "code"), ("redirect_uri", REDIRECT_URI)];
     federation.post("/par", &pushed).await?.expect_status(401)?;
@@ -175,7 +183,9 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
     let redeemed = federation
         .post("/token", &[("grant_type", "authorization_code"), ("code", &code), ("redirect_uri", REDIRECT_URI)])
         .await?;
-    ensure!(decode_claims(&TokenSet::from_response(redeemed)?.access)?["client_id"] == federation.notebook.id);
+    ensure!(
+        decode_claims(&TokenSet::from_response(redeemed)?.access_token)?["client_id"] == federation.relying_party.id
+    );
     federation.fixture.cluster.finish().await
 }
 
@@ -184,28 +194,28 @@ async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are
     let federation = FederationFixture::new(1, "").await?;
     let forbid = metadata_policy(&json!({ "token_endpoint_auth_method": { "one_of": ["private_key_jwt"] } }));
     let with_secret = federation.build_metadata(&json!({ "token_endpoint_auth_method": "client_secret_basic" }));
-    federation.strict.publish_subordinate(&federation.network, &forbid)?;
+    federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
     federation.assert_rejected(&with_secret, "token_endpoint_auth_method: it is not in one_of").await?;
-    federation.strict.publish_subordinate(&federation.network, &forbid)?;
-    federation.network.publish_subordinate(
-        &federation.notebook,
+    federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
+    federation.intermediate.publish_subordinate(
+        &federation.relying_party,
         &metadata_policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })),
     )?;
     federation.assert_rejected(&NULL, "can't be used: token_endpoint_auth_method: value is not in one_of").await?;
 
-    federation.strict.publish_subordinate(&federation.network, &forbid)?;
-    federation.fixture.update_realm_settings(&json!({ "federation_anchors": format!("{}\n{}", federation.strict.to_pinned_anchor(), federation.open.id) })).await?;
+    federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
+    federation.fixture.update_realm_settings(&json!({ "federation_anchors": format!("{}\n{}", federation.strict_anchor.to_pinned_anchor(), federation.open_anchor.id) })).await?;
     let mut clients = Vec::new();
     for _ in 0..2 {
         let request = federation.build_registration(&with_secret)?;
         let response = decode_claims(&federation.register(&request).await?.expect_status(200)?.body)?;
         ensure!(
-            response["trust_anchor"] == federation.open.id
-                && response["authority_hints"] == json!([federation.network.id]),
+            response["trust_anchor"] == federation.open_anchor.id
+                && response["authority_hints"] == json!([federation.intermediate.id]),
             "{response}"
         );
         ensure!(
-            response["aud"] == federation.notebook.id
+            response["aud"] == federation.relying_party.id
                 && response["exp"].as_u64().is_some_and(|expiry| expiry <= unix_now() + 600)
         );
         let registered = &response["metadata"]["openid_relying_party"];
@@ -233,26 +243,26 @@ async fn trust_chain_with_a_forged_expired_or_forbidden_link_registers_no_client
     let forged = "signed by a trusted key";
     federation.assert_rejected(&json!({ "aud": "https://other.example" }), "as its aud").await?;
     federation.assert_rejected(&json!({ "crit": ["novelty"] }), "critical").await?;
-    federation.assert_rejected(&json!({ "authority_hints": [federation.notebook.id] }), "404").await?;
+    federation.assert_rejected(&json!({ "authority_hints": [federation.relying_party.id] }), "404").await?;
     for (name, superiors) in
-        [("notebook", None), ("network", Some(&[&federation.strict][..])), ("strict", Some(&[][..]))]
+        [("notebook", None), ("network", Some(&[&federation.strict_anchor][..])), ("strict", Some(&[][..]))]
     {
         // An attacker has taken over the entity's server but does not have its key.
         let impostor = MockEntity::new(&federation.server, name)?;
         if let Some(superiors) = superiors {
             impostor.publish(superiors, &NULL)?;
             impostor.publish_subordinate(
-                if name == "network" { &federation.notebook } else { &federation.network },
+                if name == "network" { &federation.relying_party } else { &federation.intermediate },
                 &NULL,
             )?;
         } else {
-            federation.network.publish_subordinate(&impostor, &NULL)?;
+            federation.intermediate.publish_subordinate(&impostor, &NULL)?;
         }
         federation.assert_rejected(&NULL, forged).await?;
     }
     for (statement, message) in [
         (json!({ "exp": unix_now() - 1 }), "has expired"),
-        (json!({ "sub": federation.open.id }), "not about"),
+        (json!({ "sub": federation.open_anchor.id }), "not about"),
         (json!({ "constraints": { "max_path_length": 0 } }), "fewer intermediates"),
         (json!({ "constraints": { "naming_constraints": { "permitted": [".example.org"] } } }), "the name of"),
         (json!({ "constraints": { "naming_constraints": { "excluded": ["127.0.0.1"] } } }), "the name of"),
@@ -262,15 +272,17 @@ async fn trust_chain_with_a_forged_expired_or_forbidden_link_registers_no_client
         ),
         (json!({ "metadata_policy_crit": ["regexp"] }), "critical operator"),
     ] {
-        federation.strict.publish_subordinate(&federation.network, &statement)?;
+        federation.strict_anchor.publish_subordinate(&federation.intermediate, &statement)?;
         federation.assert_rejected(&NULL, message).await?;
     }
     // Two superiors that name each other form a cycle.
-    federation.open.publish(&[&federation.network], &NULL)?;
-    federation.network.publish(&[&federation.open], &NULL)?;
+    federation.open_anchor.publish(&[&federation.intermediate], &NULL)?;
+    federation.intermediate.publish(&[&federation.open_anchor], &NULL)?;
     federation.assert_rejected(&NULL, "leads to a trust anchor").await?;
     ensure!(federation.find_client().await.is_err());
-    federation.strict.publish_subordinate(&federation.network, &json!({ "constraints": { "max_path_length": 1 } }))?;
+    federation
+        .strict_anchor
+        .publish_subordinate(&federation.intermediate, &json!({ "constraints": { "max_path_length": 1 } }))?;
     federation.register(&federation.build_registration(&NULL)?).await?.expect_status(200)?;
     federation.fixture.cluster.finish().await
 }
@@ -281,37 +293,37 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
     federation.fixture.update_realm_settings(&json!({ "federation_required_marks": SIRTFI })).await?;
     let about = |subject: &MockEntity| json!({ "sub": subject.id, "trust_mark_type": SIRTFI });
     let marked = |issuer: &MockEntity, extra: &Value| {
-        let mark = issuer.sign("trust-mark+jwt", &merge(&about(&federation.notebook), extra))?;
+        let mark = issuer.sign("trust-mark+jwt", &merge(&about(&federation.relying_party), extra))?;
         anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": mark }] }))
     };
-    let issuers = json!({ "trust_mark_issuers": { SIRTFI: [federation.network.id] } });
+    let issuers = json!({ "trust_mark_issuers": { SIRTFI: [federation.intermediate.id] } });
     let owned = merge(
         &issuers,
-        &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open.id, "jwks": federation.open.jwks() } } }),
+        &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open_anchor.id, "jwks": federation.open_anchor.jwks() } } }),
     );
     let delegated = |by: &MockEntity| {
-        anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.network))? }))
+        anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.intermediate))? }))
     };
     for (anchor, sent) in [
         (&issuers, NULL),
-        (&NULL, marked(&federation.network, &NULL)?),
-        (&issuers, marked(&federation.notebook, &NULL)?),
+        (&NULL, marked(&federation.intermediate, &NULL)?),
+        (&issuers, marked(&federation.relying_party, &NULL)?),
         (&issuers, marked(&MockEntity::new(&federation.server, "network")?, &NULL)?),
-        (&issuers, marked(&federation.network, &about(&federation.open))?),
-        (&issuers, marked(&federation.network, &json!({ "exp": unix_now() - 1 }))?),
-        (&owned, marked(&federation.network, &NULL)?),
-        (&owned, marked(&federation.network, &delegated(&MockEntity::new(&federation.server, "open")?)?)?),
+        (&issuers, marked(&federation.intermediate, &about(&federation.open_anchor))?),
+        (&issuers, marked(&federation.intermediate, &json!({ "exp": unix_now() - 1 }))?),
+        (&owned, marked(&federation.intermediate, &NULL)?),
+        (&owned, marked(&federation.intermediate, &delegated(&MockEntity::new(&federation.server, "open")?)?)?),
     ] {
-        federation.strict.publish(&[], anchor)?;
+        federation.strict_anchor.publish(&[], anchor)?;
         federation.assert_rejected(&sent, "no trust mark").await?;
     }
     let soon = json!({ "exp": unix_now() + 300 });
     for (anchor, sent) in [
-        (&NULL, marked(&federation.strict, &soon)?),
-        (&issuers, marked(&federation.network, &soon)?),
-        (&owned, marked(&federation.network, &merge(&soon, &delegated(&federation.open)?))?),
+        (&NULL, marked(&federation.strict_anchor, &soon)?),
+        (&issuers, marked(&federation.intermediate, &soon)?),
+        (&owned, marked(&federation.intermediate, &merge(&soon, &delegated(&federation.open_anchor)?))?),
     ] {
-        federation.strict.publish(&[], anchor)?;
+        federation.strict_anchor.publish(&[], anchor)?;
         ensure!(
             decode_claims(
                 &federation.register(&federation.build_registration(&sent)?).await?.expect_status(200)?.body
@@ -328,16 +340,16 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
     let federation = FederationFixture::new(1, fixture.cluster.ca.pem()).await?;
     let provider_issuer = &federation.fixture.realm.issuer;
     let settings = json!({
-        "issuer": provider_issuer, "trust_anchors": federation.open.to_pinned_anchor(), "newcomers": "create", "scopes": "openid profile email",
+        "issuer": provider_issuer, "trust_anchors": federation.open_anchor.to_pinned_anchor(), "newcomers": "create", "scopes": "openid profile email",
         "certificate": std::fs::read_to_string(&federation.ca_file)? + federation.fixture.cluster.ca.pem(),
     });
     for side in [&fixture, &federation.fixture] {
-        side.update_realm_settings(&json!({ "federation_authorities": federation.network.id })).await?;
+        side.update_realm_settings(&json!({ "federation_authorities": federation.intermediate.id })).await?;
         let result = fixture.create_source("lab", "openid-federation", &settings).await;
         ensure!(result.is_err(), "the provider has no chain yet");
         let base =
             decode_claims(&side.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body)?;
-        federation.network.publish_statement(&side.realm.issuer, &base["jwks"], &NULL)?;
+        federation.intermediate.publish_statement(&side.realm.issuer, &base["jwks"], &NULL)?;
     }
     fixture.create_source("lab", "openid-federation", &settings).await?;
 
@@ -354,7 +366,7 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
         .open(callback.redirect_url()?.strip_prefix(fixture.realm.issuer.trim_end_matches('/')).context("not back")?)
         .await?;
     let tokens = fixture.finish_sign_in(&mut rp_browser, page).await?;
-    ensure!(decode_claims(&tokens.access)?["sub"] == fixture.get_user("alice").await?["id"]);
+    ensure!(decode_claims(&tokens.access_token)?["sub"] == fixture.get_user("alice").await?["id"]);
     federation.fixture.cluster.finish().await?;
     fixture.cluster.finish().await
 }

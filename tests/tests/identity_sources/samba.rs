@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 use woad_tests::{TestCa, eventually, tools};
 
-use crate::fixture::PATIENCE;
+use crate::fixture::TIMEOUT;
 
 const PROGRAM: &str = "/usr/sbin/samba";
 const ADMIN_PASSWORD: &str = "Adm1n!strator";
@@ -75,7 +75,7 @@ impl Samba {
             .stdin(Stdio::null())
             .kill_on_drop(true)
             .spawn()?;
-        eventually("Samba listens", PATIENCE, async || TcpStream::connect((address.as_str(), 636)).await.ok()).await?;
+        eventually("Samba listens", TIMEOUT, async || TcpStream::connect((address.as_str(), 636)).await.ok()).await?;
         Ok(Self { address, _child: child, dir })
     }
 

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, entity_descriptor, entity_id};
 use woad_tests::{BrowserPage, DocumentServer, eventually, quick_or_full, skip_test, unescape_html};
 
-use crate::fixture::{Fixture, PATIENCE, as_text, decode_claims, merge, page_contains};
+use crate::fixture::{Fixture, TIMEOUT, as_text, decode_claims, merge, page_contains};
 use crate::mock_saml_idp::{
     EPPN, build_signed_form, post_cross_site, response_for, sign_in, start_login, text_between,
 };
@@ -69,7 +69,7 @@ impl FederationFixture {
 
     /// Waits until the IdP can be selected or, if `expected` is false, no longer can.
     async fn wait_until_selectable(&self, idp: usize, expected: bool) -> Result<()> {
-        eventually("the identity provider is listed or hidden as expected", PATIENCE, async || {
+        eventually("the identity provider is listed or hidden as expected", TIMEOUT, async || {
             (self.can_select(idp).await.ok()? == expected).then_some(())
         })
         .await
@@ -128,7 +128,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     let loads =
         async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
     let after = async |count: u64| {
-        eventually("it is loaded", PATIENCE, async || (loads().await.ok()? >= count).then_some(())).await
+        eventually("it is loaded", TIMEOUT, async || (loads().await.ok()? >= count).then_some(())).await
     };
     after(5).await?;
     let state =
@@ -140,7 +140,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
         after(loads().await.ok()? + 3).await.ok()?;
         (node.status_number("applied").await.ok()? == applied).then_some(())
     };
-    eventually("three loads in a row write nothing", PATIENCE, writes_nothing).await?;
+    eventually("three loads in a row write nothing", TIMEOUT, writes_nothing).await?;
     ensure!(state().await? == stored, "an unchanged federation was written");
     fixture.update_source("fed", &json!({ "sync_every": "0" })).await?;
 
@@ -157,7 +157,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
         ensure!(federation.can_select(7).await? && federation.can_select(2 * half - 1).await?);
     }
     ensure!(fixture.woadctl("source list")?.contains("its metadata could not be loaded"));
-    eventually("the alarm", PATIENCE, async || {
+    eventually("the alarm", TIMEOUT, async || {
         (federation.sum_metric(0, &["woad_identity_manager_warnings"]).await.ok()? == 1).then_some(())
     })
     .await?;
@@ -203,7 +203,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
         &build_signed_form(&federation.key, &response_for(9, &page)?.with_attributes(&mira))?,
     )
     .await?;
-    let own = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access)?["sub"].clone();
+    let own = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access_token)?["sub"].clone();
     browser.set_cookie("__Host-woad-language", "de");
     let page = browser.open("/saml/discovery").await?;
     ensure!(
@@ -213,7 +213,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     );
 
     // The same identifier from another IdP is a different user, who does not get her user name either.
-    let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access)?["sub"].clone();
+    let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access_token)?["sub"].clone();
     ensure!(other != own && fixture.get_user("mira@u9.example").await?["id"] == own);
     let (mut browser, content) = start_login(fixture, 3).await?;
     let from_another = build_signed_form(
@@ -272,12 +272,12 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
         publish(&federation, 5, 3).ok()?;
         (federation.fixture.sync("fed").await.ok()?["fault"] == "").then_some(())
     };
-    eventually("metadata that end soon are loaded", PATIENCE, expires_soon).await?;
+    eventually("metadata that end soon are loaded", TIMEOUT, expires_soon).await?;
     federation.wait_until_selectable(5, false).await?;
     federation.wait_until_selectable(4, true).await?;
     let warns = async || {
         federation.fixture.woadctl("source list").ok()?.contains("its metadata could not be loaded").then_some(())
     };
-    eventually("the list reports the expired metadata", PATIENCE, warns).await?;
+    eventually("the list reports the expired metadata", TIMEOUT, warns).await?;
     federation.fixture.cluster.finish().await
 }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, encrypt_element, entity_descriptor, entity_id};
 use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, TokenSet, eventually, skip_test, unescape_html};
 
-use crate::fixture::{Fixture, PATIENCE, SCOPE, decode_claims, merge, page_contains, token_groups};
+use crate::fixture::{Fixture, SCOPE, TIMEOUT, decode_claims, merge, page_contains, token_groups};
 use crate::mock_saml_idp::{
     EPPN, SUBJECT_ID, build_form, build_signed_form, decode_message, log_in_at_idp, post_cross_site, response_for,
     sign_in, start_login, text_between,
@@ -22,7 +22,7 @@ async fn start_with_idp(nodes: usize, settings: &Value) -> Result<(Fixture, Saml
 }
 
 fn sub_claim(tokens: &TokenSet) -> Result<Value> {
-    Ok(decode_claims(&tokens.access)?["sub"].clone())
+    Ok(decode_claims(&tokens.access_token)?["sub"].clone())
 }
 
 fn assert_rejected(page: &BrowserPage, status: u16, message_text: &str) -> Result<()> {
@@ -102,7 +102,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     }
     let node = fixture.cluster.node(0)?;
     let logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
-    eventually("both denials are in the log", PATIENCE, logged).await?;
+    eventually("both denials are in the log", TIMEOUT, logged).await?;
     ensure!(
         page_contains(&log_in_at_idp(&fixture, uni, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
         "a transient name counts"
@@ -160,7 +160,7 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     let tokens = fixture.finish_sign_in(&mut browser, page).await?;
     ensure!(
         token_groups(&tokens)? == "/uni /uni/atlas"
-            && decode_claims(&tokens.id)?["acr"] == "https://refeds.org/profile/mfa"
+            && decode_claims(&tokens.id_token)?["acr"] == "https://refeds.org/profile/mfa"
     );
     // The principal name is ignored, because its domain does not belong to the IdP.
     ensure!(fixture.get_user("mira").await?["assurance"] == json!([high]));

@@ -19,7 +19,7 @@ use crate::fixture::{Fixture, SCOPE, as_text, merge, token_groups};
 use crate::saml_idp_servers::{self, IdpProduct, IdpServer};
 
 const CHROMIUM: &str = "/usr/bin/chromium";
-const PATIENCE: Duration = Duration::from_secs(140);
+const TIMEOUT: Duration = Duration::from_secs(140);
 
 /// Publishes the IdP's current metadata in the federation, among thirty other entities.
 async fn publish_federation_metadata(
@@ -84,8 +84,9 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
             ensure!(report["fault"] == "" && (is_first || report["changed"] == 1), "{report}");
         }
         let input = merge(&input, &json!({ "is_first": is_first }));
-        let output: Value =
-            ExternalProgram::node(&modules, "saml.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+        let output: Value = ExternalProgram::node(&modules, "saml.mjs")
+            .run_interactive(&input, &fixture.load_balancer, TIMEOUT)
+            .await?;
         for (name, expected) in [("mira", "/lab /lab/atlas /lab/cms"), ("dwho", "/fed /fed/lhcb")] {
             let tokens = TokenSet::from_response(
                 notebook.redeem_code(fixture.endpoint(), as_text(&output["codes"][name])).await?,

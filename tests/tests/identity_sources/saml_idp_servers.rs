@@ -13,7 +13,7 @@ use tokio_util::task::AbortOnDropHandle;
 use woad_tests::saml::SamlKey;
 use woad_tests::{PASSWORD, TestCa, eventually, free_address, tools};
 
-use crate::fixture::PATIENCE;
+use crate::fixture::TIMEOUT;
 
 const SIMPLESAMLPHP: &str = "/usr/share/simplesamlphp/www";
 const CONFIGURATIONS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/saml");
@@ -92,7 +92,7 @@ impl IdpServer {
         command.args(args.split(' ')).current_dir(CONFIGURATIONS).stdin(Stdio::null()).kill_on_drop(true);
         command.env("SIMPLESAMLPHP_CONFIG_DIR", format!("{CONFIGURATIONS}/simplesamlphp"));
         self.child = Some(command.env("FOLDER", dir).env("ORIGIN", &self.origin).env("PASSWORD", PASSWORD).spawn()?);
-        eventually("the provider listens", PATIENCE, async || TcpStream::connect(self.backend_address).await.ok())
+        eventually("the provider listens", TIMEOUT, async || TcpStream::connect(self.backend_address).await.ok())
             .await
             .map(drop)
     }

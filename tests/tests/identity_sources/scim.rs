@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 use woad_tests::{ExternalProgram, HttpResponse, ScimClient, TestUser, find_python, skip_test};
 
-use crate::fixture::{Fixture, PATIENCE, as_text, decode_claims};
+use crate::fixture::{Fixture, TIMEOUT, as_text, decode_claims};
 use crate::mock_oidc_provider::MockProvider;
 use crate::oidc_provider::has_session;
 
@@ -38,7 +38,7 @@ async fn scim2_test_passes_at_a_source_endpoint_and_sees_no_other_users() -> Res
         .env("SCIM_CLI_HEADERS", format!("Authorization: Bearer {}", as_text(&key["key"])))
         .args(["--url", as_text(&key["scim_url"]), "test", "--verbose"]);
     // Its exit status says that every check passed and none was skipped.
-    let output = scim2.output(PATIENCE).await?;
+    let output = scim2.output(TIMEOUT).await?;
     let passed = output.lines().filter(|line| line.starts_with("SUCCESS")).count();
     ensure!(passed >= 80 && !output.contains("local-alice") && !output.contains("local-atlas"), "{output}");
     println!("scim2 test: {passed} checks passed");
@@ -66,7 +66,7 @@ async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node(
         json!({ "op": "replace", "value": { "active": false } }),
     ] {
         let tokens = provider.sign_in(&fixture, "hr", &grace).await?;
-        ensure!(decode_claims(&tokens.access)?["sub"] == id && fixture.is_active_anywhere(&tokens).await?);
+        ensure!(decode_claims(&tokens.access_token)?["sub"] == id && fixture.is_active_anywhere(&tokens).await?);
         patch(operation).await?.expect_status(200)?;
         ensure!(!fixture.is_active_anywhere(&tokens).await?);
         patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(200)?;

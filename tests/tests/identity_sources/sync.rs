@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Slapd, eventually, quick_or_full, skip_test};
 
-use crate::fixture::{Fixture, PATIENCE, as_text};
+use crate::fixture::{Fixture, TIMEOUT, as_text};
 use crate::mock_ldap::MockDirectory;
 
 fn user_name(number: usize) -> String {
@@ -42,7 +42,7 @@ async fn sync_continues_when_the_leader_is_killed_and_creates_no_duplicates() ->
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.node_index = (leader + 1) % 3;
     fixture.update_source("lab", &json!({ "sync_every": "1h" })).await?;
-    eventually("the first users are synced", PATIENCE, async || fixture.get_user(&user_name(8)).await.ok()).await?;
+    eventually("the first users are synced", TIMEOUT, async || fixture.get_user(&user_name(8)).await.ok()).await?;
     fixture.cluster.node_mut(leader)?.kill().await?;
 
     let report = fixture.wait_for_report("lab", |sync| !sync["last"].is_null()).await?;

@@ -20,7 +20,7 @@ pub(crate) struct Fixture {
     /// The working directory of `woadctl`.
     pub(crate) dir: TempDir,
     /// A client that was registered directly, not imported.
-    pub(crate) probe: TestApplication,
+    pub(crate) probe_client: TestApplication,
 }
 
 /// The output of a `woadctl` run.
@@ -121,7 +121,7 @@ impl Fixture {
         admin.post("/v1/realms", &body).await?.expect_status(201)?;
         let probe = TestApplication::register(admin, &realm, "probe", ClientType::Confidential).await?;
         cluster.register_secret(PASSWORD);
-        Ok(Self { cluster, realm, node_index, dir: TempDir::with_prefix("woad-import-")?, probe })
+        Ok(Self { cluster, realm, node_index, dir: TempDir::with_prefix("woad-import-")?, probe_client: probe })
     }
 
     pub(crate) fn admin(&self) -> &AdminClient {
@@ -207,15 +207,15 @@ impl Fixture {
     /// page.
     pub(crate) async fn log_in(&self, name: &str, password: &str) -> Result<(Browser, BrowserPage)> {
         let mut browser = self.browser();
-        let page = browser.open(&self.probe.authorization_url("openid", &[])).await?;
+        let page = browser.open(&self.probe_client.authorization_url("openid", &[])).await?;
         let page = browser.log_in(page, name, password).await?;
         Ok((browser, page))
     }
 
     /// Completes the authorization and returns the probe client's tokens. Fails if the browser is not signed in.
     pub(crate) async fn finish_sign_in(&self, (mut browser, page): (Browser, BrowserPage)) -> Result<TokenSet> {
-        let code = self.probe.extract_code(&browser.approve_consent(page).await?)?;
-        TokenSet::from_response(self.probe.redeem_code(self.endpoint(), &code).await?)
+        let code = self.probe_client.extract_code(&browser.approve_consent(page).await?)?;
+        TokenSet::from_response(self.probe_client.redeem_code(self.endpoint(), &code).await?)
     }
 
     /// Returns whether a user name and password are enough for the probe client to get tokens.
@@ -233,9 +233,16 @@ impl Fixture {
     /// Signs a user in with the default password and returns the `sub` from the userinfo endpoint.
     pub(crate) async fn fetch_subject(&self, name: &str) -> Result<String> {
         let tokens = self.finish_sign_in(self.log_in(name, PASSWORD).await?).await?;
-        Ok(as_text(
-            &self.endpoint().get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?["sub"],
+        Ok(
+            as_text(
+                &self
+                    .endpoint()
+                    .get_with_bearer("/userinfo", &tokens.access_token)
+                    .await?
+                    .expect_status(200)?
+                    .json()?["sub"],
+            )
+            .to_owned(),
         )
-        .to_owned())
     }
 }

@@ -112,21 +112,22 @@ impl IndigoFixture {
         let token = TokenSet::from_response(
             self.fixture.endpoint().request_token(&storage_client(), "scim:read iam:admin.read").await?,
         )?;
-        self.fixture.endpoint().get_with_bearer(path, &token.access).await?.expect_status(200)?.json()
+        self.fixture.endpoint().get_with_bearer(path, &token.access_token).await?.expect_status(200)?.json()
     }
 
     async fn assert_tokens_still_work(&self) -> Result<()> {
         let tokens = TokenSet::from_response(self.refresh("mira").await?)?;
-        assert_eq!(decode_jwt_part(&tokens.access, 0)?["kid"], "rsa1");
-        let claims = decode_jwt_part(&tokens.access, 1)?;
+        assert_eq!(decode_jwt_part(&tokens.access_token, 0)?["kid"], "rsa1");
+        let claims = decode_jwt_part(&tokens.access_token, 1)?;
         assert_eq!((as_text(&claims["sub"]), as_text(&claims["aud"])), (MIRA, "https://se.example.org"));
-        let introspection = self.fixture.endpoint().introspect(&storage_client(), &tokens.access).await?.json()?;
+        let introspection =
+            self.fixture.endpoint().introspect(&storage_client(), &tokens.access_token).await?.json()?;
         assert_eq!(
             (&introspection["active"], as_text(&introspection["client_id"]), as_text(&introspection["sub"])),
             (&json!(true), "portal", MIRA)
         );
         assert_eq!(
-            self.fixture.endpoint().introspect(&client("storage", "other-secret"), &tokens.access).await?.status,
+            self.fixture.endpoint().introspect(&client("storage", "other-secret"), &tokens.access_token).await?.status,
             401
         );
         assert_eq!(self.refresh("tove").await?.error(), "invalid_grant", "it had expired");

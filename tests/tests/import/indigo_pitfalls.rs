@@ -116,7 +116,7 @@ async fn old_refresh_token_is_valid_only_by_exact_match() -> Result<()> {
     site.refresh("mira").await?.expect_status(200)?;
     let longer = build_unsigned_jwt(&json!({ "jti": "mira", "exp": 4_000_000_000_u64 }));
     assert_eq!(portal.refresh(endpoint, &longer).await?.error(), "invalid_grant");
-    assert_eq!(site.fixture.probe.refresh(endpoint, &token).await?.error(), "invalid_grant", "another client's");
+    assert_eq!(site.fixture.probe_client.refresh(endpoint, &token).await?.error(), "invalid_grant", "another client's");
     assert_eq!(endpoint.get_with_bearer("/userinfo", &token).await?.status, 401);
     assert_eq!(endpoint.introspect(&storage_client(), &token).await?.active(), Some(true));
     endpoint.revoke(&portal.client, &token).await?.expect_status(200)?;

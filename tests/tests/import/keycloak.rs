@@ -53,13 +53,13 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
         let tokens =
             TokenSet::from_response(endpoint.post_as_client(&token, &app.client, &app.code_grant_form(&code)).await?)?;
         assert_eq!(
-            (&decode_jwt_part(&tokens.id, 1)?["iss"], &decode_jwt_part(&tokens.id, 0)?["kid"]),
+            (&decode_jwt_part(&tokens.id_token, 1)?["iss"], &decode_jwt_part(&tokens.id_token, 0)?["kid"]),
             (&discovery["issuer"], &json!(export::signing_key()?.1))
         );
         assert!(pluck(&endpoint.get(&keys).await?.json()?["keys"], "kid").contains(&export::signing_key()?.1.as_str()));
-        assert_eq!(endpoint.get_with_bearer(&userinfo, &tokens.access).await?.json()?["sub"], id(1));
+        assert_eq!(endpoint.get_with_bearer(&userinfo, &tokens.access_token).await?.json()?["sub"], id(1));
         let introspection = endpoint
-            .post_as_client(&format!("{OIDC_PATH}/token/introspect"), &app.client, &[("token", &tokens.access)])
+            .post_as_client(&format!("{OIDC_PATH}/token/introspect"), &app.client, &[("token", &tokens.access_token)])
             .await?;
         assert_eq!(introspection.active(), Some(true));
     }
@@ -136,7 +136,7 @@ async fn keycloak_totp_secrets_in_both_encodings_and_passkeys_keep_working() -> 
     let (node, origin) = (&fixture.cluster.nodes[0], "https://iam.test");
     let mut browser =
         Browser::for_node(&HttpsEndpoint::behind_proxy(node.https_address, fixture.cluster.ca.pem(), origin)?, origin);
-    let page = browser.open(&fixture.probe.authorization_url("openid", &[])).await?;
+    let page = browser.open(&fixture.probe_client.authorization_url("openid", &[])).await?;
     let page = browser.log_in(page, "keyed", PASSWORD).await?;
     let html = &page.response()?.body;
     let form = woad_tests::parse_forms(html)

@@ -3,7 +3,7 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod compare;
-mod files;
+mod file_formats;
 mod fixture;
 mod guide;
 mod indigo;

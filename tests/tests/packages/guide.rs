@@ -40,7 +40,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
             let input = block.stdin.as_ref().map_or_else(String::new, |name| format!(" </srv/.kept-{name}"));
             let output = host.run(&format!("{PRELUDE}\n{{\n{}\n}}{input}\nexport -p >/run/variables", block.text));
             let output = output.with_context(|| format!("line {} of the guide", block.line))?;
-            if let Some(name) = &block.save {
+            if let Some(name) = &block.save_as {
                 std::fs::write(saved_path(name), output)?;
             }
         }

@@ -5,8 +5,8 @@
 mod ansible;
 mod guide;
 mod image;
+mod install_and_upgrade;
 mod load;
 mod package_files;
 mod rpm;
-mod story;
-mod unit;
+mod systemd_unit;

@@ -14,7 +14,7 @@ use crate::fixture::Fixture;
 const CHECKS: &str = "not_a_server_error,status_code_conformance,content_type_conformance,response_headers_conformance,\
                       response_schema_conformance,unsupported_method,allow_header_conformance,ignored_auth";
 const ALL_PHASES: &str = "examples,coverage,fuzzing";
-const PATIENCE: Duration = Duration::from_secs(420);
+const TIMEOUT: Duration = Duration::from_secs(420);
 
 /// Operations that accept the same input as another one. In the gate they get generated requests, but not the thousand
 /// that cover the limits of each field.
@@ -74,12 +74,12 @@ async fn schemathesis_finds_no_undocumented_response_for_any_caller() -> Result<
     let fixture = Fixture::new().await?;
     // An anonymous caller gets the same response to nearly everything, so a few requests are enough.
     let (phases, requests) = quick_or_full(("examples,fuzzing", "2"), (ALL_PHASES, "100"));
-    let output = fixture.schemathesis(&python, phases, requests).output(PATIENCE).await;
+    let output = fixture.schemathesis(&python, phases, requests).output(TIMEOUT).await;
     println!("{}", output.context("without credentials")?);
 
     write_config(&fixture).await?;
     let auth_header = format!("Authorization: Bearer {}", fixture.scim.token());
     let run = fixture.schemathesis(&python, ALL_PHASES, quick_or_full("5", "100")).arg("--header").arg(auth_header);
-    println!("{}", run.output(PATIENCE).await.context("as an administrator")?);
+    println!("{}", run.output(TIMEOUT).await.context("as an administrator")?);
     fixture.cluster.finish().await
 }

@@ -6,7 +6,7 @@ use woad_tests::{find_python, skip_test};
 use crate::fixture::Fixture;
 
 /// The time limit for a run of about 400 requests.
-const PATIENCE: Duration = Duration::from_secs(100);
+const TIMEOUT: Duration = Duration::from_secs(100);
 /// The minimum number of checks for a server with users and groups. Fewer would mean that its schemas describe too
 /// little to be checked.
 const MIN_CHECKS: usize = 80;
@@ -23,7 +23,7 @@ async fn scim2_test_passes_completely_on_a_follower() -> Result<()> {
         .arg("test")
         .arg("--verbose");
     // A successful exit status means that every check passed and none was skipped.
-    let output = scim2.output(PATIENCE).await?;
+    let output = scim2.output(TIMEOUT).await?;
     let passed = output.lines().filter(|line| line.starts_with("SUCCESS")).count();
     let problems = output
         .lines()

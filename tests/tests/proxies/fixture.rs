@@ -32,9 +32,9 @@ pub(crate) struct Fixture {
     /// The service's endpoint, as the user reaches it.
     pub(crate) https: HttpsEndpoint,
     /// The endpoint that requests a client certificate, reached with Alice's certificate.
-    certificates: HttpsEndpoint,
+    certificate_endpoint: HttpsEndpoint,
     /// The link between the proxy and the first node, if the proxy terminates TLS.
-    lossy: Option<LossyLink>,
+    lossy_link: Option<LossyLink>,
     _dir: TempDir,
 }
 
@@ -55,7 +55,7 @@ impl Fixture {
             } else {
                 "forwarded = true".to_owned()
             };
-            site.sections = format!(
+            site.config_sections = format!(
                 "[certificates]\nauthorities = '{}'\n{certificate_setting}\npublic_port = {}\n",
                 ca_dir.display(),
                 proxy.1.port()
@@ -85,7 +85,16 @@ impl Fixture {
         let ca = cluster.ca.pem();
         let https = HttpsEndpoint::with_source_ip(USER_IP, proxy.0, ca, None)?;
         let certificates = HttpsEndpoint::with_source_ip(USER_IP, proxy.1, ca, Some(&identity))?;
-        Ok(Self { cluster, proxy: process, realm, user, https, certificates, lossy, _dir: dir })
+        Ok(Self {
+            cluster,
+            proxy: process,
+            realm,
+            user,
+            https,
+            certificate_endpoint: certificates,
+            lossy_link: lossy,
+            _dir: dir,
+        })
     }
 
     pub(crate) async fn register_application(&self, id: &str, kind: ClientType) -> Result<TestApplication> {
@@ -101,7 +110,7 @@ impl Fixture {
         let mut browser = Browser::for_node(&self.https, &self.realm.issuer);
         let mut all = Vec::new();
         for _ in 0..count {
-            all.push(application.sign_in(&mut browser, &self.https, &self.user, SCOPE).await?.refresh);
+            all.push(application.sign_in(&mut browser, &self.https, &self.user, SCOPE).await?.refresh_token);
         }
         Ok(all)
     }
@@ -126,10 +135,10 @@ impl Fixture {
 
     pub(crate) async fn assert_certificate_sign_in(&self) -> Result<()> {
         let page = "/login/certificate";
-        let issuer = self.certificates.base_url().to_owned();
-        let mut browser = Browser::for_node(&self.certificates, &issuer);
+        let issuer = self.certificate_endpoint.base_url().to_owned();
+        let mut browser = Browser::for_node(&self.certificate_endpoint, &issuer);
         let is_loaded = async || {
-            let displayed = self.certificates.get(page).await.ok()?;
+            let displayed = self.certificate_endpoint.get(page).await.ok()?;
             displayed.body.contains("belongs to no account").then_some(())
         };
         eventually("the authorities are read", CA_RELOAD_TIMEOUT, is_loaded)
@@ -160,13 +169,13 @@ impl Fixture {
     /// Checks that a refresh succeeds when the proxy retries it on another node after a lost response, although the
     /// first node has already rotated the token.
     pub(crate) async fn assert_retried_refresh_succeeds(&self) -> Result<()> {
-        let Some(lossy) = &self.lossy else { return Ok(()) };
+        let Some(lossy) = &self.lossy_link else { return Ok(()) };
         let application = self.register_application("twice", ClientType::Confidential).await?;
         let mut token = self.collect_refresh_tokens(&application, 1).await?.remove(0);
         lossy.set_dropping(true);
         for _ in 0..REFRESHES {
             let response = application.refresh(&self.https, &token).await?;
-            token = TokenSet::from_response(response).with_context(|| self.proxy.log_tail())?.refresh;
+            token = TokenSet::from_response(response).with_context(|| self.proxy.log_tail())?.refresh_token;
         }
         lossy.set_dropping(false);
         // One of the dropped responses may belong to HAProxy's health check.

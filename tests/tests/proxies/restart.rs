@@ -17,7 +17,7 @@ const PAUSE: Duration = Duration::from_millis(30);
 /// The maximum number of consecutive connection attempts. Like any HTTP client, these reconnect when a connection is
 /// closed.
 const MAX_ATTEMPTS: usize = 3;
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Returns the number of clients of each type.
 fn client_count() -> usize {
@@ -36,10 +36,10 @@ impl RefreshingClient {
     async fn refresh(&self, token: &str) -> Result<String> {
         for _ in 1..MAX_ATTEMPTS {
             if let Ok(response) = self.application.refresh(&self.endpoint, token).await {
-                return Ok(TokenSet::from_response(response)?.refresh);
+                return Ok(TokenSet::from_response(response)?.refresh_token);
             }
         }
-        Ok(TokenSet::from_response(self.application.refresh(&self.endpoint, token).await?)?.refresh)
+        Ok(TokenSet::from_response(self.application.refresh(&self.endpoint, token).await?)?.refresh_token)
     }
 
     async fn run(self: Arc<Self>, stop: CancellationToken) -> Result<()> {
@@ -124,7 +124,7 @@ async fn wait_for_refreshes(clients: &[Arc<RefreshingClient>], tasks: &mut JoinS
     let waits = clients.iter().map(|client| async {
         let before = client.refreshes.load(Ordering::Relaxed);
         let has_progressed = async || (client.refreshes.load(Ordering::Relaxed) >= before + 2).then_some(());
-        eventually("a client refreshes its token", PATIENCE, has_progressed).await.map(drop)
+        eventually("a client refreshes its token", TIMEOUT, has_progressed).await.map(drop)
     });
     tokio::select! {
         biased;

@@ -106,7 +106,7 @@ impl LoadCaller {
     async fn exercise_token(&self, number: usize) -> Result<()> {
         let client = &self.client;
         let issue = |endpoint: HttpsEndpoint| async move { endpoint.request_token(client, "storage.read:/").await };
-        let token = TokenSet::from_response(self.send_with_retry(number, issue).await?)?.access;
+        let token = TokenSet::from_response(self.send_with_retry(number, issue).await?)?.access_token;
         let text = token.as_str();
         let introspect = |endpoint: HttpsEndpoint| async move { endpoint.introspect(client, text).await };
         ensure!(
@@ -158,7 +158,7 @@ impl LoadCaller {
             let response = self.send_with_retry(number, refresh).await;
             match response.and_then(TokenSet::from_response).context("a refresh token") {
                 Ok(tokens) => {
-                    token = tokens.refresh;
+                    token = tokens.refresh_token;
                     self.lock_results().refreshed += 1;
                 }
                 Err(error) => return self.lock_results().failed.push(format!("{error:#}")),
@@ -185,7 +185,7 @@ impl LoadGenerator {
         for number in 0..CALLERS {
             tasks.spawn(caller.clone().run_calls(number));
         }
-        tasks.spawn(caller.clone().run_refreshes(portal, tokens.refresh));
+        tasks.spawn(caller.clone().run_refreshes(portal, tokens.refresh_token));
         Ok(Self { tasks, caller })
     }
 

@@ -53,7 +53,7 @@ impl Damage {
 /// A stopped node and the contents of its data directory.
 struct StoppedNode<'a> {
     node: &'a Node,
-    before: BTreeMap<PathBuf, Vec<u8>>,
+    files_before: BTreeMap<PathBuf, Vec<u8>>,
 }
 
 impl StoppedNode<'_> {
@@ -71,7 +71,10 @@ impl StoppedNode<'_> {
         ensure!(!output.status.success(), "{case}: restored all the same: {text}");
         ensure!(fragments.iter().all(|word| text.contains(word)), "{case}: {fragments:?} expected: {text}");
         ensure!(!text.contains("panicked"), "{case}: {text}");
-        ensure!(read_dir_contents(&self.node.data_dir())? == self.before, "{case}: the data directory was changed");
+        ensure!(
+            read_dir_contents(&self.node.data_dir())? == self.files_before,
+            "{case}: the data directory was changed"
+        );
         Ok(())
     }
 }
@@ -193,7 +196,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     cluster.node_mut(0)?.terminate().await?;
 
     let node = cluster.node(0)?;
-    let stopped = StoppedNode { node, before: read_dir_contents(&node.data_dir())? };
+    let stopped = StoppedNode { node, files_before: read_dir_contents(&node.data_dir())? };
     assert_every_damage_is_rejected(&stopped, &target, &bundle, &name, &read_dir_contents(&earlier)?)?;
     let fragments = [name.as_str(), "was sealed with key"];
     stopped.assert_restore_rejected("the bundle from before the rotation", &target, &old_bundle, &[], &fragments)?;

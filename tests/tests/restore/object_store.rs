@@ -69,7 +69,8 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     store.objects.lock().unwrap().insert(format!("iam/{}", MARKER_FILE.0), MARKER_FILE.1.into());
     let path = keys.to_str().context("a path in UTF-8")?;
     let target = [TARGET, "--credentials", path];
-    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, spare: 1, snapshot_bytes: Some(64 * 1024) }).await?;
+    let mut cluster =
+        Cluster::start(ClusterSetup { nodes: 1, spare_nodes: 1, snapshot_bytes: Some(64 * 1024) }).await?;
     cluster.register_secret(SECRET);
     let realm = cluster.create_realm(0, json!({})).await?;
 

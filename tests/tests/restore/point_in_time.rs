@@ -61,7 +61,7 @@ async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
     let tokens = [node.https.obtain_token(&client).await?, node.https.obtain_token(&client).await?];
     let mut browser = Browser::new(&cluster.endpoints()[..3], &realm.issuer);
     let signed_in = application.sign_in(&mut browser, &node.https, &user, "openid offline_access").await?;
-    Ok(InitialState { realm, scim, client, application, user, group, tokens, refresh_token: signed_in.refresh })
+    Ok(InitialState { realm, scim, client, application, user, group, tokens, refresh_token: signed_in.refresh_token })
 }
 
 /// Imports a user without a role whose account and membership have an end date.
@@ -131,7 +131,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     let target = dir.path().join("backups");
     let from = operator::create_target(&target)?;
     let bundle = dir.path().join("bundle.json");
-    let mut cluster = Cluster::start(ClusterSetup { spare: 2, ..ClusterSetup::default() }).await?;
+    let mut cluster = Cluster::start(ClusterSetup { spare_nodes: 2, ..ClusterSetup::default() }).await?;
     cluster.hide_info_logs();
     fs::write(&bundle, &cluster.recovery_bundle)?;
     let before = populate(&cluster, dir.path()).await?;
@@ -249,7 +249,7 @@ async fn assert_new_credentials_work(cluster: &Cluster, before: &InitialState, s
     ensure!(rejected.is_err(), "the old password counts");
     let user = TestUser { password: NEW_PASSWORD.to_owned(), ..user.clone() };
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
-    let TokenSet { id, .. } = application.sign_in(&mut browser, endpoint, &user, "openid").await?;
+    let TokenSet { id_token: id, .. } = application.sign_in(&mut browser, endpoint, &user, "openid").await?;
     ensure!(!id.is_empty(), "no ID token");
     Ok(())
 }

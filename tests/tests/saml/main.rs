@@ -73,7 +73,7 @@ impl Fixture {
     fn verify(&self, response: impl AsRef<[u8]>) -> Result<Result<VerifiedAssertion, SamlError>> {
         let sp = LocalSp {
             entity_id: SP_ENTITY_ID.into(),
-            consumer_url: ACS_URL.into(),
+            acs_url: ACS_URL.into(),
             logout_url: String::new(),
             keys: &self.decryption_keys,
         };

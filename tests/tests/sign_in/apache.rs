@@ -19,7 +19,7 @@ const LOADED_MODULES: [&str; 9] =
     ["mpm_prefork", "authn_core", "authz_core", "authz_user", "dir", "mime", "ssl", "include", "auth_openidc"];
 const PROGRAM: &str = "/usr/sbin/apache2";
 /// Startup takes a fraction of a second, and a visit two or three seconds.
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Apache with one protected page, which shows the signed-in user.
 struct Apache {
@@ -95,7 +95,7 @@ impl Apache {
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).kill_on_drop(true);
         self.process = Some(command.spawn()?);
         let probe = async || TcpStream::connect(self.address).await.ok().map(drop);
-        eventually("Apache listens", PATIENCE, probe).await.with_context(|| self.read_log())?;
+        eventually("Apache listens", TIMEOUT, probe).await.with_context(|| self.read_log())?;
         Ok(())
     }
 
@@ -133,7 +133,8 @@ async fn apache_mod_auth_openidc_signs_a_user_in_and_out() -> Result<()> {
         "password": fixture.user.password,
     });
     let script = ExternalProgram::python(&python, "protected_page.py");
-    let output = script.run_interactive(&input, &fixture.gate, PATIENCE).await.with_context(|| apache.read_log())?;
+    let output =
+        script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await.with_context(|| apache.read_log())?;
     let expected = format!("user={} email=alice@example.org", fixture.user.id);
     ensure!(output["seen"].as_str().map(str::trim) == Some(expected.as_str()), "the page says {}", output["seen"]);
     fixture.finish().await

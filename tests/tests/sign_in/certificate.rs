@@ -16,7 +16,7 @@ use woad_tests::{find_node_modules, skip_test, unescape_html};
 use crate::chromium::find_chromium;
 
 /// The time limit for five pages, each inspected three times.
-const PATIENCE: Duration = Duration::from_secs(110);
+const TIMEOUT: Duration = Duration::from_secs(110);
 /// The time limit for one request, which normally takes far less.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -30,7 +30,7 @@ fn pki_dir() -> PathBuf {
 /// A node that requests client certificates on a separate port, and Alice, whose account has no certificate linked yet.
 struct Fixture {
     cluster: Cluster,
-    gate: LoadBalancer,
+    load_balancer: LoadBalancer,
     realm: Realm,
     alice: TestUser,
     /// The host and port at which client certificates are requested.
@@ -47,8 +47,12 @@ impl Fixture {
         fs::copy(pki_dir().join("crl-revokes-user2.pem"), ca_dir.join("4cfec168.r0"))?;
         let listen = free_address()?;
         let sections = format!("[certificates]\nauthorities = '{}'\nlisten = ['{listen}']\n", ca_dir.display());
-        let cluster =
-            Cluster::start_from_specs(vec![NodeSpec { sections, ..NodeSpec::loopback()? }], 1, dir.path()).await?;
+        let cluster = Cluster::start_from_specs(
+            vec![NodeSpec { config_sections: sections, ..NodeSpec::loopback()? }],
+            1,
+            dir.path(),
+        )
+        .await?;
         let gate = cluster.start_load_balancer().await?;
         let certificate_host = format!("localhost:{}", listen.port());
         let admin = &cluster.nodes[0].admin;
@@ -66,7 +70,7 @@ impl Fixture {
         let alice = TestUser::create(admin, &realm, "alice").await?;
         cluster.register_secret(&alice.password);
         fs::write(dir.path().join("authority.pem"), cluster.ca.pem())?;
-        Ok(Self { cluster, gate, realm, alice, certificate_host, dir })
+        Ok(Self { cluster, load_balancer: gate, realm, alice, certificate_host, dir })
     }
 
     /// Links Alice's certificate to her account through the admin API.
@@ -198,7 +202,7 @@ async fn users_link_their_certificate_and_sign_in_with_it_in_chromium() -> Resul
         "password": fixture.alice.password,
         "artifacts": create_artifacts_dir("certificate")?,
     });
-    ExternalProgram::node(&modules, "certificate.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    ExternalProgram::node(&modules, "certificate.mjs").run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
     println!("screenshots: {}", create_artifacts_dir("certificate")?.display());
     fixture.cluster.finish().await
 }

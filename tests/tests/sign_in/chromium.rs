@@ -12,7 +12,7 @@ use crate::fixture::Fixture;
 /// The paths at which distributions install Chromium.
 const BINARY_PATHS: [&str; 3] = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/lib/chromium/chromium"];
 /// The time limit for ten pages, each inspected three times, which takes about half a minute.
-const PATIENCE: Duration = Duration::from_secs(110);
+const TIMEOUT: Duration = Duration::from_secs(110);
 const PASSWORD: &str = "first light over the river 9";
 const TEMPORARY_PASSWORD: &str = "replace this at once";
 
@@ -82,8 +82,9 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
         "password": PASSWORD,
         "artifacts": create_artifacts_dir("chromium")?,
     });
-    let output =
-        ExternalProgram::node(&modules, "chromium.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output = ExternalProgram::node(&modules, "chromium.mjs")
+        .run_interactive(&input, &fixture.load_balancer, TIMEOUT)
+        .await?;
     let screenshots = output["screenshots"].as_array().context("no screenshots")?;
     ensure!(screenshots.len() >= woad_tests::quick_or_full(9, 27), "{} screenshots", screenshots.len());
     println!("screenshots: {}", create_artifacts_dir("chromium")?.display());

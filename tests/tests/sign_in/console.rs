@@ -10,10 +10,10 @@ use woad_tests::{
 };
 
 use crate::chromium::{find_chromium, realm_branding};
-use crate::organisation::{Organisation, SSH_KEY, call_admin};
+use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// At full size, the test visits about two hundred pages.
-const PATIENCE: Duration = Duration::from_secs(400);
+const TIMEOUT: Duration = Duration::from_secs(400);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_killed() -> Result<()> {
@@ -44,12 +44,12 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
         "whole": quick_or_full(false, true),
         "artifacts": create_artifacts_dir("console")?,
     });
-    let conversation = ExternalProgram::node(&modules, "console.mjs").run_interactive(&input, &gate, PATIENCE);
+    let conversation = ExternalProgram::node(&modules, "console.mjs").run_interactive(&input, &gate, TIMEOUT);
     // Kill the leader as soon as the administrator has created a group, when much of the work is still ahead.
     let kill_leader = async {
         let group = format!("{realm_path}/groups/name:reactor");
         let exists = async || call_admin(&admin, "GET", &group, &Value::Null).await.ok();
-        eventually("the group is made", PATIENCE, exists).await?;
+        eventually("the group is made", TIMEOUT, exists).await?;
         let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
         cluster.node_mut(leader)?.kill().await?;
         anyhow::Ok(leader)

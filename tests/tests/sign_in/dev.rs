@@ -21,7 +21,7 @@ use crate::chromium;
 /// Startup takes a second, or a few on a busy machine.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// Chromium takes a few seconds.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// The application's redirect URI. Nothing listens there.
 const REDIRECT_URI: &str = "http://localhost:3000/callback";
 
@@ -52,7 +52,7 @@ impl DevServer {
     /// Runs a command in a fresh shell that has sourced the environment file, and returns its output.
     async fn run_shell(&self, command: &str) -> Result<String> {
         let script = format!(". '{}'\n{command}", self.env_file().display());
-        ExternalProgram::new(Path::new("sh")).args(["-euc", &script]).output(PATIENCE).await
+        ExternalProgram::new(Path::new("sh")).args(["-euc", &script]).output(TIMEOUT).await
     }
 
     /// Sends Ctrl-C and asserts that nothing is left behind.

@@ -12,7 +12,7 @@ use woad_tests::{Client, Cluster, ClusterSetup, LoadBalancer, Realm, TestUser};
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
-    pub(crate) gate: LoadBalancer,
+    pub(crate) load_balancer: LoadBalancer,
     pub(crate) realm: Realm,
     pub(crate) user: TestUser,
     pub(crate) dir: TempDir,
@@ -34,7 +34,7 @@ impl Fixture {
         // Apache drops root privileges and reads its pages as another user.
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755))?;
         fs::write(dir.path().join("authority.pem"), cluster.ca.pem())?;
-        Ok(Self { cluster, gate, realm, user, dir })
+        Ok(Self { cluster, load_balancer: gate, realm, user, dir })
     }
 
     /// Returns the path of the CA certificate that the third-party programs trust.
@@ -103,7 +103,7 @@ impl Fixture {
 
     /// Finishes the test, asserting that every node handled part of it.
     pub(crate) async fn finish(self) -> Result<()> {
-        let counts = self.gate.connection_counts();
+        let counts = self.load_balancer.connection_counts();
         ensure!(counts.iter().all(|count| *count > 0), "a node had no part: {counts:?}");
         self.cluster.finish().await
     }

@@ -13,10 +13,10 @@ use woad_tests::{
 
 use crate::chromium::{find_chromium, realm_branding};
 use crate::links::crawl;
-use crate::organisation::{Organisation, SSH_KEY, call_admin};
+use crate::sample_organisation::{Organisation, SSH_KEY, call_admin};
 
 /// The time limit for about a hundred pages, each inspected three times.
-const PATIENCE: Duration = Duration::from_secs(900);
+const TIMEOUT: Duration = Duration::from_secs(900);
 /// Links that lead to a file, which a browser saves instead of showing it.
 const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
 /// Pages that look different with a query parameter, or that need one.
@@ -161,7 +161,7 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
     });
     ExternalProgram::node(&modules, "gallery.mjs")
         .env("WOAD_FULL", "1")
-        .run_interactive(&input, &gate, PATIENCE)
+        .run_interactive(&input, &gate, TIMEOUT)
         .await?;
     println!("screenshots: {}", create_artifacts_dir("gallery")?.display());
     cluster.finish().await

@@ -11,7 +11,7 @@ use woad_tests::{ExternalProgram, eventually, find_python, free_address, skip_te
 use crate::fixture::Fixture;
 
 /// Startup takes five seconds, or many more on a busy machine. A visit takes two or three.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> Result<()> {
@@ -45,9 +45,9 @@ async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> R
     let _hub = command.spawn()?;
     let read_log = || format!("JupyterHub said: {}", fs::read_to_string(&log).unwrap_or_default());
     let probe = async || TcpStream::connect(address).await.ok().map(drop);
-    eventually("JupyterHub listens", PATIENCE, probe).await.with_context(read_log)?;
+    eventually("JupyterHub listens", TIMEOUT, probe).await.with_context(read_log)?;
 
     let visit = ExternalProgram::python(&python, "jupyterhub_visit.py");
-    visit.run_interactive(&input, &fixture.gate, PATIENCE).await.with_context(read_log)?;
+    visit.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await.with_context(read_log)?;
     fixture.finish().await
 }

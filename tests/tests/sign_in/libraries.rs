@@ -15,12 +15,12 @@ use crate::fixture::Fixture;
 const REDIRECT_URI: &str = "https://application.test/callback";
 const POST_LOGOUT_URI: &str = "https://application.test/goodbye";
 /// A whole visit takes two or three seconds.
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 const BUILD_TIMEOUT: Duration = Duration::from_secs(1200);
 
 async fn check_sign_in_refresh_and_logout(fixture: &Fixture, client: &Client, script: ExternalProgram) -> Result<()> {
     let input = fixture.script_input(client, REDIRECT_URI, POST_LOGOUT_URI);
-    let output = script.run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output = script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
     fixture.assert_user_claims(&output["userinfo"])?;
     ensure!(output["claims"]["iss"] == fixture.realm.issuer.as_str(), "{}", output["claims"]);
     ensure!(output["claims"]["sub"] == fixture.user.id.as_str(), "{}", output["claims"]);
@@ -44,7 +44,7 @@ async fn check_fapi_client(fixture: &Fixture, script: ExternalProgram) -> Result
     fixture.update_client(&client, &required).await?;
     let mut input = fixture.script_input(&client, REDIRECT_URI, POST_LOGOUT_URI);
     input["key"] = to_pem(include_bytes!("../../fuzz/fixtures/es256.p8")).into();
-    fixture.assert_user_claims(&script.run_interactive(&input, &fixture.gate, PATIENCE).await?["userinfo"])
+    fixture.assert_user_claims(&script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?["userinfo"])
 }
 
 async fn check_jwt_client_authentication(fixture: &Fixture, script: ExternalProgram) -> Result<()> {
@@ -68,7 +68,7 @@ async fn check_jwt_client_authentication(fixture: &Fixture, script: ExternalProg
             input["secret"] = client.secret.into();
         }
     }
-    let output = script.run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output = script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
     for id in ["rsa", "ec", "secret"] {
         ensure!(output[id]["active"] == true && output[id]["client_id"] == id, "{output}");
     }
@@ -107,7 +107,7 @@ async fn check_api_example(fixture: &Fixture, language: &str, name: &str, script
     let input = json!({"folder": fixture.dir.path(), "scope": "profile", "tokens": tokens});
     let ca_variables = ["SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"];
     let script = ca_variables.into_iter().fold(script, |script, name| script.env(name, fixture.ca_file()));
-    let output = script.run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output = script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
     ensure!(output == json!(["caller", null, null, null, null]), "{output}");
     Ok(())
 }

@@ -10,12 +10,12 @@ use anyhow::{Result, ensure};
 use regex::Regex;
 use reqwest::Url;
 use serde_json::json;
-use woad_test_realm::controls::find_ambiguous_names;
+use woad_test_realm::accessible_names::find_ambiguous_names;
 use woad_tests::{
     Browser, BrowserPage, Cluster, ClusterSetup, HttpResponse, Realm, SmtpSink, TestUser, free_address, unescape_html,
 };
 
-use crate::organisation::Organisation;
+use crate::sample_organisation::Organisation;
 
 /// The maximum size of a page, in bytes.
 const MAX_PAGE_BYTES: usize = 100 * 1024;

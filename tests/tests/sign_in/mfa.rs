@@ -14,7 +14,7 @@ use woad_tests::{
 use crate::chromium;
 use crate::fixture::Fixture;
 
-const PATIENCE: Duration = Duration::from_secs(110);
+const TIMEOUT: Duration = Duration::from_secs(110);
 
 fn decode_claims(token: &str) -> Result<Value> {
     Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
@@ -40,7 +40,7 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
         "artifacts": create_artifacts_dir("factors")?,
     });
     let output =
-        ExternalProgram::node(&modules, "factors.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+        ExternalProgram::node(&modules, "factors.mjs").run_interactive(&input, &fixture.load_balancer, TIMEOUT).await?;
     let secrets: Vec<String> = serde_json::from_value(output["secrets"].clone())?;
     for secret in &secrets {
         fixture.cluster.register_secret(secret);
@@ -59,7 +59,7 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
     ensure!(page.response()?.status == 403, "a recovery code counts twice");
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[1])).await?;
     let code = portal.extract_code(&browser.approve_consent(page).await?)?;
-    let id = decode_claims(&TokenSet::from_response(portal.redeem_code(&endpoint, &code).await?)?.id)?;
+    let id = decode_claims(&TokenSet::from_response(portal.redeem_code(&endpoint, &code).await?)?.id_token)?;
     ensure!(id["acr"] == "https://refeds.org/profile/mfa" && id["amr"] == json!(["pwd", "otp"]), "{id}");
 
     let listed = woadctl(node, &["user", "factors", &fixture.realm.id, &user.user_name])?;

@@ -15,7 +15,7 @@ use woad_tests::{Cluster, ClusterSetup, ExternalProgram, PASSWORD, TestUser, fin
 use crate::chromium;
 use crate::mfa::woadctl;
 
-const PATIENCE: Duration = Duration::from_secs(110);
+const TIMEOUT: Duration = Duration::from_secs(110);
 const NEW_PASSWORD: &str = "eleven otters cross the weir";
 
 /// Backs up the only node, deletes its data, and restores it.
@@ -49,7 +49,7 @@ async fn users_with_a_history_add_a_totp_app_and_a_passkey_with_chromium() -> Re
     let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
     let add_factors = async |password: &str, users: Value| {
         let input = json!({ "chromium": chromium, "issuer": realm.issuer, "password": password, "users": users });
-        ExternalProgram::node(&modules, "factors_with_history.mjs").run_interactive(&input, &gate, PATIENCE).await
+        ExternalProgram::node(&modules, "factors_with_history.mjs").run_interactive(&input, &gate, TIMEOUT).await
     };
 
     let node = cluster.node(0)?;

@@ -16,7 +16,7 @@ use crate::fixture::Fixture;
 const AGENT_PATH: &str = "/usr/bin/oidc-agent";
 const SCOPE: &str = "openid profile offline_access storage.read:/ wlcg.groups";
 /// The agent polls every five seconds, and reads the discovery document before each poll.
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 /// `oidc-agent` as users run it, with its files in the test's directory.
 struct OidcAgent {
@@ -32,7 +32,7 @@ impl OidcAgent {
         command.args(["--console", "--no-autoload", "--socket-path"]).arg(dir.join("socket"));
         let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         let is_listening = async || dir.join("socket").exists().then_some(());
-        eventually("the agent listens", PATIENCE, is_listening).await?;
+        eventually("the agent listens", TIMEOUT, is_listening).await?;
         Ok(Self { dir, _process: process })
     }
 
@@ -61,12 +61,12 @@ impl OidcAgent {
 
         let pattern = Regex::new(r"\b[B-Z]{4}-[B-Z]{4}\b")?;
         let find_code = async || pattern.find(&printed()).map(|code| code.as_str().to_owned());
-        let (code, _) = eventually("the agent shows a code", PATIENCE, find_code).await.with_context(printed)?;
+        let (code, _) = eventually("the agent shows a code", TIMEOUT, find_code).await.with_context(printed)?;
         let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
         let page = browser.open(&format!("/device?user_code={code}")).await?;
         let page = browser.log_in(page, &fixture.user.user_name, &fixture.user.password).await?;
         browser.approve_consent(page).await?;
-        let status = tokio::time::timeout(PATIENCE, generator.wait()).await.with_context(printed)??;
+        let status = tokio::time::timeout(TIMEOUT, generator.wait()).await.with_context(printed)??;
         ensure!(status.success() && !printed().contains("Error"), "oidc-gen failed: {}", printed());
         Ok(())
     }

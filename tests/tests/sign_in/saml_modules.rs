@@ -27,7 +27,7 @@ const REQUIRED_FILES: [&str; 5] = [
     "/usr/lib/apache2/modules/mod_shib.so",
 ];
 const CONFIGURATIONS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/saml/applications");
-const PATIENCE: Duration = Duration::from_secs(140);
+const TIMEOUT: Duration = Duration::from_secs(140);
 
 /// Starts a program that writes to `applications.log` and is killed when the test ends.
 fn spawn_logged(dir: &Path, program: &str, args: &str) -> Result<Child> {
@@ -110,7 +110,7 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
         "password": fixture.user.password, "id": fixture.user.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
     });
     let output: Value = ExternalProgram::node(modules, "saml_applications.mjs")
-        .run_interactive(&input, &fixture.gate, PATIENCE)
+        .run_interactive(&input, &fixture.load_balancer, TIMEOUT)
         .await?;
 
     // Without SOAP endpoints, each logout goes through the browser.
@@ -120,7 +120,7 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
     woadctl(fixture, &["cluster", "transfer"])?;
     input["by_soap"] = false.into();
     ExternalProgram::node(modules, "saml_applications.mjs")
-        .run_interactive(&input, &fixture.gate, PATIENCE)
+        .run_interactive(&input, &fixture.load_balancer, TIMEOUT)
         .await
         .map(drop)
 }

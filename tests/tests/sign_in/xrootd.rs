@@ -18,7 +18,7 @@ const SYSTEM_CA_BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 /// The user ID of Debian's `nobody`, because XRootD does not run as root.
 const UNPRIVILEGED_UID: u32 = 65534;
 /// Startup takes a second.
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 /// A storage server as grid sites run it: files under `/grid`, accessible with the realm's tokens.
 struct StorageServer {
@@ -91,7 +91,7 @@ impl StorageServer {
         let process = command.spawn()?;
         let storage = Self { address: https, ca_file: fixture.ca_file(), log, _process: process };
         let probe = async || TcpStream::connect(https).await.ok().map(drop);
-        eventually("XRootD listens", PATIENCE, probe).await.with_context(|| storage.read_log())?;
+        eventually("XRootD listens", TIMEOUT, probe).await.with_context(|| storage.read_log())?;
         Ok(storage)
     }
 
@@ -104,7 +104,7 @@ impl StorageServer {
         let curl = ExternalProgram::new(Path::new("curl")).args(["--silent", "--path-as-is", "--output", "/dev/null"]);
         let curl = curl.args(["--write-out", "%{http_code}", "--request", method, "--cacert"]).arg(&self.ca_file);
         let curl = curl.arg("--header").arg(format!("Authorization: Bearer {token}"));
-        curl.arg(format!("https://localhost:{}/grid/{path}", self.address.port())).output(PATIENCE).await
+        curl.arg(format!("https://localhost:{}/grid/{path}", self.address.port())).output(TIMEOUT).await
     }
 }
 

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Cluster, Node, ScimClient, TestUser, eventually, find_program};
 
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Runs `woadctl audit list` on a node. Returns the event names, oldest first, and the cursor of the next page.
 fn list_events(node: &Node, args: &[&str]) -> Result<(Vec<String>, Option<u64>)> {
@@ -56,7 +56,7 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     let logged = async || {
         Some(audit_log_lines(&cluster)).filter(|logged| logged.iter().any(|line| line["source"] == "user.suspend"))
     };
-    let (logged, _) = eventually("the event is in a log", PATIENCE, logged).await?;
+    let (logged, _) = eventually("the event is in a log", TIMEOUT, logged).await?;
     let logged: Vec<&Value> = logged.iter().filter(|line| line["source"] == "user.suspend").collect();
     let [line] = logged.as_slice() else { panic!("not one line: {logged:?}") };
     ensure!(line["@type"] == "AccountDisabledEvent" && line["principal"] == client.id.as_str(), "{line}");

@@ -10,7 +10,7 @@ use woad_tests::{Cluster, Node, eventually};
 
 const SETTINGS_PATH: &str = "/v1/cluster/settings";
 /// Longer than the interval at which a node checks the schedule, or the other nodes' reports about it.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 async fn set_schedule(node: &Node, schedule: Value) -> Result<(u16, Value)> {
     let body = serde_json::to_vec(&json!({ "backup": schedule }))?;
@@ -53,7 +53,7 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     // Every node reports the same status, whichever one creates the backups.
     let mut saved = 0;
     for node in nodes {
-        let reported = eventually("a verified backup and log behind it", PATIENCE, async || {
+        let reported = eventually("a verified backup and log behind it", TIMEOUT, async || {
             let reported = node.status().await.ok()?["backups"].take();
             let is_done =
                 reported["verified_ms"].is_u64() && reported["complete_ms"].is_u64() && reported["saved_ms"].is_u64();
@@ -67,7 +67,7 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
         metrics.lines().find_map(|line| line.strip_prefix(name)).filter(|value| *value != " 0").map(drop)
     };
     let verified = async || has_metric(nodes[2], "woad_backup_verified_timestamp_seconds").await;
-    eventually("the metric shows the verified backup", PATIENCE, verified).await?;
+    eventually("the metric shows the verified backup", TIMEOUT, verified).await?;
     ensure!(
         nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"]["mark"] != "",
         "the place is not known again"
@@ -78,17 +78,17 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     fs::create_dir(&target)?;
     for node in nodes {
         let reported = async || find_health_finding(&node.status().await.ok()?, "log-not-saved").map(str::to_owned);
-        let (reported, _) = eventually("the missing disk is told", PATIENCE, reported).await?;
+        let (reported, _) = eventually("the missing disk is told", TIMEOUT, reported).await?;
         ensure!(reported.contains("woad-backups.json"), "{reported}");
     }
     ensure!(count_files(&target)? == 0, "something was written to another disk");
     let failing = async || has_metric(nodes[0], r#"woad_backup_failing{what="log"}"#).await;
-    eventually("the metric shows the failure", PATIENCE, failing).await?;
+    eventually("the metric shows the failure", TIMEOUT, failing).await?;
     fs::remove_dir(&target)?;
     fs::rename(&unmounted, &target)?;
     for node in nodes {
         let is_healthy = async || (node.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
-        eventually("it is over", PATIENCE, is_healthy).await?;
+        eventually("it is over", TIMEOUT, is_healthy).await?;
     }
     cluster.finish().await
 }

@@ -16,7 +16,7 @@ use woad_tests::{
 
 use crate::secrets_at_rest::collect_files;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// The user's IP address and user agent.
 const USER_IP: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 9);
 const RARE_USER_AGENT: &str = "Zeppelin/7.3";
@@ -81,7 +81,7 @@ async fn write_until_purged(node: &Node, realm: &Realm, round: &str) -> Result<(
         write(number).await.ok()?;
         node.status_number("purged").await.ok().filter(|index| *index > applied)
     };
-    eventually("a newer snapshot replaces the log", PATIENCE, purged).await?;
+    eventually("a newer snapshot replaces the log", TIMEOUT, purged).await?;
     Ok(())
 }
 
@@ -153,7 +153,7 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
     let started = node.admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect_status(200)?.json()?;
     let erasure = format!("/v1/realms/{}/erasures/{}", realm.id, started["id"].as_str().context("no id")?);
     let done = async || node.admin.get_json(&erasure).await.ok().filter(|erasure| erasure["done_ms"].is_u64());
-    let (completed, _) = eventually("the erasure is done", PATIENCE, done).await?;
+    let (completed, _) = eventually("the erasure is done", TIMEOUT, done).await?;
     ensure!(completed["removed"].as_array().is_some_and(|removed| removed.len() > 3), "{completed}");
     write_until_purged(node, &realm, "one").await?;
     let data = node.data_dir();

@@ -28,7 +28,7 @@ const TOKENS_PER_STEP: usize = 100;
 /// The maximum token lifetime, in hours. A token must verify until it expires.
 const MONTH_HOURS: u64 = 30 * 24;
 /// A step takes a second, and the leader checks for due work every two seconds.
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 fn decode_part(part: Option<&str>) -> Result<Vec<u8>> {
     Ok(BASE64_URL_SAFE_NO_PAD.decode(part.context("a part is missing")?)?)
@@ -52,7 +52,7 @@ async fn fetch_keys(node: &HttpsEndpoint) -> Result<KeySet> {
 
 /// A service that verifies tokens with the keys that it fetched last.
 struct ResourceServer {
-    fetched_at: u64,
+    fetched_at_hour: u64,
     keys: KeySet,
 }
 
@@ -70,15 +70,15 @@ impl ResourceServer {
 
 /// A node, the service that fetches its keys, and the number of tokens that it has issued.
 struct NodeState {
-    node: HttpsEndpoint,
-    service: Mutex<ResourceServer>,
+    endpoint: HttpsEndpoint,
+    resource_server: Mutex<ResourceServer>,
     issued: AtomicUsize,
 }
 
 impl NodeState {
     async fn new(node: &HttpsEndpoint) -> Result<Self> {
-        let service = Mutex::new(ResourceServer { fetched_at: 0, keys: fetch_keys(node).await? });
-        Ok(Self { node: node.clone(), service, issued: AtomicUsize::new(0) })
+        let service = Mutex::new(ResourceServer { fetched_at_hour: 0, keys: fetch_keys(node).await? });
+        Ok(Self { endpoint: node.clone(), resource_server: service, issued: AtomicUsize::new(0) })
     }
 }
 
@@ -92,14 +92,14 @@ struct LoadGenerator {
 impl LoadGenerator {
     async fn verify_everywhere(&self, token: &str) -> Result<()> {
         for state in &self.nodes {
-            state.service.lock().await.verify(token)?;
+            state.resource_server.lock().await.verify(token)?;
         }
         Ok(())
     }
 
     async fn run(&self, state: &NodeState) -> Result<()> {
         while !self.stopped.load(Ordering::Relaxed) {
-            self.verify_everywhere(&state.node.obtain_token(&self.client).await?).await?;
+            self.verify_everywhere(&state.endpoint.obtain_token(&self.client).await?).await?;
             state.issued.fetch_add(1, Ordering::Relaxed);
         }
         Ok(())
@@ -111,15 +111,15 @@ impl LoadGenerator {
         let enough =
             |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
         let poll = async || self.nodes.iter().zip(before).all(enough).then_some(());
-        eventually("tokens are issued", PATIENCE, poll).await.map(drop)
+        eventually("tokens are issued", TIMEOUT, poll).await.map(drop)
     }
 
     /// Refetches the keys of each service whose cache has expired.
     async fn refresh_keys(&self, hour: u64) -> Result<()> {
-        for NodeState { node, service, .. } in &self.nodes {
-            if service.lock().await.fetched_at + CACHE_HOURS <= hour {
+        for NodeState { endpoint: node, resource_server: service, .. } in &self.nodes {
+            if service.lock().await.fetched_at_hour + CACHE_HOURS <= hour {
                 let keys = fetch_keys(node).await?;
-                *service.lock().await = ResourceServer { fetched_at: hour, keys };
+                *service.lock().await = ResourceServer { fetched_at_hour: hour, keys };
             }
         }
         Ok(())
@@ -130,29 +130,28 @@ impl LoadGenerator {
         let [one, two, three] = &self.nodes;
         let rotate = format!("/v1/realms/{}/keys", realm.id);
         admin.post(&rotate, &json!({"alg": "ES256"})).await?.expect_status(200)?;
-        let first = parse_kid(&one.node.obtain_token(&self.client).await?)?;
+        let first = parse_kid(&one.endpoint.obtain_token(&self.client).await?)?;
         let mut kept = Vec::new();
         for hour in HOURS.into_iter().chain((216..=LAST_HOUR).step_by(24)) {
             set_clock(clock, hour)?;
             self.refresh_keys(hour).await?;
             self.wait_for_step().await?;
-            let replaced = async || Some(parse_kid(&two.node.obtain_token(&self.client).await.ok()?).ok()? != first);
+            let replaced =
+                async || Some(parse_kid(&two.endpoint.obtain_token(&self.client).await.ok()?).ok()? != first);
             if hour < ACTIVATION_HOUR {
                 ensure!(replaced().await == Some(false), "the next key signs in hour {hour} already");
             } else {
-                eventually("the next key signs", PATIENCE, async || {
-                    replaced().await.filter(|is_replaced| *is_replaced)
-                })
-                .await?;
+                eventually("the next key signs", TIMEOUT, async || replaced().await.filter(|is_replaced| *is_replaced))
+                    .await?;
             }
-            kept.push((hour + MONTH_HOURS, three.node.obtain_token(&self.client).await?));
+            kept.push((hour + MONTH_HOURS, three.endpoint.obtain_token(&self.client).await?));
             kept.retain(|(expiry, _)| *expiry > hour);
             for (_, token) in &kept {
                 self.verify_everywhere(token).await.with_context(|| format!("in hour {hour}"))?;
             }
         }
-        let gone = async || fetch_keys(&one.node).await.ok().filter(|keys| !keys.contains_key(&first));
-        eventually("the first key is published no more", PATIENCE, gone).await.map(drop)
+        let gone = async || fetch_keys(&one.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
+        eventually("the first key is published no more", TIMEOUT, gone).await.map(drop)
     }
 }
 

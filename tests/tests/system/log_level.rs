@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use woad_tests::{Cluster, Node, eventually};
 
 const PATH: &str = "/v1/cluster/log-level";
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 async fn set_log_level(node: &Node, body: Value) -> Result<(u16, Value)> {
     let response = node.admin.send("PUT", PATH, "application/json", body.to_string().into()).await?;
@@ -33,11 +33,11 @@ async fn log_level_is_raised_temporarily_on_all_nodes_without_a_restart() -> Res
     );
     let (status, response) = set_log_level(one, json!({"level": "debug", "seconds": 3})).await?;
     ensure!(status == 200 && node_levels(&response)? == ["debug"; 3], "{status}: {response}");
-    eventually("another node logs more", PATIENCE, async || logs_debug().then_some(())).await?;
+    eventually("another node logs more", TIMEOUT, async || logs_debug().then_some(())).await?;
 
     let is_reverted = async || (two.admin.get_json(PATH).await.ok()? == configured).then_some(());
-    eventually("the configuration counts again", PATIENCE, is_reverted).await?;
+    eventually("the configuration counts again", TIMEOUT, is_reverted).await?;
     let is_logged = async || three.log().contains("the configured log level applies again").then_some(());
-    eventually("the third node says so, too", PATIENCE, is_logged).await?;
+    eventually("the third node says so, too", TIMEOUT, is_logged).await?;
     cluster.finish().await
 }

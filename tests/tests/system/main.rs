@@ -4,8 +4,8 @@
 mod audit;
 mod backups;
 mod erasure;
-mod from_indigo;
 mod independent_verifier;
+mod indigo_environment;
 mod key_rotation;
 mod log_level;
 mod monitoring;

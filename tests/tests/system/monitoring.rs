@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use tokio::process::Command;
 use woad_tests::{Browser, Cluster, NodeSpec, TestUser, eventually, find_program, free_address, skip_test};
 
-use crate::prometheus::{PATIENCE, Prometheus, RuleTiming, deploy_file};
+use crate::prometheus::{Prometheus, RuleTiming, TIMEOUT, deploy_file};
 use crate::slow_alerts;
 
 /// The title of the panel whose series exists only after its event has occurred.
@@ -26,7 +26,7 @@ async fn start_monitored_cluster(dir: &Path) -> Result<(Cluster, Vec<String>)> {
     for _ in 0..3 {
         let listen = free_address()?.to_string();
         let sections = format!("[operations]\nlisten = \"{listen}\"\n");
-        sites.push(NodeSpec { sections, ..NodeSpec::loopback()? });
+        sites.push(NodeSpec { config_sections: sections, ..NodeSpec::loopback()? });
         targets.push(listen);
     }
     let mut cluster = Cluster::start_from_specs(sites, 3, dir).await?;
@@ -64,7 +64,7 @@ async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
     }
     for metric in Regex::new(r"\bwoad_[a-z_]+")?.find_iter(&rules) {
         let has_series = async || prometheus.query(metric.as_str()).await.ok().filter(|series| !series.is_empty());
-        eventually(metric.as_str(), PATIENCE, has_series).await?;
+        eventually(metric.as_str(), TIMEOUT, has_series).await?;
     }
     Ok(())
 }
@@ -81,7 +81,7 @@ async fn assert_panels_have_data(prometheus: &Prometheus) -> Result<()> {
             if title == RARE_PANEL {
                 prometheus.query(&expression).await?;
             } else {
-                eventually(&format!("{title}: {expression}"), PATIENCE, has_data).await?;
+                eventually(&format!("{title}: {expression}"), TIMEOUT, has_data).await?;
             }
         }
     }
@@ -100,7 +100,7 @@ async fn assert_alert_survives_restart(cluster: &mut Cluster, prometheus: &Prome
         let failing = prometheus.query("woad_backup_failing{what='log'} == 1").await.ok()?;
         (failing.len() == 3).then_some(())
     };
-    eventually("all nodes know that the log is not saved", PATIENCE, all).await?;
+    eventually("all nodes know that the log is not saved", TIMEOUT, all).await?;
     let after = prometheus.query(since).await?;
     ensure!(before.len() == 1 && before == after, "the alert began at {before:?}, and again at {after:?}");
     Ok(())
@@ -114,7 +114,7 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
         skip_test("Prometheus is not installed")?;
         return cluster.finish().await;
     };
-    prometheus.wait_for_alerts(&["WoadNoBackup"], PATIENCE).await?;
+    prometheus.wait_for_alerts(&["WoadNoBackup"], TIMEOUT).await?;
     let (backup_dir, unmounted) = (dir.path().join("backups"), dir.path().join("away"));
     schedule_backups(&cluster, &backup_dir).await?;
     // The first drill runs immediately, so its panel has data.
@@ -135,7 +135,7 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
     let checks = async {
         assert_alerts_documented(&prometheus).await?;
         assert_panels_have_data(&prometheus).await?;
-        prometheus.wait_until_silent().await
+        prometheus.wait_until_no_alerts().await
     };
     tokio::select! {
         load_result = busy => { let never: Result<()> = load_result; never? }
@@ -144,7 +144,7 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
 
     fs::rename(&backup_dir, &unmounted)?;
     schedule_drills(&cluster, 10).await?;
-    prometheus.wait_for_alerts(&["WoadBackupFails", "WoadBackupNotProven"], PATIENCE).await?;
+    prometheus.wait_for_alerts(&["WoadBackupFails", "WoadBackupNotProven"], TIMEOUT).await?;
     assert_alert_survives_restart(&mut cluster, &prometheus).await?;
     fs::rename(&unmounted, &backup_dir)?;
 
@@ -159,14 +159,14 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
     };
     tokio::select! {
         () = failing_requests => {}
-        fired = prometheus.wait_for_alerts(&["WoadNoQuorum", "WoadErrors"], PATIENCE) => fired?,
+        fired = prometheus.wait_for_alerts(&["WoadNoQuorum", "WoadErrors"], TIMEOUT) => fired?,
     }
     cluster.node_mut(2)?.terminate().await?;
-    prometheus.wait_for_alerts(&["WoadSilent"], PATIENCE).await?;
+    prometheus.wait_for_alerts(&["WoadSilent"], TIMEOUT).await?;
     for node in [0, 1, 2] {
         cluster.node_mut(node)?.start(None)?;
     }
-    prometheus.wait_until_silent().await.context("all is well again")?;
+    prometheus.wait_until_no_alerts().await.context("all is well again")?;
     cluster.finish().await
 }
 
@@ -177,7 +177,7 @@ async fn wait_for_fresh_evaluation(prometheus: &Prometheus) -> Result<()> {
     let metric = "woad_backup_verified_timestamp_seconds";
     let fresh = format!("timestamp({metric}) > {now} and {metric} > 0");
     let scraped = async || prometheus.query(&fresh).await.ok().filter(|series| series.len() == 3);
-    eventually("all nodes are scraped, and know of a backup", PATIENCE, scraped).await?;
+    eventually("all nodes are scraped, and know of a backup", TIMEOUT, scraped).await?;
     prometheus.wait_for_evaluation().await
 }
 
@@ -191,7 +191,7 @@ async fn rolling_upgrade_raises_no_alert() -> Result<()> {
     };
     schedule_backups(&cluster, &dir.path().join("backups")).await?;
     wait_for_fresh_evaluation(&prometheus).await?;
-    prometheus.wait_until_silent().await?;
+    prometheus.wait_until_no_alerts().await?;
 
     let mut upgrade = Command::new(find_program("woadctl")?);
     upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data_dir().join("woad.sock"));
@@ -201,7 +201,7 @@ async fn rolling_upgrade_raises_no_alert() -> Result<()> {
     ensure!(result.status.success() && stderr.matches("is back").count() == 3, "{}: {stderr}", result.status);
 
     wait_for_fresh_evaluation(&prometheus).await?;
-    prometheus.wait_until_silent().await?;
+    prometheus.wait_until_no_alerts().await?;
     let fired = prometheus.query("count_over_time(ALERTS{alertstate='firing'}[1h])").await?;
     ensure!(fired.is_empty(), "an alert fired meanwhile: {fired:?}");
     cluster.finish().await

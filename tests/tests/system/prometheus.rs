@@ -14,7 +14,7 @@ use tokio::process::{Child, Command};
 use woad_tests::{eventually, free_address};
 
 /// A healthy or broken cluster shows its state within seconds; the rest is margin for a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) fn deploy_file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("deploy").join(name)
@@ -69,7 +69,7 @@ impl Prometheus {
         };
         let client = reqwest::Client::builder().no_proxy().build()?;
         let started = Self { base: format!("http://{address}/api/v1"), client, _process: process, _dir: dir };
-        eventually("Prometheus answers", PATIENCE, async || started.query("up").await.ok()).await?;
+        eventually("Prometheus answers", TIMEOUT, async || started.query("up").await.ok()).await?;
         Ok(Some(started))
     }
 
@@ -104,7 +104,7 @@ impl Prometheus {
     /// earlier.
     pub(crate) async fn wait_for_evaluation(&self) -> Result<()> {
         let mut seen = BTreeSet::new();
-        let twice = eventually("the rules are evaluated", PATIENCE, async || {
+        let twice = eventually("the rules are evaluated", TIMEOUT, async || {
             let data = self.get("rules", &[]).await.ok()?;
             seen.insert(data.pointer("/groups/0/lastEvaluation")?.as_str()?.to_owned());
             (seen.len() > 2).then_some(())
@@ -113,9 +113,9 @@ impl Prometheus {
     }
 
     /// Waits until no alert's condition holds.
-    pub(crate) async fn wait_until_silent(&self) -> Result<()> {
+    pub(crate) async fn wait_until_no_alerts(&self) -> Result<()> {
         let mut raised = BTreeSet::new();
-        let silent = eventually("silence", PATIENCE, async || {
+        let silent = eventually("silence", TIMEOUT, async || {
             raised = self.list_alerts_not_in(&["inactive"]).await.ok()?;
             raised.is_empty().then_some(())
         });

@@ -57,17 +57,28 @@ async fn sign_users_in(cluster: &Cluster, realm: &Realm) -> Result<Vec<String>> 
         let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
         let code = application.obtain_code(&mut browser, &user, "openid profile offline_access").await?;
         let first = TokenSet::from_response(application.redeem_code(&cluster.node(2)?.https, &code).await?)?;
-        let second = TokenSet::from_response(application.refresh(&cluster.node(1)?.https, &first.refresh).await?)?;
+        let second =
+            TokenSet::from_response(application.refresh(&cluster.node(1)?.https, &first.refresh_token).await?)?;
         let session = browser.cookie("__Host-woad");
-        ensure!(!session.is_empty() && !second.refresh.is_empty(), "no session or no refresh token");
-        let secrets =
-            [user.password.as_str(), &application.client.secret, session, &code, &first.refresh, &second.refresh];
+        ensure!(!session.is_empty() && !second.refresh_token.is_empty(), "no session or no refresh token");
+        let secrets = [
+            user.password.as_str(),
+            &application.client.secret,
+            session,
+            &code,
+            &first.refresh_token,
+            &second.refresh_token,
+        ];
         for secret in secrets {
             cluster.register_secret(secret);
             // The last part of a token is the secret; the parts before it only identify the token.
             cluster.register_secret(secret.rsplit('.').next().unwrap_or_default());
         }
-        signed.extend([first.access, first.id, second.access, second.id].into_iter().filter(|token| !token.is_empty()));
+        signed.extend(
+            [first.access_token, first.id_token, second.access_token, second.id_token]
+                .into_iter()
+                .filter(|token| !token.is_empty()),
+        );
     }
     Ok(signed)
 }

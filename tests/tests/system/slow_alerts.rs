@@ -8,14 +8,14 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::raw::RawConnection;
+use woad_tests::raw_connection::RawConnection;
 use woad_tests::{
     BackgroundWriters, Browser, Client, Cluster, FakeClock, HOST, NodeSpec, Realm, SmallDisk, eventually, free_address,
     quick_or_full, skip_test,
 };
 
 use crate::monitoring::schedule_backups;
-use crate::prometheus::{PATIENCE, Prometheus, RuleTiming};
+use crate::prometheus::{Prometheus, RuleTiming, TIMEOUT};
 
 /// The alerts that this test triggers.
 pub(crate) const TRIGGERED_ALERTS: [&str; 18] = [
@@ -68,7 +68,7 @@ impl Fixture {
             let listen = free_address()?.to_string();
             let sections = format!("[operations]\nlisten = \"{listen}\"\n[limits]\nrequests = {MAX_REQUESTS}\n");
             let data = (target == 2).then(|| dir.path().join("disk"));
-            let mut site = NodeSpec { sections, data_dir: data, ..NodeSpec::loopback()? };
+            let mut site = NodeSpec { config_sections: sections, data_dir: data, ..NodeSpec::loopback()? };
             let clock = dir.path().join(format!("clock-{target}"));
             fs::write(&clock, format!("{:+}\n", -CLOCK_SETBACK))?;
             if !site.use_fake_clock(&FakeClock::FromFile(clock.clone())) {
@@ -119,7 +119,7 @@ impl Fixture {
             let ends = response.get("ends")?.as_array()?;
             (ends.len() == 11 && ends.iter().all(|entry| entry.get("until_ms").is_some())).then_some(())
         };
-        eventually("all are warned", 2 * PATIENCE, warned).await.map(drop)
+        eventually("all are warned", 2 * TIMEOUT, warned).await.map(drop)
     }
 
     /// Requires more users to sign a new AUP than the outbox accepts reminders for, while there is no mail server.
@@ -153,7 +153,7 @@ impl Fixture {
         };
         tokio::select! {
             failed = guesses => failed,
-            fired = self.prometheus.wait_for_alerts(&["WoadSignInsRefused"], PATIENCE) => fired,
+            fired = self.prometheus.wait_for_alerts(&["WoadSignInsRefused"], TIMEOUT) => fired,
         }
     }
 
@@ -183,14 +183,14 @@ impl Fixture {
             let saved = self.prometheus.query("woad_backup_verified_timestamp_seconds > 0").await.ok()?;
             (saved.len() == 3).then_some(())
         };
-        eventually("there is a backup", PATIENCE, saved).await?;
+        eventually("there is a backup", TIMEOUT, saved).await?;
         fs::rename(&target, &unmounted)?;
 
         let key = self.cluster.node(1)?.data_dir().join("cluster.key");
         fs::rename(&key, key.with_extension("away"))?;
         self.restart(1).await?;
         self.cluster.node(1)?.wait_until_listening().await?;
-        self.prometheus.wait_for_alerts(&["WoadNodeSealed", "WoadDegraded"], PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&["WoadNodeSealed", "WoadDegraded"], TIMEOUT).await?;
 
         for (clock, seconds) in self.clocks.iter().zip([0, 0, 100]) {
             fs::write(clock, format!("{seconds:+}\n"))?;
@@ -202,7 +202,7 @@ impl Fixture {
                 UNIX_EPOCH + Duration::from_millis(self.cluster.node(0).ok()?.status_number("clock_ms").await.ok()?);
             (cluster_time + Duration::from_secs(60) > SystemTime::now()).then_some(())
         };
-        eventually("cluster time follows the clocks", PATIENCE, has_followed).await?;
+        eventually("cluster time follows the clocks", TIMEOUT, has_followed).await?;
         // There is no mail server.
         let email = json!({ "kind": "mail", "to": "ann@woad.test" });
         self.cluster.node(0)?.admin.post("/v1/cluster/messages", &email).await?.expect_status(201)?;
@@ -210,12 +210,12 @@ impl Fixture {
         let dir = dir.parent().context("no directory")?;
         self.cluster.ca.issue_for(&[HOST, "localhost"], dir, Duration::from_secs(13 * 86_400))?;
         let old = ["WoadBackupOld", "WoadCertificateEnds", "WoadClockWrong", "WoadPeerCertificateEnds"];
-        self.prometheus.wait_for_alerts(&old, PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&old, TIMEOUT).await?;
         self.flood().await?;
         self.disk.fill(40 * 1024)?;
-        self.prometheus.wait_for_alerts(&["WoadDiskShort", "WoadOverloaded"], PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&["WoadDiskShort", "WoadOverloaded"], TIMEOUT).await?;
         self.disk.fill(16 * 1024)?;
-        self.prometheus.wait_for_alerts(&["WoadDiskFull"], PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&["WoadDiskFull"], TIMEOUT).await?;
 
         self.disk.free();
         for clock in &self.clocks {
@@ -230,7 +230,7 @@ impl Fixture {
         self.prometheus
             .wait_for_alerts(
                 &["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention", "WoadReviewHeld"],
-                2 * PATIENCE,
+                2 * TIMEOUT,
             )
             .await
     }
@@ -281,7 +281,7 @@ async fn every_remaining_alert_fires_for_its_condition() -> Result<()> {
     fs::remove_dir_all(&data)?;
     fs::rename(&older, &data)?;
     fixture.cluster.node_mut(damaged)?.start(None)?;
-    fixture.prometheus.wait_for_alerts(&["WoadNodeDamaged"], PATIENCE).await?;
+    fixture.prometheus.wait_for_alerts(&["WoadNodeDamaged"], TIMEOUT).await?;
     fixture.cluster.assert_logs_clean()?;
     fixture.cluster.stop().await
 }

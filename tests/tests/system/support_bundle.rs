@@ -101,8 +101,15 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     ensure!(issued.collect::<Vec<_>>().iter().any(|name| name.starts_with("masked-")), "the log is not what it was");
 
     let session = browser.cookie("__Host-woad");
-    let tokens_and_secrets =
-        [&join_token, &code, &tokens.access, &tokens.refresh, &tokens.id, &application.client.secret, session];
+    let tokens_and_secrets = [
+        &join_token,
+        &code,
+        &tokens.access_token,
+        &tokens.refresh_token,
+        &tokens.id_token,
+        &application.client.secret,
+        session,
+    ];
     let secrets = cluster.secrets().into_iter().chain(tokens_and_secrets.into_iter().map(|text| (*text).to_owned()));
     let all = secrets.chain(PERSONAL_DATA.map(str::to_owned)).chain([user.password, "wr0ng-passw0rd".to_owned()]);
     let markers: Vec<String> = all.filter(|marker| !marker.is_empty()).collect();

@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
 use woad_tests::{Cluster, eventually, find_program};
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// The escape sequences that switch a terminal to the alternate screen and back.
 const ENTER_ALT_SCREEN: &str = "\u{1b}[?1049h";
 const LEAVE_ALT_SCREEN: &str = "\u{1b}[?1049l";
@@ -19,7 +19,7 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     let client = cluster.create_client(0, &realm, "caller").await?;
     let [one, two, three] = &cluster.nodes[..] else { panic!("three nodes") };
     let healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
-    eventually("the cluster is healthy", PATIENCE, healthy).await?;
+    eventually("the cluster is healthy", TIMEOUT, healthy).await?;
     let woadctl = find_program("woadctl")?.display().to_string();
     let socket = two.data_dir().join("woad.sock").display().to_string();
     let busy = async {
@@ -68,7 +68,7 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     };
     tokio::select! {
         load_result = busy => { let never: Result<()> = load_result; never? }
-        result = tokio::time::timeout(PATIENCE, checks) => result.context("it takes too long")??,
+        result = tokio::time::timeout(TIMEOUT, checks) => result.context("it takes too long")??,
     }
     cluster.finish().await
 }

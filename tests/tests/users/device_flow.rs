@@ -31,10 +31,10 @@ async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
             async move { application.poll_device_token(&endpoint, &codes).await }
         });
         let tokens = responses.await?.into_iter().map(TokenSet::from_response).collect::<Result<Vec<_>>>()?;
-        let families: BTreeSet<&str> = tokens.iter().map(|tokens| tokens.refresh.as_str()).collect();
+        let families: BTreeSet<&str> = tokens.iter().map(|tokens| tokens.refresh_token.as_str()).collect();
         ensure!(families.len() == 1, "{} refresh tokens for one code", families.len());
         fixture.assert_active(1, &user, &tokens[0]).await?;
-        TokenSet::from_response(application.refresh(fixture.https(2), &tokens[0].refresh).await?)?;
+        TokenSet::from_response(application.refresh(fixture.https(2), &tokens[0].refresh_token).await?)?;
     }
 
     let codes = fixture.public.request_device_codes(fixture.https(0), SCOPE).await?;

@@ -21,7 +21,7 @@ pub(crate) struct Fixture {
     /// A client without a secret. Its refresh tokens are strictly single-use.
     pub(crate) public: TestApplication,
     /// A client that may introspect tokens.
-    pub(crate) inspector: Client,
+    pub(crate) introspection_client: Client,
 }
 
 impl Fixture {
@@ -37,7 +37,7 @@ impl Fixture {
         for secret in [&provisioner.secret, &confidential.client.secret, woad_tests::PASSWORD] {
             cluster.register_secret(secret);
         }
-        Ok(Self { cluster, realm, scim, confidential, public, inspector })
+        Ok(Self { cluster, realm, scim, confidential, public, introspection_client: inspector })
     }
 
     /// Returns the SCIM client, connected to the node with this index.
@@ -82,7 +82,7 @@ impl Fixture {
 
     /// Introspects a token on a node.
     pub(crate) async fn introspect(&self, index: usize, token: &str) -> Result<Value> {
-        self.https(index).introspect(&self.inspector, token).await?.expect_status(200)?.json()
+        self.https(index).introspect(&self.introspection_client, token).await?.expect_status(200)?.json()
     }
 
     /// Asserts that these tokens are no longer valid on any node. The nodes are queried concurrently.
@@ -100,10 +100,10 @@ impl Fixture {
     async fn assert_revoked_on(&self, index: usize, application: &TestApplication, tokens: &TokenSet) -> Result<()> {
         let endpoint = self.https(index);
         let (refresh, access, userinfo, family) = tokio::join!(
-            application.refresh(endpoint, &tokens.refresh),
-            self.introspect(index, &tokens.access),
-            endpoint.get_with_bearer("/userinfo", &tokens.access),
-            self.introspect(index, &tokens.refresh),
+            application.refresh(endpoint, &tokens.refresh_token),
+            self.introspect(index, &tokens.access_token),
+            endpoint.get_with_bearer("/userinfo", &tokens.access_token),
+            self.introspect(index, &tokens.refresh_token),
         );
         let (refresh, userinfo, node) = (refresh?, userinfo?, index + 1);
         let is_rejected = refresh.status == 400 && refresh.error() == "invalid_grant";
@@ -121,14 +121,14 @@ impl Fixture {
 
     /// Asserts that the access token is valid on a node.
     pub(crate) async fn assert_active(&self, index: usize, user: &TestUser, tokens: &TokenSet) -> Result<()> {
-        let introspection = self.introspect(index, &tokens.access).await?;
+        let introspection = self.introspect(index, &tokens.access_token).await?;
         ensure!(
             introspection["active"] == true && introspection["sub"] == user.id.as_str(),
             "node {}: {introspection}",
             index % 3 + 1
         );
         let userinfo =
-            self.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
+            self.https(index).get_with_bearer("/userinfo", &tokens.access_token).await?.expect_status(200)?.json()?;
         ensure!(userinfo["sub"] == user.id.as_str(), "node {}: {userinfo}", index % 3 + 1);
         Ok(())
     }

@@ -47,7 +47,8 @@ async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_to
         assert_groups(&fixture, &tokens, &["atlas", "cms"]).await?;
         fixture.scim_at(round + 1).set_member(&removed_group, &user, false).await?;
         assert_groups(&fixture, &tokens, &["atlas"]).await?;
-        let tokens = TokenSet::from_response(application.refresh(fixture.https(round + 2), &tokens.refresh).await?)?;
+        let tokens =
+            TokenSet::from_response(application.refresh(fixture.https(round + 2), &tokens.refresh_token).await?)?;
         assert_groups(&fixture, &tokens, &["atlas"]).await?;
     }
     fixture.cluster.finish().await
@@ -55,10 +56,14 @@ async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_to
 
 async fn assert_groups(fixture: &Fixture, tokens: &TokenSet, names: &[&str]) -> Result<()> {
     for index in 0..3 {
-        let introspection = fixture.introspect(index, &tokens.access).await?;
+        let introspection = fixture.introspect(index, &tokens.access_token).await?;
         ensure!(introspection["groups"] == json!(names), "introspection at node {}: {introspection}", index + 1);
-        let userinfo =
-            fixture.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
+        let userinfo = fixture
+            .https(index)
+            .get_with_bearer("/userinfo", &tokens.access_token)
+            .await?
+            .expect_status(200)?
+            .json()?;
         ensure!(userinfo["groups"] == json!(names), "userinfo at node {}: {userinfo}", index + 1);
     }
     Ok(())

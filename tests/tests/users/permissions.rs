@@ -115,7 +115,7 @@ impl Fixture {
         fs::set_permissions(&token, fs::Permissions::from_mode(0o600))?;
         let operations = free_address()?;
         let sections = format!("[operations]\nlisten = '{operations}'\ntoken_file = '{}'\n", token.display());
-        let site = NodeSpec { sections, ..NodeSpec::loopback()? };
+        let site = NodeSpec { config_sections: sections, ..NodeSpec::loopback()? };
         let cluster = Cluster::start_from_specs(vec![site], 1, dir.path()).await?;
         let (realm, other) = (cluster.create_realm(0, json!({})).await?, cluster.create_other_realm(0).await?);
         let admin = &cluster.node(0)?.admin;
@@ -190,7 +190,7 @@ impl Fixture {
     async fn issue_user_token(&self, user: &TestUser, scope: &str) -> Result<Option<String>> {
         let mut browser = Browser::for_node(self.https(), &self.realm.issuer);
         let tokens = self.application.sign_in(&mut browser, self.https(), user, scope).await?;
-        Ok(Some(tokens.access))
+        Ok(Some(tokens.access_token))
     }
 
     async fn start_session(&self, user: &TestUser) -> Result<Browser> {

@@ -30,7 +30,8 @@ pub(crate) async fn assert_role_revocation_is_immediate(fixture: &Fixture) -> Re
     let mut browser = fixture.browser();
     for round in 0..3 {
         admin(round).send("PUT", &member, "", Bytes::new()).await?.expect_status(200)?;
-        let token = console.sign_in(&mut browser, fixture.https(round), &reader, "openid scim:read").await?.access;
+        let token =
+            console.sign_in(&mut browser, fixture.https(round), &reader, "openid scim:read").await?.access_token;
         let assert_everywhere = async |expected: u16| -> Result<()> {
             for index in 0..3 {
                 let endpoint = fixture.https(index);

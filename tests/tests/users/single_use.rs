@@ -73,7 +73,7 @@ async fn late_code_reuse_revokes_the_tokens_issued_for_it() -> Result<()> {
     let application = &fixture.confidential;
     let code = application.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
     let first = TokenSet::from_response(application.redeem_code(fixture.https(0), &code).await?)?;
-    let second = TokenSet::from_response(application.refresh(fixture.https(1), &first.refresh).await?)?;
+    let second = TokenSet::from_response(application.refresh(fixture.https(1), &first.refresh_token).await?)?;
     fixture.assert_active(2, &user, &second).await?;
     let again = application.redeem_code(fixture.https(2), &code).await?;
     ensure!(again.status == 400 && again.error() == "invalid_grant", "{} {}", again.status, again.body);
@@ -102,9 +102,9 @@ async fn public_refresh_token_presented_50_times_rotates_once_and_revokes_its_fa
     let user = fixture.create_user(1, "alice").await?;
     let application = &fixture.public;
     let tokens = application.sign_in(&mut fixture.browser(), fixture.https(2), &user, SCOPE).await?;
-    let won = refresh_concurrently(&fixture, application, &tokens.refresh).await?;
+    let won = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
     ensure!(won.len() == 1, "{} of {CONCURRENCY} were given tokens", won.len());
-    ensure!(won[0].refresh != tokens.refresh, "the refresh token was not rotated");
+    ensure!(won[0].refresh_token != tokens.refresh_token, "the refresh token was not rotated");
     fixture.assert_revoked_everywhere(application, &won[0]).await?;
     fixture.assert_revoked_everywhere(application, &tokens).await?;
     fixture.cluster.finish().await
@@ -116,15 +116,20 @@ async fn confidential_refresh_token_has_one_successor_in_its_grace_period_and_no
     let user = fixture.create_user(1, "alice").await?;
     let application = &fixture.confidential;
     let tokens = application.sign_in(&mut fixture.browser(), fixture.https(2), &user, SCOPE).await?;
-    let won = refresh_concurrently(&fixture, application, &tokens.refresh).await?;
+    let won = refresh_concurrently(&fixture, application, &tokens.refresh_token).await?;
     ensure!(won.len() == CONCURRENCY, "{} of {CONCURRENCY} were given tokens", won.len());
-    let successors: BTreeSet<&str> = won.iter().map(|tokens| tokens.refresh.as_str()).collect();
-    ensure!(successors.len() == 1 && !successors.contains(tokens.refresh.as_str()), "{} successors", successors.len());
+    let successors: BTreeSet<&str> = won.iter().map(|tokens| tokens.refresh_token.as_str()).collect();
+    ensure!(
+        successors.len() == 1 && !successors.contains(tokens.refresh_token.as_str()),
+        "{} successors",
+        successors.len()
+    );
     let last = won.first().context("no tokens")?;
     fixture.assert_active(0, &user, last).await?;
 
     let over = async || {
-        Some(application.refresh(fixture.https(1), &tokens.refresh).await.ok()?.status).filter(|status| *status != 200)
+        Some(application.refresh(fixture.https(1), &tokens.refresh_token).await.ok()?.status)
+            .filter(|status| *status != 200)
     };
     eventually("the grace is over", GRACE_TIMEOUT, over).await?;
     fixture.assert_revoked_everywhere(application, last).await?;

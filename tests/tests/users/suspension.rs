@@ -25,7 +25,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
         fixture.scim_at(round).set_active(&user, false).await?;
         fixture.assert_revoked_everywhere(application, &tokens).await.with_context(|| format!("round {round}"))?;
         if let Some(previous) = &previous {
-            let introspection = fixture.introspect(round, &previous.access).await?;
+            let introspection = fixture.introspect(round, &previous.access_token).await?;
             ensure!(
                 introspection["active"] == false,
                 "a token of before an earlier restoration came back: {introspection}"

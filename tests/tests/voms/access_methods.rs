@@ -39,11 +39,11 @@ struct AccessFixture {
     /// The application that users sign in to.
     portal: TestApplication,
     /// A client that may use the password grant, certificates and token exchange.
-    tool: Client,
+    direct_grant_client: Client,
     /// A client that reads the VO's members.
-    site: Client,
+    member_reader_client: Client,
     /// Alice's certificate and its key.
-    identity: String,
+    identity_pem: String,
 }
 
 /// Returns whether the response grants access. Fails if it is neither a proper success nor a proper denial.
@@ -84,7 +84,13 @@ impl AccessFixture {
         let pki = TestVo::test_data_dir().join("pki");
         let identity = ["user.cert.pem", "user.key.pem"].map(|file| fs::read_to_string(pki.join(file)));
         let [certificate, key] = identity;
-        Ok(Self { fixture, portal, tool, site, identity: certificate? + &key? })
+        Ok(Self {
+            fixture,
+            portal,
+            direct_grant_client: tool,
+            member_reader_client: site,
+            identity_pem: certificate? + &key?,
+        })
     }
 
     /// Returns the HTTPS endpoint of node 3.
@@ -95,7 +101,7 @@ impl AccessFixture {
     /// Returns the endpoint of node 3 that requests client certificates, presenting Alice's.
     fn certificate_endpoint(&self) -> Result<HttpsEndpoint> {
         let (localhost, ca) = (IpAddr::V4(Ipv4Addr::LOCALHOST), self.fixture.cluster.ca.pem());
-        HttpsEndpoint::with_source_ip(localhost, self.fixture.certificate_addresses[2], ca, Some(&self.identity))
+        HttpsEndpoint::with_source_ip(localhost, self.fixture.certificate_addresses[2], ca, Some(&self.identity_pem))
     }
 
     fn browser(&self) -> Browser {
@@ -209,18 +215,21 @@ impl AccessFixture {
             ("one-time-link", HeldCredential::Link(path)) => is_granted(&endpoint.get(&path).await?),
             ("password-change", HeldCredential::Tokens(tokens)) => {
                 let form = [("currentPassword", PASSWORD), ("updatedPassword", PASSWORD)];
-                let request = endpoint.request(http::Method::POST, "/iam/password-update").bearer_auth(&tokens.access);
+                let request =
+                    endpoint.request(http::Method::POST, "/iam/password-update").bearer_auth(&tokens.access_token);
                 is_granted(&endpoint.send(request.form(&form)).await?)
             }
             ("password-grant", _) => {
                 let credentials = [("username", user.user_name.as_str()), ("password", PASSWORD)];
                 let form = [&[("grant_type", "password"), ("scope", SCOPE)][..], &credentials].concat();
-                is_granted(&endpoint.post_as_client("/token", &self.tool, &form).await?)
+                is_granted(&endpoint.post_as_client("/token", &self.direct_grant_client, &form).await?)
             }
             ("certificate-grant", _) => {
                 let kind = "urn:x-woad:token-type:tls-certificate";
                 let form = [("grant_type", EXCHANGE), ("subject_token_type", kind), ("scope", "openid")];
-                is_granted(&self.certificate_endpoint()?.post_as_client("/token", &self.tool, &form).await?)
+                is_granted(
+                    &self.certificate_endpoint()?.post_as_client("/token", &self.direct_grant_client, &form).await?,
+                )
             }
             ("session", HeldCredential::Browser(mut browser)) => {
                 let page = browser.open("/account").await?;
@@ -233,26 +242,31 @@ impl AccessFixture {
                 is_granted(&self.portal.poll_device_token(endpoint, &codes).await?)
             }
             ("access-token", HeldCredential::Tokens(tokens)) => {
-                let introspection =
-                    endpoint.introspect(&self.tool, &tokens.access).await?.expect_status(200)?.json()?;
-                let reply = is_granted(&endpoint.get_with_bearer("/userinfo", &tokens.access).await?)?;
+                let introspection = endpoint
+                    .introspect(&self.direct_grant_client, &tokens.access_token)
+                    .await?
+                    .expect_status(200)?
+                    .json()?;
+                let reply = is_granted(&endpoint.get_with_bearer("/userinfo", &tokens.access_token).await?)?;
                 ensure!(introspection["active"] == reply, "introspection and userinfo disagree: {introspection}");
                 Ok(reply)
             }
             ("refresh-token", HeldCredential::Tokens(tokens)) => {
-                is_granted(&self.portal.refresh(endpoint, &tokens.refresh).await?)
+                is_granted(&self.portal.refresh(endpoint, &tokens.refresh_token).await?)
             }
             ("token-exchange", HeldCredential::Tokens(tokens)) => {
                 let kind = "urn:ietf:params:oauth:token-type:access_token";
-                let subject = [("subject_token", tokens.access.as_str()), ("subject_token_type", kind)];
+                let subject = [("subject_token", tokens.access_token.as_str()), ("subject_token_type", kind)];
                 let form = [&[("grant_type", EXCHANGE), ("scope", "openid")][..], &subject].concat();
-                is_granted(&endpoint.post_as_client("/token", &self.tool, &form).await?)
+                is_granted(&endpoint.post_as_client("/token", &self.direct_grant_client, &form).await?)
             }
             ("voms-proxy", _) => self.can_get_proxy().await,
             ("vo-members", _) => {
                 let form = [("grant_type", "client_credentials"), ("scope", "voms:read")];
-                let token =
-                    TokenSet::from_response(endpoint.post_as_client("/token", &self.site, &form).await?)?.access;
+                let token = TokenSet::from_response(
+                    endpoint.post_as_client("/token", &self.member_reader_client, &form).await?,
+                )?
+                .access_token;
                 let listed =
                     endpoint.get_with_bearer("/voms/test.vo/members", &token).await?.expect_status(200)?.json()?;
                 let members = listed["members"].as_array().context("no members")?;
@@ -267,7 +281,7 @@ impl AccessFixture {
         let ca = fs::read(TestVo::test_data_dir().join("pki/ca.cert.pem"))?;
         let client = reqwest::Client::builder()
             .tls_certs_only([reqwest::Certificate::from_pem(&ca)?])
-            .identity(reqwest::Identity::from_pem(self.identity.as_bytes())?)
+            .identity(reqwest::Identity::from_pem(self.identity_pem.as_bytes())?)
             .no_proxy()
             .http1_only()
             .build()?;
@@ -357,7 +371,7 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
         endpoint.respond_with(404, &json!({}));
         // These issue nothing and query no source. They stop working after a lookup on any node.
         if ["access-token", "vo-members"].contains(&method) {
-            access.portal.refresh(&first_node.https, &job.refresh).await?.expect_status(400)?;
+            access.portal.refresh(&first_node.https, &job.refresh_token).await?.expect_status(400)?;
         }
         ensure!(
             !access.has_access(method, &alice, held).await.context(method)?,
@@ -400,9 +414,9 @@ async fn under_an_mfa_rule_a_certificate_alone_gives_an_administrator_no_permiss
         let kind = "urn:x-woad:token-type:tls-certificate";
         let form = [("grant_type", EXCHANGE), ("subject_token_type", kind), ("scope", "iam:admin.write")];
         let token = TokenSet::from_response(
-            access.certificate_endpoint()?.post_as_client("/token", &access.tool, &form).await?,
+            access.certificate_endpoint()?.post_as_client("/token", &access.direct_grant_client, &form).await?,
         )?
-        .access;
+        .access_token;
         let path = format!("/iam/authenticator-app/reset/{}", alice.id);
         access.endpoint().send(access.endpoint().request(http::Method::DELETE, &path).bearer_auth(token)).await
     };

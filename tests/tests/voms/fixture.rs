@@ -33,7 +33,7 @@ impl Fixture {
         let site = |(port, listen): (&u16, &SocketAddr)| {
             let extra_sections = format!("[outgoing]\nallow = ['127.0.0.1']\n[certificates]\nlisten = ['{listen}']\n");
             let sections = vo.config_sections(*port).replacen("[certificates]\n", &extra_sections, 1);
-            Ok(NodeSpec { sections, ..NodeSpec::loopback()? })
+            Ok(NodeSpec { config_sections: sections, ..NodeSpec::loopback()? })
         };
         let sites = ports.iter().zip(&certificate_addresses).map(site).collect::<Result<_>>()?;
         let cluster = Cluster::start_from_specs(sites, 3, dir.path()).await?;

@@ -1,9 +1,9 @@
 //! The error and result types of this crate.
 
-use woad_identity::app_role::InvalidRoleNameError;
-use woad_identity::policy_set::KEPT_VERSIONS;
+use woad_identity::clients::cedar_policies::KEPT_VERSIONS;
 use woad_identity::references::Referrers;
-use woad_identity::step::OperationError;
+use woad_identity::transaction_step::OperationError;
+use woad_identity::users::app_role::InvalidRoleNameError;
 use woad_identity::{ClassifiedError, ErrorClass};
 
 /// The result of an operation of this crate.

@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use woad_identity::access::{self, Permission, WriteAccess};
-use woad_identity::client::Clients;
-use woad_identity::role::RoleHolder;
+use woad_identity::clients::client::Clients;
 use woad_identity::text::{to_single_line, trim};
-use woad_identity::user::Users;
-use woad_identity::{Caller, ClientId, GroupId, RealmId, UserId, domain};
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, ClientId, GroupId, RealmId, UserId, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 
@@ -47,8 +47,8 @@ pub fn has_permission(
 /// Finds a user by ID or user name.
 pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Users>> {
     let found = match UserId::parse(trim(text)) {
-        Ok(id) => domain::user::get(read, realm, id)?,
-        Err(_) => domain::user::find_by_name(read, realm, trim(text))?,
+        Ok(id) => unchecked::user::get(read, realm, id)?,
+        Err(_) => unchecked::user::find_by_name(read, realm, trim(text))?,
     };
     Ok(found.ok_or_else(|| AuthorizationError::UserNotFound(truncate_for_error(text)))?)
 }
@@ -56,15 +56,15 @@ pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Authorizati
 /// Finds a group by ID or full name.
 pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<GroupId> {
     let found = match GroupId::parse(trim(text)) {
-        Ok(id) => domain::group::get(read, realm, id)?,
-        Err(_) => domain::group::find_by_full_name(read, realm, trim(text).trim_matches('/'))?,
+        Ok(id) => unchecked::group::get(read, realm, id)?,
+        Err(_) => unchecked::group::find_by_full_name(read, realm, trim(text).trim_matches('/'))?,
     };
     Ok(found.ok_or_else(|| AuthorizationError::GroupNotFound(truncate_for_error(text)))?.key.1)
 }
 
 /// Finds a client by its ID.
 pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Clients>> {
-    let found = ClientId::parse(trim(text)).ok().map(|id| domain::client::get(read, realm, &id)).transpose()?;
+    let found = ClientId::parse(trim(text)).ok().map(|id| unchecked::client::get(read, realm, &id)).transpose()?;
     Ok(found.flatten().ok_or_else(|| AuthorizationError::ClientNotFound(truncate_for_error(text)))?)
 }
 
@@ -86,8 +86,8 @@ pub fn resolve_holder(
 /// Returns a user's user name or a group's full name, or `None` if the holder no longer exists.
 pub(crate) fn holder_name(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<Option<String>, AbortError> {
     match holder {
-        RoleHolder::User(id) => Ok(domain::user::get(read, realm, id)?.map(|user| user.row.user_name)),
-        RoleHolder::Group(id) => domain::group::full_name(read, realm, id),
+        RoleHolder::User(id) => Ok(unchecked::user::get(read, realm, id)?.map(|user| user.row.user_name)),
+        RoleHolder::Group(id) => unchecked::group::full_name(read, realm, id),
     }
 }
 

@@ -8,9 +8,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use woad_identity::access::Permission;
-use woad_identity::organisation::{self, Organisation, Organisations, OrganisationsOfRealm};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::{Caller, RealmId, SourceId, domain, identity_source, realm, text};
+use woad_identity::realms::realm;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::identity_source;
+use woad_identity::users::organisation::{self, Organisation, Organisations, OrganisationsOfRealm};
+use woad_identity::{Caller, RealmId, SourceId, text, unchecked};
 use woad_identity_sources::SourceChange;
 
 use crate::error::{AuthorizationError, AuthorizationResult};
@@ -96,7 +98,7 @@ pub fn set(
     // The domains were checked above, so only the identity source can conflict.
     tx.put::<Organisations>((realm.clone(), group), row)?
         .map_err(|_| AuthorizationError::TakenByOtherOrganisation(format!("the identity source {source}")))?;
-    Ok(domain::record_event(tx, &write_access, "organisation.set", &group.to_string(), changes)?)
+    Ok(unchecked::record_event(tx, &write_access, "organisation.set", &group.to_string(), changes)?)
 }
 
 /// Deletes an organisation, and disables its identity source unless `keep_source` is set. The group and all accounts
@@ -121,7 +123,7 @@ pub fn delete(
         woad_identity_sources::save(tx, (realm, &id), &change, caller).into_result()?;
     }
     tx.delete::<Organisations>(&old.key)?;
-    Ok(domain::record_event(tx, &write_access, "organisation.delete", &old.key.1.to_string(), Value::Null)?)
+    Ok(unchecked::record_event(tx, &write_access, "organisation.delete", &old.key.1.to_string(), Value::Null)?)
 }
 
 /// An organisation.
@@ -148,7 +150,7 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Authorization
     for stored in read.all::<OrganisationsOfRealm>(realm)? {
         let Organisation { name, domains, source, logo } = stored.row;
         let (id, group) =
-            (stored.key.1.to_string(), domain::group::full_name(read, realm, stored.key.1)?.unwrap_or_default());
+            (stored.key.1.to_string(), unchecked::group::full_name(read, realm, stored.key.1)?.unwrap_or_default());
         let identity_manager = Some(source).filter(|source| !source.is_empty());
         all.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
     }

@@ -7,11 +7,11 @@ use raft_store_core::{
     AbortError, ClusterLevel, EvaluatedTx, Key as _, Read as _, StoredRecord, Table, Tx, TxDecision,
 };
 use woad_identity::RealmId;
-use woad_identity::app_role::{CatalogueCache, RoleAssignments};
-use woad_identity::policy_set::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
-use woad_identity::subscription::{ProvisionedUsers, SubscriptionsOfRealm};
+use woad_identity::clients::cedar_policies::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
+use woad_identity::events::subscription::{ProvisionedUsers, SubscriptionsOfRealm};
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
 
-use woad_identity::subscription::ledger_key;
+use woad_identity::events::subscription::provisioning_key;
 
 /// The position of a sweep through a realm's records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -64,7 +64,8 @@ impl SweepCursor {
             })?,
             1 => sweep_page::<PolicyFiles>(tx, realm, (after, 10), is_referenced)?,
             2 => {
-                let ledgers: Vec<String> = tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(ledger_key).collect();
+                let ledgers: Vec<String> =
+                    tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
                 sweep_page::<ProvisionedUsers>(tx, realm, (after, 200), |_, sent| Ok(ledgers.contains(&sent.key.1)))?
             }
             _ => return Ok(TxDecision::NoWrite(None)),

@@ -4,13 +4,14 @@ use std::ops::Deref;
 
 use raft_store_core::{Read as _, Revision, Tx, TxDecision, View};
 use serde_json::Value;
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::authentication::session;
+use woad_identity::clients::client::{ClientPatch, NewClient};
 use woad_identity::restore::{self, RestoreInfo, RestorePlan};
-use woad_identity::role::{Role, RoleHolder};
-use woad_identity::step::OperationError;
-use woad_identity::user::Provenance;
-use woad_identity::{Caller, ClientId, GroupId, UserId, session};
+use woad_identity::transaction_step::OperationError;
+use woad_identity::users::admin_role::{Role, RoleHolder};
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::Provenance;
+use woad_identity::{Caller, ClientId, GroupId, UserId};
 pub(crate) use woad_test_realm::vo;
 use woad_test_realm::{NOW_MS, TestRealm, cheap_password_hash};
 
@@ -95,8 +96,9 @@ impl Fixture {
             fixture.insert_user(id, name, name, Some(&cheap_password_hash()));
         }
         for (id, role) in [(ADA, Role::Administrator), (OLAF, Role::Administrator), (HELEN, Role::UserAdministrator)] {
-            fixture
-                .run_operation(|tx| woad_identity::role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root()));
+            fixture.run_operation(|tx| {
+                woad_identity::users::admin_role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root())
+            });
         }
         fixture.create_client("wiki");
         fixture.create_client("batch");
@@ -115,8 +117,8 @@ impl Fixture {
             let restored = RestoreInfo {
                 incarnation: 1,
                 tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
-                point: past.revision(),
-                point_time: past.now(),
+                restored_revision: past.revision(),
+                restore_point_time: past.now(),
                 backup: "backup-1".into(),
                 keeps_sessions: false,
                 excluded_authors: Vec::new(),

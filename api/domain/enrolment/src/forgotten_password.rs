@@ -8,18 +8,18 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::link::{self, LinkKind};
-use woad_identity::outbox;
-use woad_identity::realm::{Realm, Realms};
-use woad_identity::user::Users;
-use woad_identity::{Caller, RealmId, TxResult, domain, text};
+use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::events::outbox;
+use woad_identity::realms::realm::{Realm, Realms};
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, RealmId, TxResult, text, unchecked};
 
 use crate::email::{
     EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send, try_acquire_email_quota,
 };
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
-pub const LINK_LIFETIME: Duration = link::MAX_LIFETIME;
+pub const LINK_LIFETIME: Duration = one_time_link::MAX_LIFETIME;
 /// The maximum number of accounts that get an email when several share one address.
 pub const MAX_ACCOUNTS: usize = 3;
 
@@ -66,16 +66,22 @@ pub fn request_reset(
         sent |= send_reset_link(tx, realm, user, randomness, caller)?;
     }
     if let (false, Some(LinkRandomness { token, .. })) = (sent, randomness.first()) {
-        link::create_decoy(tx, &realm.key, LinkKind::ForgottenPassword, (token.hash(), LINK_LIFETIME), caller)?;
+        one_time_link::create_decoy(
+            tx,
+            &realm.key,
+            LinkKind::ForgottenPassword,
+            (token.hash(), LINK_LIFETIME),
+            caller,
+        )?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Finds the user with this user name, or else the users with this email address.
 fn find_users(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    match domain::user::find_by_name(read, realm, login)? {
+    match unchecked::user::find_by_name(read, realm, login)? {
         Some(user) => Ok(vec![user]),
-        None => domain::user::find_by_email(read, realm, login),
+        None => unchecked::user::find_by_email(read, realm, login),
     }
 }
 
@@ -88,11 +94,11 @@ fn send_reset_link(
     caller: &Caller,
 ) -> Result<bool, AbortError> {
     let Some(recipient) = EmailRecipient::from_user(&user.row) else { return Ok(false) };
-    if woad_identity::identity_source::password_source(tx, user)?.is_some() {
+    if woad_identity::users::identity_source::password_source(tx, user)?.is_some() {
         return Ok(false);
     }
     let topic = format!("forgotten-password/{}", user.key.1);
-    if let Some(source) = woad_identity::password::find_forbidding_source(tx, user)? {
+    if let Some(source) = woad_identity::authentication::password::find_forbidding_source(tx, user)? {
         let provider = source.row.display_name().unwrap_or(source.key.1.as_str());
         let values =
             json!({ "user": user.row.user_name, "provider": provider, "link": absolute_url(&realm.row, "/login") });
@@ -103,13 +109,20 @@ fn send_reset_link(
             topic: &topic,
             valid_until: None,
         };
-        let _ = send(tx, realm, &email_request, randomness.message)?;
+        let _ = send(tx, realm, &email_request, randomness.message_id_bytes)?;
         return Ok(false);
     }
     let (kind, token_and_lifetime) = (LinkKind::ForgottenPassword, (randomness.token.hash(), LINK_LIFETIME));
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
-    let created = link::create(tx, &realm.key, user.key.1, kind, token_and_lifetime, &domain::elevated_caller(caller))?
-        .into_inner();
+    let created = one_time_link::create(
+        tx,
+        &realm.key,
+        user.key.1,
+        kind,
+        token_and_lifetime,
+        &unchecked::elevated_caller(caller),
+    )?
+    .into_inner();
     let Ok(created) = created else { return Ok(false) };
     let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
     let values = json!({ "user": user.row.user_name, "link": url, "minutes": LINK_LIFETIME.as_secs() / 60 });
@@ -122,16 +135,16 @@ fn send_reset_link(
         valid_until: Some(created.expires),
     };
     // An imported address may be undeliverable. The requester must not learn that.
-    let _ = send(tx, realm, &email_request, randomness.message)?;
+    let _ = send(tx, realm, &email_request, randomness.message_id_bytes)?;
     Ok(true)
 }
 
 #[cfg(test)]
 mod tests {
     use woad_identity::UserId;
-    use woad_identity::opaque::TokenHash;
-    use woad_identity::outbox::{EmailContent, MessageContent, MessageKind, MessageState};
-    use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+    use woad_identity::events::outbox::{EmailContent, MessageContent, MessageKind, MessageState};
+    use woad_identity::opaque_token::TokenHash;
+    use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
     use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
 
     use super::*;
@@ -189,11 +202,16 @@ mod tests {
         let [email] = queued_emails(&fixture).try_into().unwrap();
         assert_eq!((email.to.as_str(), email.subject.as_str()), ("anna@example.org", "A new password at vo"));
         let (hash, anonymous) = (extract_link_token(&email), Caller::anonymous(None, "r2"));
-        let redeem =
-            || fixture.memory.run(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous)).unwrap();
-        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(link::InvalidLinkError)));
-        let verified =
-            fixture.memory.with_view(|view| Ok(domain::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
+        let redeem = || {
+            fixture
+                .memory
+                .run(|tx| one_time_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous))
+                .unwrap()
+        };
+        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(one_time_link::InvalidLinkError)));
+        let verified = fixture
+            .memory
+            .with_view(|view| Ok(unchecked::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
         assert!(verified.unwrap(), "the link has shown that the address is theirs");
     }
 
@@ -207,11 +225,15 @@ mod tests {
         let set = || {
             fixture
                 .memory
-                .run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system))
+                .run(|tx| woad_identity::authentication::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system))
                 .unwrap()
         };
         let is_valid = |email: &EmailContent| {
-            fixture.memory.with_view(|view| link::validate(view, &vo(), &extract_link_token(email))).unwrap().is_ok()
+            fixture
+                .memory
+                .with_view(|view| one_time_link::validate(view, &vo(), &extract_link_token(email)))
+                .unwrap()
+                .is_ok()
         };
         let request = || {
             fixture.advance_time(Duration::from_secs(1800));
@@ -242,7 +264,7 @@ mod tests {
         let fixture = new_fixture("en");
         request_reset_for(&fixture, "anna@example.org");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
-        let is_live = || fixture.memory.with_view(|view| link::validate(view, &vo(), &hash)).unwrap().is_ok();
+        let is_live = || fixture.memory.with_view(|view| one_time_link::validate(view, &vo(), &hash)).unwrap().is_ok();
         assert!(is_live());
         fixture.advance_time(LINK_LIFETIME);
         assert!(!is_live());
@@ -306,8 +328,9 @@ mod tests {
         fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
         request_reset_for(&fixture, "ben");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
-        fixture
-            .run_operation(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2")));
+        fixture.run_operation(|tx| {
+            one_time_link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2"))
+        });
         assert!(fixture.read_as_system(|seen| seen.has_password(UserId([7; 16]))));
     }
 }

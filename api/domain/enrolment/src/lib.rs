@@ -2,22 +2,22 @@
 //! requests, the stages of account expiry, and the related emails.
 //!
 //! This crate contains pure functions over a transaction or a view, like [`woad_identity`], on which it builds. That
-//! crate defines the records (such as `woad_identity::registration`) and the state that tokens depend on; this crate
-//! implements the workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the
+//! crate defines the records (such as `woad_identity::lifecycle::registration`) and the state that tokens depend on; this crate
+//! implements the workflows that produce them. Emails are written to the [outbox](woad_identity::events::outbox) in the
 //! transaction that causes them.
 
+pub mod approver_digest;
 pub mod aup;
 mod dates;
-pub mod digest;
 pub mod email;
 pub mod email_change;
-pub mod first_factor;
 pub mod forgotten_password;
 pub mod group_request;
 pub mod invitation;
 pub mod lifecycle;
 pub mod membership_expiry;
 mod message_id;
+pub mod mfa_setup_email;
 pub mod notice;
 pub mod password_link;
 mod pending_counts;

@@ -10,11 +10,12 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
-use woad_identity::domain::{group, user};
-use woad_identity::group::Memberships;
-use woad_identity::group_request::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
-use woad_identity::realm::Realms;
-use woad_identity::{GroupId, RealmId, UserId, outbox};
+use woad_identity::events::outbox;
+use woad_identity::lifecycle::group_request::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{group, user};
+use woad_identity::users::group::Memberships;
+use woad_identity::{GroupId, RealmId, UserId};
 
 use crate::dates::format_last_day;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
@@ -51,7 +52,7 @@ pub struct ExpiryNoticeBatch {
     /// The last member scanned, or `None` if there are no more.
     after: Option<UserId>,
     /// The latest expiry time that the current round of notices covers.
-    next_ms: u64,
+    covers_until_ms: u64,
 }
 
 /// Lists at most `limit` groups of a realm whose members may need notices, starting after `after`.
@@ -78,15 +79,15 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
     let Some(parent) = group::get(view, realm, group)?.map(|group| group.row.parent()) else { return Ok(None) };
     let previous_notice = load_expiry_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
     let now = view.now().0;
-    let next_ms = if previous_notice.next_ms == 0 {
+    let next_ms = if previous_notice.notifying_until_ms == 0 {
         now + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS
     } else {
-        previous_notice.next_ms
+        previous_notice.notifying_until_ms
     };
-    if previous_notice.next_ms == 0 && next_ms < previous_notice.until_ms + WEEK_MS {
+    if previous_notice.notifying_until_ms == 0 && next_ms < previous_notice.notified_until_ms + WEEK_MS {
         return Ok(None);
     }
-    let mut after = <[u8; 16]>::try_from(previous_notice.after.as_slice()).ok().map(UserId);
+    let mut after = <[u8; 16]>::try_from(previous_notice.last_member.as_slice()).ok().map(UserId);
     let (mut members, mut scanned) = (Vec::new(), 0);
     while scanned < MAX_SCANNED && members.len() < MAX_NOTIFIED {
         let page = group::list_members(view, realm, group, after, PAGE_SIZE)?;
@@ -98,7 +99,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             let (user, ends_ms) = (member.key.1, member.row.ends_ms);
             after = Some(user);
             scanned += 1;
-            let is_due = ends_ms > previous_notice.until_ms.max(now) && ends_ms <= next_ms;
+            let is_due = ends_ms > previous_notice.notified_until_ms.max(now) && ends_ms <= next_ms;
             if is_due && !has_same_expiry_as_parent(view, realm, (user, parent), ends_ms)? {
                 members.push((user, ends_ms));
             }
@@ -107,8 +108,8 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             }
         }
     }
-    let is_idle = members.is_empty() && after.is_none() && previous_notice.next_ms == 0;
-    Ok((!is_idle).then_some(ExpiryNoticeBatch { group, previous_notice, members, after, next_ms }))
+    let is_idle = members.is_empty() && after.is_none() && previous_notice.notifying_until_ms == 0;
+    Ok((!is_idle).then_some(ExpiryNoticeBatch { group, previous_notice, members, after, covers_until_ms: next_ms }))
 }
 
 /// Returns whether the membership in the parent group has the same expiry time. In that case the user is notified only
@@ -142,7 +143,7 @@ pub fn send_notices(
     let now = load_expiry_notice(tx, &realm.key, batch.group)?.map(|notice| notice.row).unwrap_or_default();
     let name = group::full_name(tx, &realm.key, batch.group)?;
     let Some(name) = name.filter(|_| now == batch.previous_notice) else { return Ok(TxDecision::NoWrite(true)) };
-    let mut notice = ExpiryNotice { next_ms: batch.next_ms, ..now };
+    let mut notice = ExpiryNotice { notifying_until_ms: batch.covers_until_ms, ..now };
     for (position, (user, ends_ms)) in batch.members.iter().enumerate() {
         let member = tx.get::<Memberships>(&(realm.key.clone(), *user, batch.group))?;
         if member.is_none_or(|member| member.row.ends_ms != *ends_ms) {
@@ -166,10 +167,10 @@ pub fn send_notices(
         let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
     if let Some(after) = batch.after {
-        notice.after = after.0.to_vec();
+        notice.last_member = after.0.to_vec();
     } else {
         notify_managers(tx, realm, (batch.group, &name), &notice, random)?;
-        notice = ExpiryNotice { until_ms: batch.next_ms, ..ExpiryNotice::default() };
+        notice = ExpiryNotice { notified_until_ms: batch.covers_until_ms, ..ExpiryNotice::default() };
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryNotices>(key, notice)?;
@@ -201,7 +202,7 @@ fn notify_managers(
                 "count": notice.notified_count,
                 "people": members,
                 "more": usize::try_from(notice.notified_count).unwrap_or(usize::MAX).saturating_sub(members.len()),
-                "until": format_last_day(notice.next_ms),
+                "until": format_last_day(notice.notifying_until_ms),
                 "link": email::absolute_url(&realm.row, &format!("/requests/groups/{group}")),
             }),
             topic: &format!("memberships {group} {}", recipient.address),

@@ -3,10 +3,10 @@
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::user;
-use woad_identity::link::{self, CreateLinkError, LinkKind};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::authentication::one_time_link::{self, CreateLinkError, LinkKind};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::user;
 use woad_identity::{Caller, ClassifiedError, ErrorClass, TxResult, UserId};
 
 use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
@@ -64,11 +64,12 @@ pub fn send_link(
     let is_first = !user::has_password(tx, &realm.key, id)?;
     let kind = if is_first { LinkKind::NewAccount } else { LinkKind::ForgottenPassword };
     let lifetime = kind.max_lifetime();
-    let created =
-        match link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?.into_inner() {
-            Ok(created) => created,
-            Err(error) => return reject(error.into()),
-        };
+    let created = match one_time_link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?
+        .into_inner()
+    {
+        Ok(created) => created,
+        Err(error) => return reject(error.into()),
+    };
     let (name, url) = (&user.row.user_name, absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal())));
     let (email_kind, values) = if is_first {
         (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / 86_400 }))
@@ -83,7 +84,7 @@ pub fn send_link(
         topic: &topic,
         valid_until: Some(created.expires),
     };
-    match send(tx, realm, &email_request, randomness.message)? {
+    match send(tx, realm, &email_request, randomness.message_id_bytes)? {
         Ok(_) => Ok(TxDecision::Commit(Ok(recipient.address))),
         Err(error) => reject(error.into()),
     }

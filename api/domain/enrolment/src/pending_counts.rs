@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Caller;
-use woad_identity::realm::Realms;
-use woad_identity::registration::RequestStatus;
+use woad_identity::lifecycle::registration::RequestStatus;
+use woad_identity::realms::realm::Realms;
 
 use crate::{group_request, invitation, registration};
 
@@ -17,9 +17,9 @@ pub struct PendingCounts {
     /// Members who want to use an invitation that was sent to another address.
     pub claims: usize,
     /// The time since which the oldest registration request has been pending, in cluster time in ms.
-    pub first_registration_ms: Option<u64>,
+    pub oldest_registration_at_ms: Option<u64>,
     /// The time since which the oldest group membership request has been pending, in cluster time in ms.
-    pub first_group_request_ms: Option<u64>,
+    pub oldest_group_request_at_ms: Option<u64>,
 }
 
 impl PendingCounts {
@@ -35,8 +35,8 @@ impl PendingCounts {
         Ok(Self {
             registrations: registrations.len(),
             group_requests: group_requests.len(),
-            first_registration_ms: registrations.iter().map(|request| request.row.changed_ms).min(),
-            first_group_request_ms: group_requests.iter().map(|request| request.row.created_ms).min(),
+            oldest_registration_at_ms: registrations.iter().map(|request| request.row.changed_ms).min(),
+            oldest_group_request_at_ms: group_requests.iter().map(|request| request.row.created_ms).min(),
             claims: invitation::list(view, realm, caller)?.iter().filter(|open| open.claimant.is_some()).count(),
         })
     }

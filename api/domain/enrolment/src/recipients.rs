@@ -1,8 +1,8 @@
 //! Determines the recipients of emails to approvers.
 
 use raft_store_core::StoredRecord;
-use woad_identity::realm::Realms;
-use woad_identity::user::Users;
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::user::Users;
 
 use crate::email::EmailRecipient;
 

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::GroupId;
-use woad_identity::domain::group;
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::group;
 
 /// A group that can be selected in a form.
 #[derive(Clone, Debug, PartialEq, Eq)]

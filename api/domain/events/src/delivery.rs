@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 use woad_enrolment::email::{self, EmailKind, EmailRequest};
-use woad_identity::realm::{self, Realms};
-use woad_identity::subscription::{DeliveryCursor, DeliveryCursors, Subscriptions, SubscriptionsOfRealm};
-use woad_identity::{Caller, RealmId, domain, text};
+use woad_identity::events::subscription::{DeliveryCursor, DeliveryCursors, Subscriptions, SubscriptionsOfRealm};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::{Caller, RealmId, text, unchecked};
 use zeroize::Zeroizing;
 
 use super::subscription::{SubscriptionKind, unseal_secret};
@@ -41,8 +41,10 @@ fn find_ready_cursor(
     key: &SubscriptionKey,
 ) -> Result<Option<StoredRecord<DeliveryCursors>>, AbortError> {
     let Some(cursor) = read.get::<DeliveryCursors>(key)? else { return Ok(None) };
-    Ok((!cursor.row.disabled && cursor.row.next_ms <= read.now().0 && !domain::is_pre_restore(read, cursor.revision)?)
-        .then_some(cursor))
+    Ok((!cursor.row.disabled
+        && cursor.row.next_ms <= read.now().0
+        && !unchecked::is_pre_restore(read, cursor.revision)?)
+    .then_some(cursor))
 }
 
 /// Lists the subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation. The
@@ -194,9 +196,9 @@ pub fn record_attempt(
         return Ok(TxDecision::NoWrite(true));
     }
     if cursor.disabled {
-        domain::record_event(
+        unchecked::record_event(
             tx,
-            &domain::unchecked_access(&key.0, caller),
+            &unchecked::unchecked_access(&key.0, caller),
             "receiver.switch_off",
             &key.1,
             serde_json::Value::Null,
@@ -218,7 +220,7 @@ fn notify_administrators(
     let values =
         json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
     for (index, recipient) in (0..=u8::MAX)
-        .zip(woad_enrolment::approver_recipients(realm, &domain::user::active_administrators(tx, &realm.key)?))
+        .zip(woad_enrolment::approver_recipients(realm, &unchecked::user::active_administrators(tx, &realm.key)?))
     {
         random[0] = index;
         let mailing = EmailRequest {

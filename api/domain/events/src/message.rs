@@ -2,8 +2,10 @@
 
 use raft_store_core::{AbortError, AuditChain, Read as _, View};
 use serde_json::{Map, Value, json};
-use woad_identity::keys::KeyCache;
-use woad_identity::{UserId, audit, erasure};
+use woad_identity::UserId;
+use woad_identity::events::audit;
+use woad_identity::lifecycle::erasure;
+use woad_identity::tokens::keys::KeyCache;
 
 use super::delivery::DeliveryTarget;
 use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent, RESTORE_EVENT};

@@ -3,7 +3,7 @@
 use raft_store_core::Timestamp;
 use raft_store_core::audit::StoredEvent;
 use serde_json::{Map, Value, json};
-use woad_identity::audit::AuditEventBody;
+use woad_identity::events::audit::AuditEventBody;
 
 /// The event details that are published.
 const PUBLISHED_DETAILS: [&str; 12] = [
@@ -58,7 +58,8 @@ pub struct DeliveryMessage {
 
 impl PublishedEvent {
     pub(super) fn from_stored(event: &StoredEvent) -> Self {
-        let (position, timestamp, id) = (event.number, event.stamp, format!("evt_{}_{}", event.index.0, event.number));
+        let (position, timestamp, id) =
+            (event.number, event.timestamp, format!("evt_{}_{}", event.index.0, event.number));
         let empty = Self {
             position,
             resume_after: position,

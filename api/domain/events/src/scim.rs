@@ -7,10 +7,10 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_identity::app_role::CatalogueCache;
-use woad_identity::subscription::{ProvisionedUser, ProvisionedUsers, ledger_key};
-use woad_identity::user::Users;
-use woad_identity::{ClientId, UserId, domain, text};
+use woad_identity::events::subscription::{ProvisionedUser, ProvisionedUsers, provisioning_key};
+use woad_identity::users::app_role::CatalogueCache;
+use woad_identity::users::user::Users;
+use woad_identity::{ClientId, UserId, text, unchecked};
 
 use super::delivery::DeliveryTarget;
 use super::published_event::{LOST_EVENT, PublishedEvent};
@@ -110,7 +110,7 @@ fn hash_resource(resource: &Value) -> Vec<u8> {
 
 impl DeliveryTarget {
     fn provisioned_user_key(&self, user: UserId) -> (woad_identity::RealmId, String, UserId) {
-        (self.realm.key.clone(), ledger_key(&self.subscription), user)
+        (self.realm.key.clone(), provisioning_key(&self.subscription), user)
     }
 
     /// Builds a user's SCIM resource. Returns `None` if the user is not selected or is blocked.
@@ -130,12 +130,12 @@ impl DeliveryTarget {
         roles.dedup();
         let is_member = || {
             Ok::<_, AbortError>(
-                domain::group::effective_groups(read, realm, *id)?
+                unchecked::group::effective_groups(read, realm, *id)?
                     .iter()
                     .any(|group| subscription.groups.iter().any(|group_id| *group_id == group.id.0)),
             )
         };
-        if (roles.is_empty() && !is_member()?) || !domain::user::can_act(read, user)? {
+        if (roles.is_empty() && !is_member()?) || !unchecked::user::can_act(read, user)? {
             return Ok(None);
         }
         let name = row.name.clone().unwrap_or_default();
@@ -166,14 +166,14 @@ impl DeliveryTarget {
         let realm = &self.realm.key;
         let client = ClientId::parse(&self.subscription.row.application)
             .ok()
-            .map(|id| domain::client::get(read, realm, &id))
+            .map(|id| unchecked::client::get(read, realm, &id))
             .transpose()?;
         let external_id = client
             .flatten()
-            .map_or(Ok(user_id), |client| domain::client::pairwise_subject(read, &client, user_id))?
+            .map_or(Ok(user_id), |client| unchecked::client::pairwise_subject(read, &client, user_id))?
             .to_string();
         let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(user_id))?.map(|stored| stored.row);
-        let desired = match domain::user::get(read, realm, user_id)? {
+        let desired = match unchecked::user::get(read, realm, user_id)? {
             Some(user) => self
                 .build_resource(read, &user, &external_id)?
                 .map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
@@ -204,7 +204,7 @@ impl DeliveryTarget {
         let realm = &self.realm.key;
         let mut users: Vec<UserId> = if cursor.in_provisioned_users {
             let (prefix, after) = (
-                (realm.clone(), ledger_key(&self.subscription)),
+                (realm.clone(), provisioning_key(&self.subscription)),
                 cursor.after.map(|user| self.provisioned_user_key(user)),
             );
             view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
@@ -212,7 +212,10 @@ impl DeliveryTarget {
                 .map(|sent| sent.key.2)
                 .collect()
         } else {
-            domain::user::list(view, realm, cursor.after, USERS_PER_STEP)?.into_iter().map(|user| user.key.1).collect()
+            unchecked::user::list(view, realm, cursor.after, USERS_PER_STEP)?
+                .into_iter()
+                .map(|user| user.key.1)
+                .collect()
         };
         let next = match users.last() {
             Some(last) if users.len() == USERS_PER_STEP => Some(ReconcileCursor { after: Some(*last), ..cursor }),
@@ -221,7 +224,7 @@ impl DeliveryTarget {
         if cursor.in_provisioned_users {
             // Users that still exist were handled in the first phase.
             let if_deleted =
-                |user: UserId| domain::user::get(view, realm, user).map(|found| found.is_none().then_some(user));
+                |user: UserId| unchecked::user::get(view, realm, user).map(|found| found.is_none().then_some(user));
             users = users.into_iter().filter_map(|user| if_deleted(user).transpose()).collect::<Result<_, _>>()?;
         }
         Ok((users, next))

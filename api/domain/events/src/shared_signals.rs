@@ -3,8 +3,10 @@
 
 use raft_store_core::{AbortError, Read};
 use serde_json::{Value, json};
-use woad_identity::keys::KeyCache;
-use woad_identity::{ClientId, UserId, backchannel, domain, subscription};
+use woad_identity::authentication::backchannel_logout;
+use woad_identity::events::subscription;
+use woad_identity::tokens::keys::KeyCache;
+use woad_identity::{ClientId, UserId, unchecked};
 
 use super::delivery::DeliveryTarget;
 use super::published_event::{DeliveryMessage, PublishedEvent};
@@ -44,7 +46,8 @@ pub(super) fn build_message(
         return Ok(Ok(None));
     };
     let (realm, application) = (&target.realm, &target.subscription.row.application);
-    let client = ClientId::parse(application).ok().map(|id| domain::client::get(read, &realm.key, &id)).transpose()?;
+    let client =
+        ClientId::parse(application).ok().map(|id| unchecked::client::get(read, &realm.key, &id)).transpose()?;
     let Some(client) = client.flatten() else { return Ok(Err("the subscription's application has been deleted")) };
     let initiator = match (event.actor.get("kind").and_then(Value::as_str), event.actor.get("id")) {
         (Some("system"), _) => "system",
@@ -56,10 +59,10 @@ pub(super) fn build_message(
         claims.insert("event_timestamp".to_owned(), event.timestamp.seconds().into());
         claims.insert("initiating_entity".to_owned(), initiator.into());
     }
-    let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": domain::client::pairwise_subject(read, &client, user_id)?.to_string() });
+    let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": unchecked::client::pairwise_subject(read, &client, user_id)?.to_string() });
     let subject = match event.detail(if event.details.contains_key("sid") { "sid" } else { "session" }) {
         session if kind == SESSION_REVOKED && !session.is_empty() => {
-            let session = backchannel::client_sid(read, &client, user_id, session)?;
+            let session = backchannel_logout::client_sid(read, &client, user_id, session)?;
             json!({ "format": "complex", "user": user, "session": { "format": "opaque", "id": session } })
         }
         _ => user,

@@ -8,9 +8,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use url::Url;
 use woad_identity::access::Permission;
-use woad_identity::audit::EventName;
-use woad_identity::subscription::{DeliveryCursor, DeliveryCursors, Subscription, Subscriptions, SubscriptionsOfRealm};
-use woad_identity::{Caller, GroupId, RealmId, domain};
+use woad_identity::events::audit::EventName;
+use woad_identity::events::subscription::{
+    DeliveryCursor, DeliveryCursors, Subscription, Subscriptions, SubscriptionsOfRealm,
+};
+use woad_identity::{Caller, GroupId, RealmId, unchecked};
 use zeroize::Zeroizing;
 
 use woad_authorization::find;
@@ -260,13 +262,13 @@ pub fn set(
     let first = DeliveryCursor { position: head_position(tx, realm)?, ..DeliveryCursor::default() };
     // Retry immediately, because the change may have fixed the failure.
     let cursor = tx.get::<DeliveryCursors>(&subscription_key)?.map_or(Ok(first), |stored| {
-        let off = stored.row.disabled || domain::is_pre_restore(tx, stored.revision)?;
+        let off = stored.row.disabled || unchecked::is_pre_restore(tx, stored.revision)?;
         Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: off, ..stored.row })
     })?;
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     let _ = tx.put::<DeliveryCursors>(subscription_key.clone(), cursor)?;
     let _ = tx.put::<Subscriptions>(subscription_key, row)?;
-    domain::record_event(tx, &write_access, "receiver.set", id, json!({ "kind": fields.kind.name() }))?;
+    unchecked::record_event(tx, &write_access, "receiver.set", id, json!({ "kind": fields.kind.name() }))?;
     Ok(is_generated.then(|| Zeroizing::new(format!("{KEY_PREFIX}{}", BASE64_STANDARD.encode(random)))))
 }
 
@@ -278,7 +280,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Au
         return AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)).into_result();
     }
     tx.delete::<DeliveryCursors>(&subscription_key)?;
-    Ok(domain::record_event(tx, &write_access, "receiver.delete", id, Value::Null)?)
+    Ok(unchecked::record_event(tx, &write_access, "receiver.delete", id, Value::Null)?)
 }
 
 fn load_cursor(tx: &Tx<'_>, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {
@@ -293,7 +295,7 @@ pub fn disable(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> A
     let StoredRecord { key, row, .. } = load_cursor(tx, realm, id)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, DeliveryCursor { disabled: true, ..row })?;
-    Ok(domain::record_event(tx, &write_access, "receiver.switch_off", id, Value::Null)?)
+    Ok(unchecked::record_event(tx, &write_access, "receiver.switch_off", id, Value::Null)?)
 }
 
 /// Options for resuming delivery to a subscription.
@@ -324,7 +326,8 @@ pub fn enable(
             .into_result();
     }
     // After a restore, the SCIM service has a later state of the users than the cluster.
-    let reconciled_ms = if options.reconcile || domain::is_pre_restore(tx, revision)? { 0 } else { row.reconciled_ms };
+    let reconciled_ms =
+        if options.reconcile || unchecked::is_pre_restore(tx, revision)? { 0 } else { row.reconciled_ms };
     let row = DeliveryCursor {
         position,
         disabled: false,
@@ -336,7 +339,7 @@ pub fn enable(
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, row)?;
-    Ok(domain::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
+    Ok(unchecked::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
 }
 
 /// An event subscription and its delivery status. Times are in milliseconds since 1970.
@@ -384,7 +387,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("bookmark"))?;
         let state = match cursor.failures {
             _ if cursor.disabled => "off",
-            _ if domain::is_pre_restore(view, revision)? => "restored",
+            _ if unchecked::is_pre_restore(view, revision)? => "restored",
             0 => "on",
             _ => "failing",
         };
@@ -392,7 +395,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             .groups
             .iter()
             .filter_map(|id| find::id_from_bytes(id))
-            .map(|id| domain::group::full_name(view, realm, GroupId(id)));
+            .map(|id| unchecked::group::full_name(view, realm, GroupId(id)));
         let non_zero = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
         all.push(SubscriptionView {
             id: key.1,

@@ -5,11 +5,15 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_identity::keys::KeyCache;
-use woad_identity::role::Role;
-use woad_identity::role::RoleHolder::{Group, User};
-use woad_identity::schedule::ScheduleCursor;
-use woad_identity::{UserId, erasure, group, outbox, password, user};
+use woad_identity::UserId;
+use woad_identity::authentication::password;
+use woad_identity::events::outbox;
+use woad_identity::events::schedule::ScheduleCursor;
+use woad_identity::lifecycle::erasure;
+use woad_identity::tokens::keys::KeyCache;
+use woad_identity::users::admin_role::Role;
+use woad_identity::users::admin_role::RoleHolder::{Group, User};
+use woad_identity::users::{group, user};
 use woad_test_realm::cheap_password_hash;
 
 use super::scim::{DesiredScimUser, ProvisioningOutcome, ReconcileCursor};
@@ -343,7 +347,7 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
         });
         for holder in [User(BEN), Group(lab)] {
             fixture.run_operation(|tx| {
-                woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root())
+                woad_identity::users::admin_role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root())
             });
             for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
                 fixture.define_role(name, &[]);
@@ -393,7 +397,9 @@ fn a_role_that_was_made_permanent_has_no_expiry_event() {
     for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(fixture.create_group(1, "lab", None))]
     {
         for (user, ends_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
-            fixture.run_operation(|tx| woad_identity::role::grant(tx, &vo(), role, User(user), ends_ms, &root()));
+            fixture.run_operation(|tx| {
+                woad_identity::users::admin_role::grant(tx, &vo(), role, User(user), ends_ms, &root())
+            });
             fixture.run_schedule(ScheduleCursor::default());
         }
     }

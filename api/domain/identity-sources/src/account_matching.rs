@@ -1,8 +1,8 @@
 //! Matches a user from an identity source to a local account. Email addresses are never used for matching.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::user::{LinkedIdentity, Provenance, SourceLink, User, Users};
-use woad_identity::{SourceId, domain};
+use woad_identity::users::user::{LinkedIdentity, Provenance, SourceLink, User, Users};
+use woad_identity::{SourceId, unchecked};
 use woad_settings::identity_source;
 
 use crate::mapping::MappedUser;
@@ -14,7 +14,7 @@ use crate::user_names;
 pub enum NoAccountReason {
     /// The user is unknown, and no account is created for them.
     #[error("has no account in this realm")]
-    Stranger,
+    UnknownUser,
     /// The user is disabled at the source or does not satisfy the admission rule.
     #[error("is disabled at the identity source, or does not satisfy the require setting")]
     Inactive,
@@ -23,7 +23,7 @@ pub enum NoAccountReason {
     NameTaken,
     /// Another user has the email address.
     #[error("another user has this email address: move that account to this identity source, or see equal_addresses")]
-    AddressTaken,
+    EmailTaken,
     /// The user name, email address or upstream account belonged to a user who was erased.
     #[error("was erased")]
     Erased,
@@ -66,7 +66,7 @@ pub(crate) fn match_account(
     mapped_user: &MappedUser,
     account: Option<&LinkedIdentity>,
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
-    let by_identity = |identity| domain::user::find_by_identity(read, &source.realm, identity);
+    let by_identity = |identity| unchecked::user::find_by_identity(read, &source.realm, identity);
     if let Some(found) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
         return Ok(Ok(if found.row.is_from_source(&source.id) {
             AccountMatch::Managed(found)
@@ -98,7 +98,7 @@ fn match_by_name(
     let base_name = user_names::sanitise(&mapped_user.login, &source.id);
     let suffixed_name = SourceId::parse(from).ok().map(|from| user_names::add_suffix(&base_name, &from));
     for name in [base_name].into_iter().chain(suffixed_name) {
-        let Some(found) = domain::user::find_by_name(read, &source.realm, &name)? else { continue };
+        let Some(found) = unchecked::user::find_by_name(read, &source.realm, &name)? else { continue };
         let (is_candidate, login) = match &found.row.managed {
             None => (from == LOCAL, &found.row.user_name),
             Some(managed) if managed.manager == source.id.as_str() => {

@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read as _, Tx};
-use woad_identity::domain::group as lookup;
-use woad_identity::domain::references::resolve_group;
-use woad_identity::group::{self, GroupByName, NewGroup, ROOT};
 use woad_identity::references::parse_group_mapping;
 use woad_identity::text::fold;
-use woad_identity::user::Provenance;
+use woad_identity::unchecked::group as lookup;
+use woad_identity::unchecked::references::resolve_group;
+use woad_identity::users::group::{self, GroupByName, NewGroup, ROOT};
+use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId, RealmId, UserId};
 use woad_settings::identity_source;
 
@@ -154,7 +154,7 @@ pub(crate) fn join_defaults(
     user: UserId,
     actor: &Caller,
 ) -> Result<(), AbortError> {
-    if let Some(organisation) = woad_identity::organisation::find_by_source(tx, &source.realm, &source.id)? {
+    if let Some(organisation) = woad_identity::users::organisation::find_by_source(tx, &source.realm, &source.id)? {
         let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, actor)?;
     }
     for name in source.text(identity_source::DEFAULT_GROUPS).lines() {

@@ -8,17 +8,17 @@
 
 mod account_matching;
 mod admission_rule;
+pub mod attribute_endpoint;
 mod claims;
-pub mod endpoint;
 pub mod federation;
 pub mod groups;
 pub mod lint;
 mod mapping;
+pub mod missing_user;
 mod move_user;
-pub mod presence;
+pub mod oidc_upstream;
 mod preview;
 mod profile;
-pub mod provider;
 pub mod provision;
 pub mod saml_sp;
 pub mod scim_keys;

@@ -8,8 +8,8 @@ use regex::Regex;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::{self, Permission};
-use woad_identity::user::NameParts;
-use woad_identity::{Caller, GroupId, RealmId, domain};
+use woad_identity::users::user::NameParts;
+use woad_identity::{Caller, GroupId, RealmId, unchecked};
 
 /// The number of groups that one call checks.
 const PAGE_SIZE: usize = 500;
@@ -83,14 +83,14 @@ pub fn check_groups(
 }
 
 fn detect_user_name(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, AbortError> {
-    if domain::user::find_by_name(view, realm, name)?.is_some_and(|user| !user.row.service_account) {
+    if unchecked::user::find_by_name(view, realm, name)?.is_some_and(|user| !user.row.service_account) {
         return Ok(Some("an existing user name"));
     }
     let words: Vec<&str> = name.split([' ', '.', '_', '-', ',']).filter(|word| !word.is_empty()).collect();
     for pair in words.windows(2) {
         let [given, family] = pair else { continue };
         let name = NameParts { given: (*given).to_owned(), family: (*family).to_owned(), ..NameParts::default() };
-        if !domain::user::find_by_similar_name(view, realm, &name, 1)?.is_empty() {
+        if !unchecked::user::find_by_similar_name(view, realm, &name, 1)?.is_empty() {
             return Ok(Some("a user's personal name"));
         }
     }

@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use regex::Regex;
-use woad_identity::group::GroupName;
 use woad_identity::references::parse_group_mapping;
 use woad_identity::text::to_single_line;
-use woad_identity::user::{Attribute, SourceLink, UserPatch, limits};
+use woad_identity::users::group::GroupName;
+use woad_identity::users::user::{Attribute, SourceLink, UserPatch, limits};
 use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 
 use crate::admission_rule::{self, AdmissionRule};
+use crate::attribute_endpoint::EndpointResponse;
 use crate::claims::Claims;
-use crate::endpoint::EndpointResponse;
 use crate::groups::GroupPath;
 use crate::lint;
 use crate::profile::{MappableField, MappedProfile};
@@ -100,7 +100,7 @@ enum ValueTransform {
 #[derive(Clone, Debug)]
 struct AttributeMapping {
     name: String,
-    from: String,
+    source_attribute: String,
     transforms: Vec<ValueTransform>,
 }
 
@@ -160,7 +160,11 @@ fn parse_attribute_mapping(
         (_, Some(prefix)) => Ok(ValueTransform::Prefix(prefix.to_owned())),
         _ => Err(invalid_setting(format!("expected lower, upper or prefix:TEXT, but found {word}"))),
     };
-    Ok(AttributeMapping { name: name.to_owned(), from, transforms: parts.map(transform).collect::<Result<_, _>>()? })
+    Ok(AttributeMapping {
+        name: name.to_owned(),
+        source_attribute: from,
+        transforms: parts.map(transform).collect::<Result<_, _>>()?,
+    })
 }
 
 impl UserMapping {
@@ -229,7 +233,7 @@ impl UserMapping {
         ];
         let mut all: BTreeSet<&str> = named.into_iter().flat_map(|setting| self.source.items(setting)).collect();
         all.extend(self.profile.iter().map(|(_, from)| from.as_str()));
-        all.extend(self.attributes.iter().map(|mapping| mapping.from.as_str()));
+        all.extend(self.attributes.iter().map(|mapping| mapping.source_attribute.as_str()));
         all.extend(self.rule.iter().flat_map(AdmissionRule::referenced_names));
         all
     }
@@ -358,7 +362,7 @@ impl AttributeMapping {
             ValueTransform::Upper => value.to_uppercase(),
             ValueTransform::Prefix(prefix) => format!("{prefix}{value}"),
         };
-        let non_empty = claims.get_all(&self.from).unwrap_or_default().iter().map(|value| value.trim());
+        let non_empty = claims.get_all(&self.source_attribute).unwrap_or_default().iter().map(|value| value.trim());
         non_empty
             .filter(|value| !value.is_empty())
             .map(|value| self.transforms.iter().fold(value.to_owned(), apply_transform))

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as domain_user};
-use woad_identity::user::{self, Provenance, SourceLink, Users, limits};
+use woad_identity::unchecked::{self, user as domain_user};
+use woad_identity::users::user::{self, Provenance, SourceLink, Users, limits};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, UserId, text};
 
 use crate::source::{LOCAL, SourceConfig};
@@ -94,7 +94,7 @@ pub(crate) fn reassign_user(
         ..SourceLink::default()
     });
     let Ok(mut moved) = domain_user::set_source_link(tx, user, managed)? else { return Ok(None) };
-    let entrusted = domain::elevated_caller(actor);
+    let entrusted = unchecked::elevated_caller(actor);
     for account in user
         .row
         .linked
@@ -110,6 +110,12 @@ pub(crate) fn reassign_user(
         "from_manager": old.map_or(LOCAL, |old| &old.manager),
         "to_manager": to.map_or(LOCAL, |(source, _)| source.id.as_str()),
     });
-    domain::record_event(tx, &domain::unchecked_access(realm, actor), "user.set_manager", &id.to_string(), changes)?;
+    unchecked::record_event(
+        tx,
+        &unchecked::unchecked_access(realm, actor),
+        "user.set_manager",
+        &id.to_string(),
+        changes,
+    )?;
     Ok(Some(moved))
 }

@@ -6,9 +6,9 @@ use raft_store_core::{AbortError, EvaluatedTx, Read, StoredRecord, Tx, TxDecisio
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::{self, Permission};
-use woad_identity::realm::Realms;
-use woad_identity::user::{LinkedIdentity, UserStatus};
-use woad_identity::{Caller, RealmId, UserId, domain};
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::user::{LinkedIdentity, UserStatus};
+use woad_identity::{Caller, RealmId, UserId, unchecked};
 
 use crate::groups;
 use crate::mapping::{MappedUser, SourceAttributes};
@@ -50,7 +50,7 @@ pub struct MappingPreview {
 }
 
 fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<AccountSnapshot>, AbortError> {
-    let Some(StoredRecord { key, row, .. }) = id.map(|id| domain::user::get(read, realm, id)).transpose()?.flatten()
+    let Some(StoredRecord { key, row, .. }) = id.map(|id| unchecked::user::get(read, realm, id)).transpose()?.flatten()
     else {
         return Ok(None);
     };
@@ -63,7 +63,10 @@ fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Resul
         email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
         active: row.status()? == UserStatus::Active,
         attributes: row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)).collect(),
-        groups: domain::group::effective_groups(read, realm, key.1)?.into_iter().map(|group| group.full_name).collect(),
+        groups: unchecked::group::effective_groups(read, realm, key.1)?
+            .into_iter()
+            .map(|group| group.full_name)
+            .collect(),
         user_name: row.user_name,
     }))
 }
@@ -90,20 +93,21 @@ pub fn preview_mapping(
     }
     let groups = mapped_user.groups.as_ref().map(|_| resolved.as_slice());
     let (new_user_id, read_ms) = (Some(UserId::from_random(seed)), tx.now().0);
-    let update = UpsertRequest { user: mapped_user, groups, account, new_user_id, read_ms, allow_suspend: true };
+    let update =
+        UpsertRequest { user: mapped_user, groups, account, new_user_id, fetched_at_ms: read_ms, allow_suspend: true };
     let upserted = upsert_user(tx, realm, source, &update, caller)?;
     let mut has_more = upserted.has_more;
     while has_more {
         has_more = upsert_user(tx, realm, source, &update, caller)?.has_more;
     }
     notes.extend(upserted.notes);
-    let outcome = match upserted.outcome {
-        AccountChange::Same => "same",
+    let outcome = match upserted.change {
+        AccountChange::Unchanged => "same",
         AccountChange::Changed => "changed",
         AccountChange::Created => "created",
         AccountChange::Moved => "moved",
-        AccountChange::Suspended | AccountChange::Leaves => "suspended",
-        AccountChange::LeftOut(reason) => {
+        AccountChange::Suspended | AccountChange::SuspensionDue => "suspended",
+        AccountChange::Skipped(reason) => {
             notes.push(reason.to_string());
             "left-out"
         }

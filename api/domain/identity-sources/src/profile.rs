@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use woad_identity::user::{Email, EnterpriseAttributes, NameParts, Phone, PostalAddress, User, UserPatch};
+use woad_identity::users::user::{Email, EnterpriseAttributes, NameParts, Phone, PostalAddress, User, UserPatch};
 
 use crate::claims::Claims;
 

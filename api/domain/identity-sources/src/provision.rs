@@ -3,11 +3,13 @@
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as domain_user};
-use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, InvalidGroupError, MembershipError, NewGroup};
-use woad_identity::password::PasswordHash;
-use woad_identity::realm::Realms;
-use woad_identity::user::{
+use woad_identity::authentication::password::PasswordHash;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{self, user as domain_user};
+use woad_identity::users::group::{
+    self, CreateGroupError, GroupPatch, Groups, InvalidGroupError, MembershipError, NewGroup,
+};
+use woad_identity::users::user::{
     self, CreateUserError, NewUser, Provenance, SourceLink, UpdateUserError, User, UserPatch, Users, changed_fields,
 };
 use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
@@ -97,7 +99,7 @@ impl ScimSource {
     }
 
     fn owns_group(&self, read: &impl Read, id: GroupId) -> Result<bool, AbortError> {
-        Ok(domain::group::get(read, &self.source.realm, id)?
+        Ok(unchecked::group::get(read, &self.source.realm, id)?
             .is_some_and(|group| group.row.source == self.source.id.as_str()))
     }
 

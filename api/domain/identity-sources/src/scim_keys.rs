@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{self, ScimKey, ScimKeys, ScimKeysOfSource};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain};
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::users::identity_source::{self, ScimKey, ScimKeys, ScimKeysOfSource};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, unchecked};
 
 use crate::source::SourceConfig;
 
@@ -93,7 +93,7 @@ pub fn add(
     let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.ends_ms });
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScimKeys>((realm.clone(), id.clone(), key.hash()), row)?;
-    domain::record_event(tx, &write_access, "idm.add_key", id.as_str(), changes)?;
+    unchecked::record_event(tx, &write_access, "idm.add_key", id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -116,7 +116,13 @@ pub fn remove(
         return Ok(TxDecision::NoWrite(Err(ScimKeyError::KeyNotFound)));
     };
     tx.delete::<ScimKeys>(&found.key)?;
-    domain::record_event(tx, &write_access, "idm.remove_key", id.as_str(), json!({ "key": format_id(&found.key.2) }))?;
+    unchecked::record_event(
+        tx,
+        &write_access,
+        "idm.remove_key",
+        id.as_str(),
+        json!({ "key": format_id(&found.key.2) }),
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

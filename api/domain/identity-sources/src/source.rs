@@ -5,9 +5,9 @@ use std::fmt;
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, View};
-use woad_identity::identity_source::IdentitySources;
-use woad_identity::user::Users;
-use woad_identity::{Caller, RealmId, SourceId, UserId, domain};
+use woad_identity::users::identity_source::IdentitySources;
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, RealmId, SourceId, UserId, unchecked};
 use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 use zeroize::Zeroizing;
 
@@ -38,7 +38,7 @@ impl fmt::Debug for SourceConfig {
 impl SourceConfig {
     /// Returns this source with the current names of the groups in its settings, which are stored as IDs.
     pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, AbortError> {
-        domain::references::render_source(read, &self.realm, &mut self.values)?;
+        unchecked::references::render_source(read, &self.realm, &mut self.values)?;
         Ok(self)
     }
 
@@ -60,7 +60,7 @@ impl SourceConfig {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn load(read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<Option<Self>, AbortError> {
-        let Some(stored) = woad_identity::identity_source::get(read, realm, id)? else { return Ok(None) };
+        let Some(stored) = woad_identity::users::identity_source::get(read, realm, id)? else { return Ok(None) };
         let mut source = Self::from_stored(&stored)?;
         for (name, sealed) in &stored.row.secrets {
             let plain = read.open::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
@@ -74,7 +74,7 @@ impl SourceConfig {
     /// # Errors
     /// When storage fails.
     pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
-        woad_identity::identity_source::list(read, realm)?.iter().map(Self::from_stored).collect()
+        woad_identity::users::identity_source::list(read, realm)?.iter().map(Self::from_stored).collect()
     }
 
     /// Lists the enabled providers at which users can sign in, without their secrets.
@@ -93,7 +93,7 @@ impl SourceConfig {
     /// # Errors
     /// When storage fails.
     pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
-        Ok(woad_identity::identity_source::get(read, &self.realm, &self.id)?
+        Ok(woad_identity::users::identity_source::get(read, &self.realm, &self.id)?
             .is_some_and(|stored| stored.revision == self.revision))
     }
 
@@ -107,7 +107,7 @@ impl SourceConfig {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-        domain::user::list_by_source(view, &self.realm, &self.id, after, limit)
+        unchecked::user::list_by_source(view, &self.realm, &self.id, after, limit)
     }
 
     /// Returns the user with this ID if they belong to the source.
@@ -115,7 +115,7 @@ impl SourceConfig {
     /// # Errors
     /// When storage fails.
     pub fn find_user(&self, read: &impl Read, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
-        Ok(domain::user::get(read, &self.realm, id)?.filter(|user| user.row.is_from_source(&self.id)))
+        Ok(unchecked::user::get(read, &self.realm, id)?.filter(|user| user.row.is_from_source(&self.id)))
     }
 
     /// Returns whether a setting applies to this kind of source.
@@ -195,6 +195,6 @@ impl SourceConfig {
 
     /// Returns a caller that acts as the identity source during this caller's request.
     pub(crate) fn as_caller(&self, caller: &Caller) -> Caller {
-        domain::source_caller(caller, &self.id)
+        unchecked::source_caller(caller, &self.id)
     }
 }

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, EvaluatedTx, Read, Revision, SealedValue, Tx, TxDecision, View};
 use serde_json::{Map, Value, json};
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
 use woad_identity::references::ReferenceTarget;
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain};
+use woad_identity::users::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, unchecked};
 use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType, SourceSetting};
 use zeroize::Zeroizing;
 
@@ -137,7 +137,7 @@ fn validate_change(
     (realm, id): (&RealmId, &SourceId),
     change: &SourceChange,
 ) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {
-    if read.level() < woad_identity::identity_source::SINCE {
+    if read.level() < woad_identity::users::identity_source::SINCE {
         return Ok(Err(SourceChangeError::UpgradeNotFinalised));
     }
     let (old, all) = (SourceConfig::load(read, realm, id)?, SourceConfig::list(read, realm)?);
@@ -160,7 +160,7 @@ fn validate_change(
         Some(old) => validate_against_stored(view, old, &new, change)?,
         // Otherwise the source's users would join an existing group that was created for another purpose.
         None if !change.values.contains_key(identity_source::GROUP_PARENT.name) => {
-            domain::group::find_by_full_name(read, realm, id.as_str())?.map(|_| {
+            unchecked::group::find_by_full_name(read, realm, id.as_str())?.map(|_| {
                 InvalidSettingError::new(
                     identity_source::GROUP_PARENT,
                     format!("a group named {id} already exists: specify it here to use it, or specify another group"),
@@ -271,9 +271,9 @@ pub fn save(
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     if old.is_none() {
-        domain::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
+        unchecked::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
     }
-    domain::references::bind_source(tx, realm, &mut new.values)?;
+    unchecked::references::bind_source(tx, realm, &mut new.values)?;
     let mut secrets = BTreeMap::new();
     for (name, secret) in &new.secrets {
         let SealedValue(sealed) = tx.seal::<IdentitySources>(&key, secret.as_bytes())?;
@@ -296,7 +296,13 @@ pub fn save(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<IdentitySources>(key, row)?;
     let event = if old.is_some() { "idm.update" } else { "idm.create" };
-    domain::record_event(tx, &write_access, event, id.as_str(), json!({ "kind": new.kind.name(), "values": changes }))?;
+    unchecked::record_event(
+        tx,
+        &write_access,
+        event,
+        id.as_str(),
+        json!({ "kind": new.kind.name(), "values": changes }),
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -329,11 +335,11 @@ fn diff_settings(old: Option<&SourceConfig>, new: &SourceConfig) -> Map<String, 
 /// Inner error: see [`SourceChangeError`]; nothing is written in that case.
 pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), caller: &Caller) -> TxResult<(), SourceChangeError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    if woad_identity::identity_source::get(tx, realm, id)?.is_none() {
+    if woad_identity::users::identity_source::get(tx, realm, id)?.is_none() {
         return Ok(TxDecision::NoWrite(Err(SourceChangeError::NotFound)));
     }
     // This read is not guarded. A user who is created concurrently gets no session until an administrator moves them.
-    if !domain::user::list_by_source(EvaluatedTx::new(tx).before(), realm, id, None, 1)?.is_empty() {
+    if !unchecked::user::list_by_source(EvaluatedTx::new(tx).before(), realm, id, None, 1)?.is_empty() {
         return Ok(TxDecision::NoWrite(Err(SourceChangeError::HasUsers)));
     }
     let key = (realm.clone(), id.clone());
@@ -342,7 +348,7 @@ pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), caller: &Call
     }
     tx.delete::<SyncStates>(&key)?;
     tx.delete::<IdentitySources>(&key)?;
-    domain::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
-    domain::record_event(tx, &write_access, "idm.delete", id.as_str(), Value::Null)?;
+    unchecked::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
+    unchecked::record_event(tx, &write_access, "idm.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

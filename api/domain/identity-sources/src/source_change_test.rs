@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use serde_json::json;
-use woad_identity::{Caller, realm};
+use woad_identity::Caller;
+use woad_identity::realms::realm;
 use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType};
 
 use crate::testing::{Fixture, LDAP_SETTINGS, OIDC_SETTINGS, source_id, vo};

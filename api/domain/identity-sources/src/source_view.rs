@@ -6,14 +6,15 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{IdentitySources, SyncState};
-use woad_identity::realm::Realms;
-use woad_identity::{Caller, SourceId, discovery};
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::discovery;
+use woad_identity::users::identity_source::{IdentitySources, SyncState};
+use woad_identity::{Caller, SourceId};
 use woad_settings::identity_source::{self, SETTINGS, SettingType, SourceKind};
 
 use crate::source::SourceConfig;
 use crate::warnings::{SourceWarning, list_warnings};
-use crate::{provider, saml_sp, scim_keys, sync_runs};
+use crate::{oidc_upstream, saml_sp, scim_keys, sync_runs};
 
 /// A key for the source's SCIM endpoint. Times are in ms; zero means never.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -85,7 +86,7 @@ fn build_view(
         enabled: source.is_on(identity_source::ENABLED),
         settings: settings.map(|setting| (setting.name, source.text(setting).to_owned())).collect(),
         secrets: stored.row.secrets.keys().cloned().collect(),
-        redirect_uri: source.kind.is_provider().then(|| provider::redirect_uri(&realm.row, &source)),
+        redirect_uri: source.kind.is_provider().then(|| oidc_upstream::redirect_uri(&realm.row, &source)),
         metadata_url: (source.kind == SourceKind::Saml).then(|| saml_sp::metadata_url(&realm.row, &source)),
         scim_url: source.is_on(identity_source::SCIM).then(scim_url),
         keys: keys.collect(),
@@ -107,7 +108,7 @@ pub fn find_source_view(
     caller: &Caller,
 ) -> Result<Option<SourceView>, AbortError> {
     access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
-    woad_identity::identity_source::get(read, &realm.key, id)?
+    woad_identity::users::identity_source::get(read, &realm.key, id)?
         .map(|stored| build_view(read, realm, &stored))
         .transpose()
 }
@@ -122,7 +123,7 @@ pub fn list_source_views(
     caller: &Caller,
 ) -> Result<Vec<SourceView>, AbortError> {
     access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
-    woad_identity::identity_source::list(read, &realm.key)?
+    woad_identity::users::identity_source::list(read, &realm.key)?
         .iter()
         .map(|stored| build_view(read, realm, stored))
         .collect()

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{SyncReport, SyncState, SyncStates};
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain, text};
+use woad_identity::users::identity_source::{SyncReport, SyncState, SyncStates};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, text, unchecked};
 use woad_settings::identity_source::{self, SourceKind};
 
 use crate::source::SourceConfig;
@@ -160,7 +160,13 @@ pub fn request_sync(
         SyncState { asked: requested, dry_run_asked: dry_run, agreed: approved_suspensions, ..state },
     )?;
     if approved_suspensions != 0 && !dry_run {
-        domain::record_event(tx, &write_access, "idm.agree", id.as_str(), json!({ "people": approved_suspensions }))?;
+        unchecked::record_event(
+            tx,
+            &write_access,
+            "idm.agree",
+            id.as_str(),
+            json!({ "people": approved_suspensions }),
+        )?;
     }
     Ok(TxDecision::Commit(Ok(requested)))
 }
@@ -216,9 +222,9 @@ pub fn finish(
             "failed": has_failed(&report),
         });
         let actor = source.as_caller(caller);
-        domain::record_event(
+        unchecked::record_event(
             tx,
-            &domain::unchecked_access(&source.realm, &actor),
+            &unchecked::unchecked_access(&source.realm, &actor),
             "idm.sync",
             source.id.as_str(),
             changes,

@@ -4,8 +4,9 @@ use std::ops::Deref;
 
 use raft_store_core::{Read as _, TxDecision};
 use serde_json::Value;
-use woad_identity::user::User;
-use woad_identity::{Caller, SourceId, UserId, realm};
+use woad_identity::realms::realm;
+use woad_identity::users::user::User;
+use woad_identity::{Caller, SourceId, UserId};
 use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::vo;
 use zeroize::Zeroizing;
@@ -83,7 +84,14 @@ impl Fixture {
         }
         let (groups, new_user_id) =
             (user.groups.as_ref().map(|_| resolved.as_slice()), Some(UserId::from_random(seed)));
-        let update = UpsertRequest { user: &user, groups, account: None, new_user_id, read_ms, allow_suspend: true };
+        let update = UpsertRequest {
+            user: &user,
+            groups,
+            account: None,
+            new_user_id,
+            fetched_at_ms: read_ms,
+            allow_suspend: true,
+        };
         let step = || {
             self.commit_if_written(|tx| upsert_user(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller))
         };

@@ -1,10 +1,10 @@
 //! Writes an identity source's data for a user to their account. Only differences are written.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
-use woad_identity::domain::user as domain_user;
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
-use woad_identity::user::{
+use woad_identity::unchecked::user as domain_user;
+use woad_identity::users::user::{
     self, CreateUserError, Email, LinkedIdentity, NewUser, Provenance, SourceLink, User, UserPatch, UserStatus, Users,
 };
 use woad_identity::{Caller, UserId};
@@ -13,8 +13,8 @@ use woad_settings::identity_source;
 use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
 use crate::groups::{self, ResolvedGroup};
 use crate::mapping::MappedUser;
+use crate::missing_user::set_missing;
 use crate::move_user::reassign_user;
-use crate::presence::set_missing;
 use crate::profile::MappableField;
 use crate::source::SourceConfig;
 use crate::user_names;
@@ -33,7 +33,7 @@ pub struct UpsertRequest<'a> {
     /// The ID for a new account if the user has none, or `None` to create no account.
     pub new_user_id: Option<UserId>,
     /// When the source was queried, in cluster time in ms.
-    pub read_ms: u64,
+    pub fetched_at_ms: u64,
     /// Whether an inactive user is suspended immediately.
     pub allow_suspend: bool,
 }
@@ -42,7 +42,7 @@ pub struct UpsertRequest<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AccountChange {
     /// Nothing changed.
-    Same,
+    Unchanged,
     /// The account was updated.
     Changed,
     /// The account was created.
@@ -52,16 +52,16 @@ pub enum AccountChange {
     /// The user was suspended.
     Suspended,
     /// The user is due to be suspended, but has not been yet.
-    Leaves,
+    SuspensionDue,
     /// The user has no account.
-    LeftOut(NoAccountReason),
+    Skipped(NoAccountReason),
 }
 
 /// The result of [`upsert_user()`].
 #[derive(Clone, Debug)]
 pub struct UpsertOutcome {
     /// The effect on the user's account.
-    pub outcome: AccountChange,
+    pub change: AccountChange,
     /// The ID of the user's account.
     pub user: Option<UserId>,
     /// Notes on values that could not be imported unchanged.
@@ -72,7 +72,7 @@ pub struct UpsertOutcome {
 
 impl UpsertOutcome {
     const fn new(outcome: AccountChange, user: Option<UserId>) -> Self {
-        Self { outcome, user, notes: Vec::new(), has_more: false }
+        Self { change: outcome, user, notes: Vec::new(), has_more: false }
     }
 }
 
@@ -89,12 +89,12 @@ pub fn upsert_user(
     caller: &Caller,
 ) -> Result<UpsertOutcome, AbortError> {
     let actor = source.as_caller(caller);
-    let skipped = |reason| Ok(UpsertOutcome::new(AccountChange::LeftOut(reason), None));
+    let skipped = |reason| Ok(UpsertOutcome::new(AccountChange::Skipped(reason), None));
     let mut notes = Vec::new();
     let (user, outcome) = match match_account(tx, source, update.user, update.account)? {
         Err(reason) => return skipped(reason),
-        Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Same, Some(user.key.1))),
-        Ok(AccountMatch::Managed(user)) => (user, AccountChange::Same),
+        Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Unchanged, Some(user.key.1))),
+        Ok(AccountMatch::Managed(user)) => (user, AccountChange::Unchanged),
         Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => {
             return skipped(NoAccountReason::Inactive);
         }
@@ -112,19 +112,19 @@ pub fn upsert_user(
     // A synchronisation does not query the endpoint, and therefore brings no groups where there is one.
     let is_found = !source.has_endpoint() || update.groups.is_some();
     let user = if is_found && update.user.active {
-        set_missing(tx, source, user, false, update.read_ms, caller)?
+        set_missing(tx, source, user, false, update.fetched_at_ms, caller)?
     } else {
         user
     };
     let (id, managed) = (user.key.1, user.row.managed.as_deref().cloned().unwrap_or_default());
-    if update.read_ms < managed.read_ms {
+    if update.fetched_at_ms < managed.read_ms {
         return Ok(UpsertOutcome::new(outcome, Some(id)));
     }
     if !update.user.active {
         let outcome = match (managed.suspended, update.allow_suspend) {
-            (true, _) => AccountChange::Same,
-            (false, false) => AccountChange::Leaves,
-            (false, true) => suspend_user(tx, source, (id, update.read_ms), &mut notes, caller)?,
+            (true, _) => AccountChange::Unchanged,
+            (false, false) => AccountChange::SuspensionDue,
+            (false, true) => suspend_user(tx, source, (id, update.fetched_at_ms), &mut notes, caller)?,
         };
         return Ok(UpsertOutcome { notes, ..UpsertOutcome::new(outcome, Some(id)) });
     }
@@ -134,8 +134,8 @@ pub fn upsert_user(
         notes.push(error.to_string());
     }
     let (changed, has_more) = sync_user(tx, realm, source, (&user, managed), update, &mut notes, &actor)?;
-    let outcome = if changed && outcome == AccountChange::Same { AccountChange::Changed } else { outcome };
-    Ok(UpsertOutcome { outcome, user: Some(id), notes, has_more })
+    let outcome = if changed && outcome == AccountChange::Unchanged { AccountChange::Changed } else { outcome };
+    Ok(UpsertOutcome { change: outcome, user: Some(id), notes, has_more })
 }
 
 /// Creates the user record. Apart from the default groups, memberships are added afterwards.
@@ -146,7 +146,7 @@ fn create_user(
     update: &UpsertRequest<'_>,
     actor: &Caller,
 ) -> Result<Result<StoredRecord<Users>, NoAccountReason>, AbortError> {
-    let Some(id) = update.new_user_id else { return Ok(Err(NoAccountReason::Stranger)) };
+    let Some(id) = update.new_user_id else { return Ok(Err(NoAccountReason::UnknownUser)) };
     if update.account.map(|account| domain_user::is_identity_of_erased_user(tx, &realm.key, account)).transpose()?
         == Some(true)
     {
@@ -155,7 +155,7 @@ fn create_user(
     let email = update.user.verified_email();
     let is_taken = email.map(|email| is_email_taken(tx, realm, source, email, id)).transpose()? == Some(true);
     if is_taken && source.text(identity_source::EQUAL_ADDRESSES) == "refuse" {
-        return Ok(Err(NoAccountReason::AddressTaken));
+        return Ok(Err(NoAccountReason::EmailTaken));
     }
     let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else {
         return Ok(Err(NoAccountReason::NameTaken));
@@ -169,7 +169,7 @@ fn create_user(
             Ok(created) => created,
             Err(CreateUserError::Erased) => return Ok(Err(NoAccountReason::Erased)),
             Err(CreateUserError::NameTaken) => return Ok(Err(NoAccountReason::NameTaken)),
-            Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::AddressTaken)),
+            Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::EmailTaken)),
             Err(_) => return Ok(Err(NoAccountReason::Invalid)),
         };
     (managed.manager, managed.external_id) = (source.id.to_string(), update.user.external_id.clone());
@@ -278,7 +278,7 @@ fn sync_user(
         }
         if managed.suspended {
             let _ = user::set_status(tx, &realm.key, id, true, actor)?;
-            (managed.suspended, managed.suspended_here) = (false, false);
+            (managed.suspended, managed.suspended_locally) = (false, false);
         }
     }
     if let Err(error) = user::update(tx, realm, id, &fields, None, UPSTREAM, actor)?.into_inner() {
@@ -302,7 +302,7 @@ fn sync_user(
     let now = domain_user::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("person"))?;
     let changed = memberships.changed || now.row != user.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
-        managed.read_ms = update.read_ms;
+        managed.read_ms = update.fetched_at_ms;
         // Cannot fail with `DuplicateKeyError`: the ID was looked up above.
         let _ = domain_user::set_source_link(tx, &now, Some(managed))?;
     }
@@ -323,7 +323,7 @@ pub fn suspend_user(
 ) -> Result<AccountChange, AbortError> {
     let is_due = |managed: &SourceLink| !managed.suspended && managed.read_ms <= read_ms;
     if !source.find_user(tx, id)?.is_some_and(|user| user.row.managed.as_deref().is_some_and(is_due)) {
-        return Ok(AccountChange::Same);
+        return Ok(AccountChange::Unchanged);
     }
     match user::set_status(tx, &source.realm, id, false, &source.as_caller(caller))?.into_inner() {
         Ok(user) if user.row.status()? == UserStatus::Suspended => {
@@ -331,10 +331,10 @@ pub fn suspend_user(
             let _ = domain_user::set_source_link(tx, &user, managed)?;
             Ok(AccountChange::Suspended)
         }
-        Ok(_) => Ok(AccountChange::Same),
+        Ok(_) => Ok(AccountChange::Unchanged),
         Err(error) => {
             notes.push(format!("{id} was not suspended: {error}"));
-            Ok(AccountChange::Same)
+            Ok(AccountChange::Unchanged)
         }
     }
 }

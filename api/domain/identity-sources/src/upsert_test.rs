@@ -3,11 +3,13 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use woad_identity::client::{NewClient, registration};
-use woad_identity::group::{self, MembershipError, NewGroup};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::user::{self, Attribute, Authority, Provenance, UserPatch, UserStatus};
-use woad_identity::{Caller, GroupId, UserId, realm, session};
+use woad_identity::authentication::session;
+use woad_identity::clients::client::{NewClient, registration};
+use woad_identity::realms::realm;
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::group::{self, MembershipError, NewGroup};
+use woad_identity::users::user::{self, Attribute, Authority, Provenance, UserPatch, UserStatus};
+use woad_identity::{Caller, GroupId, UserId};
 use woad_test_realm::{ANNA, NOW_MS};
 
 use crate::testing::{Fixture, LDAP_SETTINGS, source_id, vo};
@@ -44,14 +46,14 @@ fn account_is_created_once_and_a_repeated_upsert_writes_nothing() {
     let attributes = mira_attributes(&json!({"groups": ["atlas", "R&D (Zürich), a/b"]}));
     let upserted = fixture.upsert(&attributes);
     let user = upserted.user.unwrap();
-    assert_eq!((upserted.outcome, upserted.notes), (AccountChange::Created, vec![]));
+    assert_eq!((upserted.change, upserted.notes), (AccountChange::Created, vec![]));
     let row = fixture.row(user);
     assert_eq!((row.user_name.as_str(), row.attributes[0].value.as_str()), ("mira", "d-ep,d-it"));
     assert!(row.emails[0].verified && row.emails[0].provenance == Provenance::IdentitySource.to_stored());
     assert_eq!(fixture.groups(user), ["staff", "staff/R&D (Zürich), a-b", "staff/atlas"]);
     let revision = fixture.revision();
     fixture.advance_time(Duration::from_secs(3600));
-    assert_eq!((fixture.upsert(&attributes).outcome, fixture.revision()), (AccountChange::Same, revision));
+    assert_eq!((fixture.upsert(&attributes).change, fixture.revision()), (AccountChange::Unchanged, revision));
 }
 
 #[test]
@@ -83,7 +85,7 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
     assert_eq!(left, Err(MembershipError::ManagedBySource));
 
     assert_eq!(
-        fixture.upsert(&mira_attributes(&json!({"groups": [], "ou": [], "mail": null}))).outcome,
+        fixture.upsert(&mira_attributes(&json!({"groups": [], "ou": [], "mail": null}))).change,
         AccountChange::Changed
     );
     assert_eq!(fixture.groups(user), ["shifts", "staff", "staff/helpers"]);
@@ -121,10 +123,10 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let is_active = || fixture.row(user).status().unwrap() == UserStatus::Active;
     let (gone, back) =
         (|| fixture.upsert(&mira_attributes(&json!({"disabled": 1}))), || fixture.upsert(&mira_attributes(&json!({}))));
-    assert_eq!((gone().outcome, is_active()), (AccountChange::Suspended, false));
+    assert_eq!((gone().change, is_active()), (AccountChange::Suspended, false));
     let restored = fixture.memory.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
     assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));
-    assert_eq!((back().outcome, is_active()), (AccountChange::Changed, true));
+    assert_eq!((back().change, is_active()), (AccountChange::Changed, true));
     for here_first in [true, false] {
         if here_first {
             fixture.set_user_active(user, false);
@@ -146,7 +148,7 @@ fn user_with_a_new_name_and_email_keeps_their_account() {
     let upserted = fixture.upsert(&mira_attributes(
         &json!({"uid": "mira lang", "sn": "Lang", "mail": "ml@lab.org", "groups": ["atlas"]}),
     ));
-    assert_eq!((upserted.outcome, upserted.user), (AccountChange::Changed, user));
+    assert_eq!((upserted.change, upserted.user), (AccountChange::Changed, user));
     let row = fixture.row(user.unwrap());
     assert_eq!(
         (row.user_name.as_str(), row.emails.len(), row.emails[0].value.as_str()),
@@ -159,14 +161,14 @@ fn name_and_email_conflicts_follow_the_settings() {
     let fixture = Fixture::new();
     fixture.insert_anna();
     let anna = |id: &str, email: &str| fixture.upsert(&json!({"entryUUID": id, "uid": "Anna", "mail": email}));
-    assert_eq!(anna("1", "ANNA@example.org").outcome, AccountChange::LeftOut(NoAccountReason::AddressTaken));
+    assert_eq!(anna("1", "ANNA@example.org").change, AccountChange::Skipped(NoAccountReason::EmailTaken));
     fixture.set(&[("equal_addresses", "omit")]);
     let upserted = anna("1", "anna@example.org");
     let row = fixture.row(upserted.user.unwrap());
     assert_eq!((row.user_name.as_str(), row.emails.len(), upserted.notes.len()), ("Anna@staff", 0, 1));
-    assert_eq!(anna("2", "other@lab.org").outcome, AccountChange::LeftOut(NoAccountReason::NameTaken));
+    assert_eq!(anna("2", "other@lab.org").change, AccountChange::Skipped(NoAccountReason::NameTaken));
     fixture.set(&[("equal_names", "refuse")]);
-    assert_eq!(anna("1", "anna@example.org").outcome, AccountChange::Same);
+    assert_eq!(anna("1", "anna@example.org").change, AccountChange::Unchanged);
     assert_eq!(fixture.row(ANNA).managed, None);
 }
 
@@ -208,10 +210,10 @@ fn users_move_by_exact_name_and_keep_their_id() {
     fixture.set(&[("move_from", "local")]);
     let of = |name: &str| json!({"entryUUID": format!("id-{name}"), "uid": name, "groups": ["atlas"]});
     let anna = fixture.upsert(&of("anna"));
-    assert_eq!((anna.outcome, anna.user), (AccountChange::Moved, Some(ANNA)));
+    assert_eq!((anna.change, anna.user), (AccountChange::Moved, Some(ANNA)));
     assert!(!fixture.read_as_system(|seen| seen.has_password(ANNA)));
-    assert_eq!(fixture.upsert(&of("bert")).outcome, AccountChange::LeftOut(NoAccountReason::Ambiguous));
-    assert_eq!(fixture.upsert(&of("root")).outcome, AccountChange::LeftOut(NoAccountReason::HasRole));
+    assert_eq!(fixture.upsert(&of("bert")).change, AccountChange::Skipped(NoAccountReason::Ambiguous));
+    assert_eq!(fixture.upsert(&of("root")).change, AccountChange::Skipped(NoAccountReason::HasRole));
     fixture.run_operation(|tx| move_user(tx, &vo(), root, Some((&source_id("staff"), "id-root")), &Caller::system()));
     assert_eq!(fixture.upsert(&of("root")).user, Some(root));
 
@@ -229,7 +231,7 @@ fn users_move_by_exact_name_and_keep_their_id() {
 fn rename_group(fixture: &Fixture, name: &str, leaf: &str) -> Result<(), String> {
     let patch = group::GroupPatch { name: Some(leaf.into()), ..group::GroupPatch::default() };
     let renamed = fixture.memory.run(|tx| {
-        let id = woad_identity::domain::group::find_by_full_name(tx, &vo(), name)?.unwrap().key.1;
+        let id = woad_identity::unchecked::group::find_by_full_name(tx, &vo(), name)?.unwrap().key.1;
         group::update(tx, &vo(), id, &patch, None, &Caller::system())
     });
     renamed.unwrap().map(drop).map_err(|error| error.to_string())
@@ -260,9 +262,9 @@ fn an_unresolved_mapping_neither_removes_its_group_nor_keeps_others() {
     sign_in(&["it", "root", "ops"]);
     // As after a rename under release 0.3.
     fixture.commit(|tx| {
-        let mut source = woad_identity::identity_source::list(tx, &vo()).unwrap().remove(0);
+        let mut source = woad_identity::users::identity_source::list(tx, &vo()).unwrap().remove(0);
         source.row.settings.insert("group_map".into(), "it=former\nroot=admins".into());
-        tx.put::<woad_identity::identity_source::IdentitySources>(source.key, source.row).unwrap().unwrap();
+        tx.put::<woad_identity::users::identity_source::IdentitySources>(source.key, source.row).unwrap().unwrap();
     });
     assert_eq!(sign_in(&["it"]), ["cms"]);
     assert!(sign_in(&[]).is_empty());
@@ -282,8 +284,8 @@ fn the_owner_of_an_administrative_client_does_not_move_by_name() {
     fixture.run_operation(|tx| registration::add_owner(tx, &vo(), &new.id, ANNA, &Caller::system()));
     fixture.set(&[("move_from", "local")]);
     assert_eq!(
-        fixture.upsert(&json!({"entryUUID": "e1", "uid": "anna"})).outcome,
-        AccountChange::LeftOut(NoAccountReason::HasRole)
+        fixture.upsert(&json!({"entryUUID": "e1", "uid": "anna"})).change,
+        AccountChange::Skipped(NoAccountReason::HasRole)
     );
 }
 
@@ -292,7 +294,7 @@ fn the_name_of_a_parent_group_that_the_source_has_not_created_yet_is_reserved() 
     let fixture = Fixture::new();
     fixture.insert_anna();
     fixture.run_operation(|tx| {
-        role::grant(tx, &vo(), Role::UserAdministrator, RoleHolder::User(ANNA), None, &Caller::system())
+        admin_role::grant(tx, &vo(), Role::UserAdministrator, RoleHolder::User(ANNA), None, &Caller::system())
     });
     let hash = fixture.sign_in_user("anna").hash();
     let anna = Caller::session(

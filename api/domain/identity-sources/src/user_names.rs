@@ -2,8 +2,8 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read};
-use woad_identity::user::UserName;
-use woad_identity::{SourceId, UserId, domain};
+use woad_identity::users::user::UserName;
+use woad_identity::{SourceId, UserId, unchecked};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -40,10 +40,10 @@ pub(crate) fn find_available(
         (source.text(identity_source::EQUAL_NAMES) == "suffix").then(|| add_suffix(&base_name, &source.id));
     for name in [base_name].into_iter().chain(suffixed_name) {
         let mut holders =
-            if name.contains('@') { domain::user::find_by_email(read, &source.realm, &name)? } else { Vec::new() };
-        holders.extend(domain::user::find_by_name(read, &source.realm, &name)?);
+            if name.contains('@') { unchecked::user::find_by_email(read, &source.realm, &name)? } else { Vec::new() };
+        holders.extend(unchecked::user::find_by_name(read, &source.realm, &name)?);
         if let Ok(id) = UserId::parse(&name) {
-            holders.extend(domain::user::get(read, &source.realm, id)?);
+            holders.extend(unchecked::user::get(read, &source.realm, id)?);
         }
         if holders.iter().all(|holder| Some(holder.key.1) == own_id) {
             return Ok(Some(name));

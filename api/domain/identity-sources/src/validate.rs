@@ -4,18 +4,18 @@ use raft_store_core::{AbortError, Read};
 use time::Date;
 use time::macros::format_description;
 use url::Url;
-use woad_identity::client::{AssertionAlg, AuthMethod};
-use woad_identity::group::GroupName;
-use woad_identity::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnchor};
+use woad_identity::clients::client::{AssertionAlg, AuthMethod};
+use woad_identity::protocols::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnchor};
 use woad_identity::references::parse_group_mapping;
-use woad_identity::{SourceId, domain, text};
+use woad_identity::users::group::GroupName;
+use woad_identity::{SourceId, text, unchecked};
 use woad_settings::identity_source::{self, SettingType, SourceKind, SourceSetting};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
 use crate::federation::entity_configuration;
 use crate::mapping::UserMapping;
-use crate::provider::TENANT_PLACEHOLDER;
+use crate::oidc_upstream::TENANT_PLACEHOLDER;
 use crate::source::{LOCAL, SourceConfig};
 
 /// The maximum size of a value in bytes: enough for a certificate chain or a few hundred lines.
@@ -290,7 +290,8 @@ fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<
             return Err(InvalidSettingError::new(identity_source::SCOPES, "must include openid"));
         }
         require_settings(source, &[identity_source::ALGORITHMS])?;
-        let is_public = |name| AssertionAlg::by_name(name).is_some_and(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
+        let is_public =
+            |name| AssertionAlg::from_name(name).is_some_and(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
         if !source.items(identity_source::ALGORITHMS).all(is_public) {
             return Err(InvalidSettingError::new(
                 identity_source::ALGORITHMS,
@@ -340,7 +341,7 @@ pub(crate) fn find_missing_group(
             } else {
                 line
             };
-            if domain::references::resolve_group(read, &source.realm, name)?.is_none() {
+            if unchecked::references::resolve_group(read, &source.realm, name)?.is_none() {
                 return Ok(Some(InvalidSettingError::new(setting, format!("there is no group {name}"))));
             }
         }

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::identity_source::MetadataFeed;
+use woad_identity::users::identity_source::MetadataFeed;
 use woad_settings::identity_source::{self, SourceKind};
 
 use crate::saml_sp::idps;

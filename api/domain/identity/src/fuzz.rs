@@ -2,13 +2,13 @@
 
 use zeroize::Zeroizing;
 
-use crate::authorize::find_registered_uri;
 use crate::ids::Kid;
-use crate::keys::{GeneratedKey, SigningAlg};
-use crate::policy::scope_matches;
-use crate::scope::Scope;
+use crate::protocols::oauth::authorize::find_registered_uri;
+use crate::tokens::keys::{GeneratedKey, SigningAlg};
+use crate::tokens::scope::Scope;
+use crate::tokens::scope_policy::scope_matches;
 
-pub use crate::policy::{MatchingPolicy, PolicyRule};
+pub use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 
 /// Returns the registered redirect URI that `sent` matches.
 #[must_use]

@@ -10,17 +10,17 @@ use prost::Message;
 use raft_store_core::ClusterLevel;
 use serde_json::json;
 
-use crate::client::{Client, ClientPatch};
-use crate::discovery;
-use crate::keys::SigningKey;
-use crate::policy::ScopePolicy;
-use crate::realm::secrets::RealmSecret;
-use crate::realm::{Issuer, Realm};
-use crate::realm_scope;
+use crate::clients::client::{Client, ClientPatch};
+use crate::realms::realm::secrets::RealmSecret;
+use crate::realms::realm::{Issuer, Realm};
 use crate::testing::{START, TestRealm, new_realm, vo};
-use crate::token::JwtProfile;
-use crate::token::revoked::RevokedToken;
-use crate::token::testing::TokenFixture;
+use crate::tokens::discovery;
+use crate::tokens::keys::SigningKey;
+use crate::tokens::realm_scope;
+use crate::tokens::scope_policy::ScopePolicy;
+use crate::tokens::token::JwtProfile;
+use crate::tokens::token::revoked_token::RevokedToken;
+use crate::tokens::token::testing::TokenFixture;
 
 /// Compares `actual` with `golden/<name>`. `WOAD_GOLDEN=write` rewrites the file.
 pub(crate) fn compare(name: &str, actual: &str) {
@@ -162,7 +162,7 @@ fn bytes_of_each_record() {
         ("signing key", key.encode_to_vec()),
         ("client", Client { has_role_audiences: false, ..full_client() }.encode_to_vec()),
         ("revoked token", revoked.encode_to_vec()),
-        ("ended grant", crate::token::RevokedGrant { expires_ms: 1 }.encode_to_vec()),
+        ("ended grant", crate::tokens::token::RevokedGrant { expires_ms: 1 }.encode_to_vec()),
         ("scope policy", policy.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
@@ -171,6 +171,6 @@ fn bytes_of_each_record() {
 
 #[test]
 fn the_client_object_shows_every_field_but_secrets() {
-    let object = crate::client::to_object(&crate::testing::id("whole"), &full_client()).unwrap();
+    let object = crate::clients::client::to_object(&crate::testing::id("whole"), &full_client()).unwrap();
     compare("client-object.json", &format!("{}\n", serde_json::to_string_pretty(&object).unwrap()));
 }

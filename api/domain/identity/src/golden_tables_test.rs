@@ -4,17 +4,22 @@ use std::fmt::Write as _;
 
 use raft_store_core::{Key as _, Row as _, Table};
 
-use crate::app_role::{self, RoleDefinition, RoleName};
+use crate::authentication::{backchannel_logout, factor, session};
+use crate::clients::{cedar_policies, client};
+use crate::events::schedule::{ScheduledEvents, Transition};
+use crate::events::{outbox, stats, subscription};
 use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
-use crate::opaque::TokenHash;
-use crate::role::{Role, RoleHolder};
-use crate::schedule::{ScheduledEvents, Transition};
+use crate::lifecycle::{import_ledger, invitation};
+use crate::opaque_token::TokenHash;
+use crate::protocols::{openid_federation, saml_idp};
+use crate::realms::applied_config;
+use crate::restore;
 use crate::testing::{id, vo};
-use crate::{
-    applied_config, backchannel, client, factor, import_ledger, invitation, openid_federation, organisation, outbox,
-    policy_set, restore, review, role, saml_idp, session, stats, subscription, token,
-};
+use crate::tokens::token;
+use crate::users::admin_role::{Role, RoleHolder};
+use crate::users::app_role::{self, RoleDefinition, RoleName};
+use crate::users::{access_review, admin_role, organisation};
 
 const USER: UserId = UserId([1; 16]);
 const GROUP: GroupId = GroupId([2; 16]);
@@ -36,15 +41,15 @@ fn text(text: &str) -> String {
 #[test]
 fn tables_of_login_and_lifecycle() {
     let (mut lines, hash) = (String::new(), TokenHash::digest(b"token"));
-    record!(lines, role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
-    record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], kept_until_ms: 2 });
+    record!(lines, admin_role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
+    record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], retain_until_ms: 2 });
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
-        email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token: vec![6],
-        created_revision: 7, message: vec![8], created_ms: 9, link_ends_ms: 10, ends_ms: 11, claimant: vec![12],
+        email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token_hash: vec![6],
+        created_revision: 7, message_id: vec![8], created_ms: 9, link_expires_ms: 10, expires_ms: 11, claimant: vec![12],
         claimed_ms: 13
     });
-    record!(lines, stats::DailyStats, (vo(), 1, 2), { sign_ins: 1, users: vec![2], tokens: 3, kept_until_ms: 4 });
-    record!(lines, factor::PendingAuthenticatorApps, (vo(), USER, hash), { seed: vec![1], expires_ms: 2 });
+    record!(lines, stats::DailyStats, (vo(), 1, 2), { sign_ins: 1, users: vec![2], tokens: 3, retain_until_ms: 4 });
+    record!(lines, factor::PendingAuthenticatorApps, (vo(), USER, hash), { sealed_secret: vec![1], expires_ms: 2 });
     record!(lines, factor::UsedChallenges, (vo(), hash), { expires_ms: 1 });
     let name_id = woad_saml::NameId {
         value: text("v"),
@@ -52,20 +57,20 @@ fn tables_of_login_and_lifecycle() {
         name_qualifier: text("q"),
         sp_name_qualifier: text("s"),
     };
-    let participant = backchannel::SessionParticipant {
+    let participant = backchannel_logout::SessionParticipant {
         pairwise_sid: String::new(),
         sid: text("s"),
         client: text("c"),
-        until_ms: 3,
-        ended: true,
+        expires_at_ms: 3,
+        terminated: true,
         name_id: Some(name_id),
     };
-    record!(lines, backchannel::SessionClients, (vo(), USER), { all: vec![participant] });
-    record!(lines, import_ledger::Imports, (vo(), [3; 16]), { at_ms: 1, id: vec![2], suspended: true });
+    record!(lines, backchannel_logout::SessionClients, (vo(), USER), { entries: vec![participant] });
+    record!(lines, import_ledger::Imports, (vo(), [3; 16]), { imported_at_ms: 1, masked_id: vec![2], suspended: true });
     record!(lines, session::SamlNameIds, (vo(), [3; 32], USER), { expires_ms: 1 });
     record!(lines, client::saml::SamlEntities, (vo(), [3; 32]), { client: text("c") });
-    record!(lines, saml_idp::SamlKeys, vo(), { sealed: vec![1] });
-    record!(lines, openid_federation::FederationKeys, vo(), { sealed: vec![1] });
+    record!(lines, saml_idp::SamlKeys, vo(), { sealed_pem: vec![1] });
+    record!(lines, openid_federation::FederationKeys, vo(), { sealed_key: vec![1] });
     record!(lines, token::ErasedSubjects, (vo(), USER), { expires_ms: 1 });
     compare("tables-sign-in.txt", &lines);
 }
@@ -83,9 +88,9 @@ fn tables_of_authorization() {
     record!(lines, app_role::RoleProposals, (vo(), RoleHolder::Group(GROUP), editor), {
         role_revision: 1, starts_ms: 2, ends_ms: 3, proposed_by: vec![4], expires_ms: 5
     });
-    record!(lines, policy_set::PolicySets, (vo(), id("wiki")), { version: 1 });
-    record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), at_ms: 2, policies: 3, tests: 4, ..Default::default() });
-    record!(lines, policy_set::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
+    record!(lines, cedar_policies::PolicySets, (vo(), id("wiki")), { version: 1 });
+    record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), saved_at_ms: 2, policies: 3, tests: 4, ..Default::default() });
+    record!(lines, cedar_policies::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
     record!(lines, subscription::Subscriptions, (vo(), text("crm")), {
         kind: text("k"), url: text("u"), events: vec![text("e")], application: text("a"), groups: vec![vec![5]], secret: vec![6],
         previous_secret: vec![7], previous_secret_until_ms: 8, created_ms: 9
@@ -97,19 +102,19 @@ fn tables_of_authorization() {
     record!(lines, subscription::ProvisionedUsers, (vo(), text("crm"), USER), {
         remote_id: text("i"), digest: vec![2], active: true, rejection: text("r"), ..Default::default()
     });
-    record!(lines, review::AccessReviews, (vo(), 1), {
+    record!(lines, access_review::AccessReviews, (vo(), 1), {
         name: text("n"), application: text("a"), group: vec![3], revokes_unanswered: true, created_ms: 5, opened_ms: 6,
-        ends_ms: 7, closed_ms: 8, kept_until_ms: 9, ..Default::default()
+        ends_ms: 7, closed_ms: 8, retained_until_ms: 9, ..Default::default()
     });
-    record!(lines, review::ReviewItems, (vo(), 1, RoleHolder::User(USER), text("editor")), {
-        decision: text("a"), decided_by: vec![2], at_ms: 3, kept_until_ms: 4
+    record!(lines, access_review::ReviewItems, (vo(), 1, RoleHolder::User(USER), text("editor")), {
+        decision: text("a"), decided_by: vec![2], decided_at_ms: 3, retained_until_ms: 4
     });
     record!(lines, organisation::Organisations, (vo(), GROUP), {
         name: text("n"), domains: vec![text("d")], source: text("m"), logo: vec![4]
     });
-    record!(lines, stats::ClientStats, (vo(), 1, text("wiki")), { tokens: 1, kept_until_ms: 2 });
+    record!(lines, stats::ClientStats, (vo(), 1, text("wiki")), { tokens: 1, retain_until_ms: 2 });
     record!(lines, applied_config::AppliedItems, (vo(), text("clients"), text("wiki")), {
-        field_digests: named(1), secrets_ms: 2, object: text("o")
+        field_digests: named(1), secrets_set_at_ms: 2, audit_object: text("o")
     });
     compare("tables-authorization.txt", &lines);
 }
@@ -118,7 +123,7 @@ fn tables_of_authorization() {
 fn priorities_and_limits_of_the_outbox() {
     let mut lines = String::new();
     record!(lines, outbox::Outbox, (text("vo"), MessageId([3; 16])), { priority: 4, ..Default::default() });
-    record!(lines, outbox::QueueLimits, (text("vo"), 2, text("https://a.example")), { rejects: 3 });
+    record!(lines, outbox::QueueLimits, (text("vo"), 2, text("https://a.example")), { rejected_priority: 3 });
     compare("tables-outbox.txt", &lines);
 }
 
@@ -136,7 +141,7 @@ fn limits_of_owners_and_paths() {
         owner_scope: text("s"), locked_fields: vec![text("f")], ..Default::default()
     });
     record!(lines, client::registration::ClientOwners, (vo(), id("wiki"), USER), { since_ms: 1, by_consent: true });
-    record!(lines, crate::policy::ScopePolicies, (vo(), crate::policy::PolicyId(1)), {
+    record!(lines, crate::tokens::scope_policy::ScopePolicies, (vo(), crate::tokens::scope_policy::PolicyId(1)), {
         block_parents: true, ..Default::default()
     });
     compare("tables-owners-and-paths.txt", &lines);
@@ -145,9 +150,9 @@ fn limits_of_owners_and_paths() {
 #[test]
 fn bindings_and_pending_events() {
     let mut lines = String::new();
-    let file = policy_set::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
-    record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
-    record!(lines, crate::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
+    let file = cedar_policies::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
+    record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
+    record!(lines, crate::lifecycle::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
     let (group, role) = (crate::GroupId([2; 16]), RoleName::from_stored("wiki", "editor"));
     for transition in [
         Transition::AccountEnd,

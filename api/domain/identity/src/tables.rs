@@ -3,18 +3,24 @@
 use raft_store_core::backfill::IndexBackfill;
 use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
 
-use crate::erasure::TraceScanner;
+use crate::authentication::{backchannel_logout, factor, one_time_link, password, required_action, session, signin};
+use crate::clients::{cedar_policies, client};
+use crate::events::{audit, outbox, rejection, schedule, stats, subscription};
 use crate::ids::{RealmId, UserId};
-use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
-use crate::restore::restriction::{clients, groups, policies, realms, users};
-use crate::restore::{hold, latest, rewrite};
-use crate::{
-    app_role, audit, aup, authorize, backchannel, client, code, consent, device, email_rate_limit, email_template,
-    erasure, exchange, expiry, factor, group, group_request, identity_source, import_ledger, invitation, keys,
-    last_use, link, openid_federation, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope,
-    refresh, registration, rejection, restore, review, role, saml_idp, schedule, session, settings, signin, stats,
-    subscription, token, user, voms,
+use crate::lifecycle::erasure::TraceScanner;
+use crate::lifecycle::{
+    aup, email_rate_limit, email_template, erasure, expiry, group_request, import_ledger, invitation, last_use,
+    registration,
 };
+use crate::protocols::oauth::{authorize, code, device, exchange, refresh};
+use crate::protocols::{openid_federation, saml_idp, voms};
+use crate::realms::realm;
+use crate::restore::restriction::{clients, groups, policies, realms, users};
+use crate::restore::table_lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
+use crate::restore::{hold_deadlines, keep_latest, scrub_records};
+use crate::tokens::{consent, keys, realm_scope, scope_policy, token};
+use crate::users::{access_review, admin_role, app_role, group, identity_source, organisation, user};
+use crate::{cluster_settings, restore};
 
 /// The personal data that a table holds, and how it is handled when a user is deleted.
 ///
@@ -27,7 +33,7 @@ pub(crate) enum PersonalData {
     /// The user's own record, which is removed last. An erasure also searches for the user in the records of other
     /// users.
     UserRecord,
-    /// Records that a [step of the deletion](crate::user::purge_step) removes with this function. The number is the
+    /// Records that a [step of the deletion](crate::users::user::purge_step) removes with this function. The number is the
     /// weight of one record against the limit of a step.
     Purged(usize, PurgeFn),
     /// Records of one user that expire within days, and grant no access once the user is deleted. An erasure removes
@@ -84,32 +90,32 @@ use OnScrub::{Keep, Omit, Renew, Rewrite};
 use PersonalData::{Cursor, Expiring, ExpiringShared, NoUsers, Purged, Retained, UserRecord};
 
 tables! {
-    100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(rewrite::scrub_realm), Unrelated;
+    100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(scrub_records::scrub_realm), Unrelated;
     101 REALM_SECRETS: realm::secrets::RealmSecrets => NoUsers, [RollBack], Renew, Unrelated;
-    102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(latest::plan_signing_keys)], Renew, Unrelated;
+    102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(keep_latest::plan_signing_keys)], Renew, Unrelated;
     // Retains the ID of the user who last changed a client's status, which no longer resolves after the deletion.
     // Contacts and links belong to the client itself.
-    103 CLIENTS: client::Clients => Retained, [Repeat, List(clients::compare_client)], Rewrite(rewrite::scrub_client), Unrelated;
-    104 REVOKED_TOKENS: token::revoked::RevokedTokens => NoUsers, [Repeat], Omit, Unrelated;
+    103 CLIENTS: client::Clients => Retained, [Repeat, List(clients::compare_client)], Rewrite(scrub_records::scrub_client), Unrelated;
+    104 REVOKED_TOKENS: token::revoked_token::RevokedTokens => NoUsers, [Repeat], Omit, Unrelated;
     105 USERS: user::Users => UserRecord,
-        [Repeat, List(users::compare_user), Hold(hold::ACCOUNTS)], Rewrite(rewrite::scrub_user), Written;
+        [Repeat, List(users::compare_user), Hold(hold_deadlines::ACCOUNTS)], Rewrite(scrub_records::scrub_user), Written;
     106 PASSWORDS: password::Passwords => Purged(1, |tx, realm, user, _| password::purge(tx, realm, user)),
         [Repeat, List(users::compare_password)], Omit, OmittedForUsers;
-    107 GROUPS: group::Groups => NoUsers, [List(groups::compare_group)], Rewrite(rewrite::scrub_group), Written;
+    107 GROUPS: group::Groups => NoUsers, [List(groups::compare_group)], Rewrite(scrub_records::scrub_group), Written;
     108 MEMBERSHIPS: group::Memberships => Purged(1, group::purge_memberships),
-        [Repeat, List(groups::compare_membership), Hold(hold::MEMBERSHIPS)], Keep, Written;
+        [Repeat, List(groups::compare_membership), Hold(hold_deadlines::MEMBERSHIPS)], Keep, Written;
     109 GROUP_MANAGERS: group::GroupManagers => Purged(1, group::purge_manager_roles), [Repeat], Keep, Written;
     110 SESSIONS: session::Sessions => Purged(1, session::purge), [End], Omit, OmittedForUsers;
     111 LOGIN_FAILURES: signin::AttemptCounters => ExpiringShared, [KeepLatest], Omit, Unrelated;
     // Redeeming a link sets a password. A restore repeats that, which invalidates all of the user's links.
-    112 ONE_TIME_LINKS: link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
+    112 ONE_TIME_LINKS: one_time_link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
     113 CODES: code::Codes => Expiring, [KeepLatest], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Purged(1, refresh::purge),
-        [Repeat, KeepLatestBy(latest::plan_refresh_families)], Omit, OmittedForUsers;
+        [Repeat, KeepLatestBy(keep_latest::plan_refresh_families)], Omit, OmittedForUsers;
     115 CONSENTS: consent::Consents => Purged(1, consent::purge),
         [Repeat, List(users::compare_consent)], Omit, OmittedForUsers;
-    116 SCOPE_POLICIES: policy::ScopePolicies => Purged(1, policy::purge),
-        [List(policies::compare_scope_policy)], Rewrite(rewrite::scrub_scope_policy), OmittedForUsers;
+    116 SCOPE_POLICIES: scope_policy::ScopePolicies => Purged(1, scope_policy::purge),
+        [List(policies::compare_scope_policy)], Rewrite(scrub_records::scrub_scope_policy), OmittedForUsers;
     117 LAST_LOGINS: signin::LastLogins => Purged(1, |tx, realm, user, _| signin::purge(tx, realm, user).map(usize::from)),
         [RollBack], Omit, OmittedForUsers;
     118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
@@ -117,33 +123,33 @@ tables! {
     120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated;
     121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated;
     122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated;
-    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(latest::plan_retentions)], Keep, Unrelated;
+    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(keep_latest::plan_retentions)], Keep, Unrelated;
     124 GROUP_REMAINS: group::DeletedGroups => NoUsers, [RollBack], Keep, Unrelated;
-    125 CLUSTER_SETTINGS: settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated;
+    125 CLUSTER_SETTINGS: cluster_settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated;
     126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated;
-    127 PREVIOUS_CLUSTER_SETTINGS: settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated;
+    127 PREVIOUS_CLUSTER_SETTINGS: cluster_settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated;
     128 HELD_END_DATES: restore::HeldEndDates => Purged(1, restore::purge_held), [RollBack], Keep, Written;
     129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo)], Keep, Unrelated;
-    130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(latest::plan_vo_signers)], Omit, Unrelated;
+    130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(keep_latest::plan_vo_signers)], Omit, Unrelated;
     139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => NoUsers,
-        [List(policies::compare_exchange_policy)], Rewrite(rewrite::scrub_exchange_policy), Unrelated;
+        [List(policies::compare_exchange_policy)], Rewrite(scrub_records::scrub_exchange_policy), Unrelated;
     136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => NoUsers, [KeepLatest], Omit, Unrelated;
     131 DEVICE_CODES: device::DeviceCodes => Expiring, [End], Omit, Unrelated;
     // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
     132 CLIENT_OWNERS: client::registration::ClientOwners => Purged(25, client::registration::purge_ownerships),
         [Repeat], Keep, OmittedForUsers;
     // Removed or transferred to another owner together with the row in `CLIENT_OWNERS`.
-    133 REGISTRATIONS: client::registration::Registrations => Retained, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;
+    133 REGISTRATIONS: client::registration::Registrations => Retained, [Hold(hold_deadlines::REGISTRATIONS)], Keep, Unrelated;
     134 REGISTRATION_RATES: client::registration::RegistrationRates => ExpiringShared, [RollBack], Omit, Unrelated;
     140 REALM_SCOPES: realm_scope::RealmScopes => NoUsers,
-        [List(policies::compare_realm_scope)], Rewrite(rewrite::scrub_realm_scope), Unrelated;
+        [List(policies::compare_realm_scope)], Rewrite(scrub_records::scrub_realm_scope), Unrelated;
     // Holds addresses for at most eleven days. An email in doubt is kept until an operator has decided.
-    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
+    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold_deadlines::MESSAGES)], Omit, Unrelated;
     145 OUTBOX_CONTENTS: outbox::MessageContents => ExpiringShared, [RollBack], Omit, Unrelated;
     144 ACCEPTABLE_USE_POLICIES: aup::AupDocuments => NoUsers,
-        [List(policies::compare_aup)], Rewrite(rewrite::scrub_aup), Unrelated;
+        [List(policies::compare_aup)], Rewrite(scrub_records::scrub_aup), Unrelated;
     154 AUP_REMINDERS: aup::AupReminders => Cursor, [RollBack], Omit, Unrelated;
-    141 PENDING_SIGN_INS: pending::PendingSignIns => Expiring, [End], Omit, Unrelated;
+    141 PENDING_SIGN_INS: required_action::PendingSignIns => Expiring, [End], Omit, Unrelated;
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Purged(1, registration::purge),
         [List(users::compare_registration_request)], Omit, OmittedForUsers;
     // Holds the invited email address until the invitation is accepted or expires.
@@ -153,23 +159,23 @@ tables! {
     // Also refers to some members, until all have been notified that their membership expires.
     155 EXPIRY_NOTICES: group_request::ExpiryNotices => Cursor, [RollBack], Omit, Unrelated;
     150 EMAIL_TEMPLATES: email_template::EmailTemplates => NoUsers, [RollBack], Omit, Unrelated;
-    151 EXPIRIES: expiry::ExpiryStates => Purged(1, expiry::purge), [HoldOnRead(hold::EXPIRIES)], Omit, OmittedForUsers;
+    151 EXPIRIES: expiry::ExpiryStates => Purged(1, expiry::purge), [HoldOnRead(hold_deadlines::EXPIRIES)], Omit, OmittedForUsers;
     153 LAST_USES: last_use::LastUses => Purged(1, last_use::purge),
-        [HoldOnRead(hold::LAST_USES)], Omit, OmittedForUsers;
+        [HoldOnRead(hold_deadlines::LAST_USES)], Omit, OmittedForUsers;
     // Holds hashed email addresses for some hours.
     152 EMAIL_COUNTS: email_rate_limit::EmailCounts => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
-    146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(latest::plan_erasures)], Omit, Unrelated;
+    146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(keep_latest::plan_erasures)], Omit, Unrelated;
     156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Repeat], Omit, Unrelated;
     157 DAILY_STATS: stats::DailyStats => NoUsers, [RollBack], Omit, Unrelated;
-    143 GRANTED_ROLES: role::RoleGrants => Purged(1, |tx, realm, user, _| role::purge(tx, realm, user)),
-        [Repeat, Hold(hold::ROLES)], Keep, OmittedForUsers;
+    143 GRANTED_ROLES: admin_role::RoleGrants => Purged(1, |tx, realm, user, _| admin_role::purge(tx, realm, user)),
+        [Repeat, Hold(hold_deadlines::ROLES)], Keep, OmittedForUsers;
     158 SECOND_FACTORS: factor::SecondFactors => Purged(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
         [Repeat], Omit, OmittedForUsers;
     159 PENDING_AUTHENTICATOR_APPS: factor::PendingAuthenticatorApps => Expiring, [End], Omit, Unrelated;
     160 USED_CHALLENGES: factor::UsedChallenges => NoUsers, [KeepLatest], Omit, Unrelated;
     // Kept for two weeks, so that clients are also notified of a deletion.
-    161 SESSION_CLIENTS: backchannel::SessionClients => Expiring, [RollBack], Omit, Unrelated;
+    161 SESSION_CLIENTS: backchannel_logout::SessionClients => Expiring, [RollBack], Omit, Unrelated;
     // Holds the user whom the client expects to sign in, for at most an hour.
     162 PUSHED_REQUESTS: authorize::PushedRequests => ExpiringShared, [End], Omit, Unrelated;
     163 IDENTITY_SOURCES: identity_source::IdentitySources => NoUsers, [List(realms::compare_identity_source)], Omit, Unrelated;
@@ -186,27 +192,27 @@ tables! {
     171 SAML_KEYS: saml_idp::SamlKeys => NoUsers, [KeepLatest], Omit, Unrelated;
     172 FEDERATION_KEYS: openid_federation::FederationKeys => NoUsers, [KeepLatest], Omit, Unrelated;
     173 ROLE_CATALOGUES: app_role::RoleCatalogues => NoUsers,
-        [Repeat, List(groups::compare_catalogue)], Rewrite(rewrite::scrub_catalogue), Unrelated;
+        [Repeat, List(groups::compare_catalogue)], Rewrite(scrub_records::scrub_catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::RoleAssignments => Purged(1, app_role::purge),
-        [Repeat, List(groups::compare_assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
+        [Repeat, List(groups::compare_assignment), Hold(hold_deadlines::APP_ROLES)], Keep, OmittedForUsers;
     // Kept for a week, with the ID of the proposer.
     175 ROLE_PROPOSALS: app_role::RoleProposals => ExpiringShared, [List(groups::compare_proposal)], Omit, OmittedForUsers;
-    176 POLICY_SETS: policy_set::PolicySets => NoUsers, [List(policies::compare_policy_set)], Omit, Unrelated;
-    177 POLICY_VERSIONS: policy_set::PolicyVersions => NoUsers, [RollBack], Omit, Unrelated;
+    176 POLICY_SETS: cedar_policies::PolicySets => NoUsers, [List(policies::compare_policy_set)], Omit, Unrelated;
+    177 POLICY_VERSIONS: cedar_policies::PolicyVersions => NoUsers, [RollBack], Omit, Unrelated;
     // A policy may keep a deleted user's ID, which no longer resolves. It is free text, so no scrubbed copy has it.
-    178 POLICY_FILES: policy_set::PolicyFiles => Retained, [RollBack], Omit, Unrelated;
+    178 POLICY_FILES: cedar_policies::PolicyFiles => Retained, [RollBack], Omit, Unrelated;
     179 SUBSCRIPTIONS: subscription::Subscriptions => NoUsers, [List(realms::compare_subscription)], Omit, Unrelated;
-    180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
+    180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold_deadlines::SUBSCRIPTIONS)], Omit, Unrelated;
     // Holds the user's ID, and the service's response if it rejected the user, until the service has deleted the user
     // too.
-    181 PROVISIONED_USERS: subscription::ProvisionedUsers => Retained, [KeepLatestBy(latest::copy_scim_accounts)], Omit, Unrelated;
-    182 REVIEWS: review::AccessReviews => NoUsers, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
+    181 PROVISIONED_USERS: subscription::ProvisionedUsers => Retained, [KeepLatestBy(keep_latest::copy_scim_accounts)], Omit, Unrelated;
+    182 REVIEWS: access_review::AccessReviews => NoUsers, [Hold(hold_deadlines::REVIEWS)], Omit, OmittedForGroups;
     // Holds only IDs, as proof that access was reviewed.
-    183 REVIEW_ITEMS: review::ReviewItems => Retained, [RollBack], Omit, Unrelated;
+    183 REVIEW_ITEMS: access_review::ReviewItems => Retained, [RollBack], Omit, Unrelated;
     184 ORGANISATIONS: organisation::Organisations => NoUsers,
-        [List(groups::compare_organisation)], Rewrite(rewrite::scrub_organisation), OmittedForGroups;
+        [List(groups::compare_organisation)], Rewrite(scrub_records::scrub_organisation), OmittedForGroups;
     185 CLIENT_STATS: stats::ClientStats => NoUsers, [RollBack], Omit, Unrelated;
-    186 APPLIED_ITEMS: crate::applied_config::AppliedItems => NoUsers, [RollBack], Omit, Unrelated;
+    186 APPLIED_ITEMS: crate::realms::applied_config::AppliedItems => NoUsers, [RollBack], Omit, Unrelated;
     // Holds the user's ID, encrypted, for as long as one of their tokens may be valid.
     187 ERASED_SUBJECTS: token::ErasedSubjects => Retained, [RollBack], Omit, Unrelated;
     // Holds the ID of a role's holder until an operator applies or drops the date.
@@ -257,7 +263,7 @@ pub(crate) const CLIENTS_BY_OWNER: IndexId = IndexId(120);
 pub(crate) const REGISTRATIONS_BY_EXPIRY: IndexId = IndexId(121);
 pub(crate) const ROLES_BY_GROUP: IndexId = IndexId(138);
 pub(crate) const EXCHANGED_BY_USER: IndexId = IndexId(141);
-pub(crate) const MESSAGES_BY_TURN: IndexId = IndexId(135);
+pub(crate) const MESSAGES_BY_DUE_TIME: IndexId = IndexId(135);
 pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
@@ -274,7 +280,7 @@ pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
-pub(crate) const ERASED_BY_MARK: IndexId = IndexId(164);
+pub(crate) const ERASED_BY_FINGERPRINT: IndexId = IndexId(164);
 pub(crate) const ERASURES_IN_PROGRESS: IndexId = IndexId(165);
 pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);
 pub(crate) const ORGANISATION_BY_DOMAIN: IndexId = IndexId(173);
@@ -302,8 +308,8 @@ pub(crate) const SCOPES_OF_REALM: SetId = SetId(122);
 pub(crate) const ROLES_OF_HOLDER: SetId = SetId(129);
 pub(crate) const EXCHANGED_OF_USER: SetId = SetId(132);
 pub(crate) const HELD_DATES_OF_USER: SetId = SetId(133);
-pub(crate) const ROLES_OF_KIND: SetId = SetId(130);
-pub(crate) const ROLES_OVER_GROUP: SetId = SetId(131);
+pub(crate) const ROLES_OF_ALL_GROUPS: SetId = SetId(130);
+pub(crate) const MANAGER_GRANTS_OF_GROUP: SetId = SetId(131);
 pub(crate) const WAITING_MESSAGES: SetId = SetId(126);
 pub(crate) const UNSETTLED_MESSAGES: SetId = SetId(127);
 pub(crate) const REQUESTS_WITH_EMAIL: SetId = SetId(136);
@@ -311,7 +317,7 @@ pub(crate) const GROUP_REQUESTS_OF_USER: SetId = SetId(147);
 pub(crate) const REQUESTS_OF_ACCOUNT: SetId = SetId(137);
 
 pub(crate) const EMAIL_TEMPLATES_OF_REALM: SetId = SetId(134);
-pub(crate) const ERASED_WITH_MARK: SetId = SetId(154);
+pub(crate) const ERASED_WITH_FINGERPRINT: SetId = SetId(154);
 pub(crate) const ERASED_OF_REALM: SetId = SetId(155);
 pub(crate) const SOURCES_OF_REALM: SetId = SetId(163);
 pub(crate) const KEYS_OF_SOURCE: SetId = SetId(164);

@@ -12,16 +12,16 @@ use serde_json::Value;
 
 use crate::TxResult;
 use crate::access::Caller;
-use crate::audience::Audience;
-use crate::client::{
+use crate::clients::client::{
     self, AuthMethod, AuthenticatedClient, ClientAuthError, ClientPatch, ClientProof, ClientSecret, GrantType,
     NewClient, PresentedCredentials,
 };
 use crate::ids::{ClientId, RealmId};
-use crate::keys::{GeneratedKey, KeyCache, read_keystore};
-use crate::realm::{self, HostName, Issuer, NewRealm, Realms, Settings};
-use crate::scope::ScopeList;
-use crate::token::{self, IssueTokenError, IssueTokenRequest, PreparedToken, RevocationOutcome, TokenSubject};
+use crate::realms::realm::{self, HostName, Issuer, NewRealm, Realms, Settings};
+use crate::tokens::audience::Audience;
+use crate::tokens::keys::{GeneratedKey, KeyCache, read_keystore};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{self, IssueTokenError, IssueTokenRequest, PreparedToken, RevocationOutcome, TokenSubject};
 
 /// The cluster time at which every test realm starts: 2023-11-14 22:13:20.
 pub(crate) const START: Timestamp = Timestamp(1_700_000_000_000);
@@ -29,7 +29,7 @@ pub(crate) const SECRET: &str =
     "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQ";
 
 /// Configures a property test to run `gate` cases in the ordinary test run, and `full` cases in `make test-full`.
-pub(crate) fn cases(gate: u32, full: u32) -> proptest::test_runner::Config {
+pub(crate) fn proptest_config(gate: u32, full: u32) -> proptest::test_runner::Config {
     let is_full = std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1");
     proptest::test_runner::Config::with_cases(if is_full { full } else { gate })
 }
@@ -150,7 +150,7 @@ impl TestRealm {
                 let request = IssueTokenRequest {
                     client,
                     subject: TokenSubject::Client,
-                    grant: GrantType::ClientCredentials,
+                    grant_type: GrantType::ClientCredentials,
                     scopes: scopes.as_ref(),
                     audience: &audience,
                     expires_in,
@@ -245,7 +245,7 @@ impl TestRealm {
             let mut attempt = [0xff; 16];
             attempt[0] = u8::try_from(index.0 % 256).unwrap();
             let mut entry = tx.finish(AttemptId(attempt), now.plus_ms(5_000)).unwrap();
-            entry.stamp_ms = now.0;
+            entry.timestamp_ms = now.0;
             apply(&mut overlay, &mut outcomes, &mut position, index, &entry).unwrap().verdict
         });
         assert!(matches!(verdicts[0], ApplyVerdict::Committed), "the first must be applied");

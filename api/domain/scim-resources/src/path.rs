@@ -72,7 +72,7 @@ pub enum ResolvedPath {
         /// The attribute.
         slot: AttributeSlot,
         /// The sub-attribute, if the path names one.
-        sub: Option<&'static Attribute>,
+        sub_attribute: Option<&'static Attribute>,
     },
     /// A whole extension, named by its bare URN.
     Extension(&'static str),
@@ -142,7 +142,7 @@ pub fn resolve(kind: &ResourceType, text: &str) -> Result<ResolvedPath, PathErro
     let attribute = attribute.ok_or(PathError::Unknown)?;
     let sub = sub.map(|sub| attribute.sub_attribute(sub).ok_or(PathError::Unknown)).transpose()?;
     let extension = extension.map(|extension| extension.id);
-    Ok(ResolvedPath::Attribute { slot: AttributeSlot { extension, attribute }, sub })
+    Ok(ResolvedPath::Attribute { slot: AttributeSlot { extension, attribute }, sub_attribute: sub })
 }
 
 enum UrnPrefix<'a> {
@@ -182,7 +182,7 @@ mod tests {
     fn resolve_to_string(kind: &ResourceType, text: &str) -> Result<String, PathError> {
         Ok(match resolve(kind, text)? {
             ResolvedPath::Extension(id) => id.to_owned(),
-            ResolvedPath::Attribute { slot, sub } => {
+            ResolvedPath::Attribute { slot, sub_attribute: sub } => {
                 let sub = sub.map(|sub| format!(".{}", sub.name)).unwrap_or_default();
                 format!("{}{}{sub}", slot.extension.map(|id| format!("{id}:")).unwrap_or_default(), slot.attribute.name)
             }

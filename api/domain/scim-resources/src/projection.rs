@@ -102,8 +102,8 @@ impl Projection {
     }
 
     /// Returns whether a sub-attribute is in the response, given that its attribute is.
-    pub(crate) fn includes_sub(&self, place: &AttributeSlot, sub: &'static Attribute) -> bool {
-        let is_sub = |named: &ResolvedPath| matches!(named, ResolvedPath::Attribute { slot: other, sub: Some(named) } if other == place && named.name == sub.name);
+    pub(crate) fn includes_sub_attribute(&self, place: &AttributeSlot, sub: &'static Attribute) -> bool {
+        let is_sub = |named: &ResolvedPath| matches!(named, ResolvedPath::Attribute { slot: other, sub_attribute: Some(named) } if other == place && named.name == sub.name);
         match (sub.returned, self) {
             (Returned::Request, Self::Include(named)) => named.iter().any(is_sub),
             (Returned::Never | Returned::Request, _) => false,
@@ -148,7 +148,7 @@ impl Projection {
         let prune = |value: &mut Value| {
             if let Value::Object(fields) = value {
                 fields.retain(|name, _| {
-                    slot.attribute.sub_attribute(name).is_some_and(|sub| self.includes_sub(slot, sub))
+                    slot.attribute.sub_attribute(name).is_some_and(|sub| self.includes_sub_attribute(slot, sub))
                 });
             }
         };
@@ -172,7 +172,7 @@ fn overlaps(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
 /// Returns whether a path refers to this whole attribute or to its extension.
 fn covers(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
     match named {
-        ResolvedPath::Attribute { slot: other, sub } => sub.is_none() && other == slot,
+        ResolvedPath::Attribute { slot: other, sub_attribute: sub } => sub.is_none() && other == slot,
         ResolvedPath::Extension(id) => slot.extension == Some(*id),
     }
 }

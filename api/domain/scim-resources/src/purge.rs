@@ -1,7 +1,7 @@
 //! Cleans up the rows that remain after a user is deleted.
 
 use raft_store_core::{Store, StoreRequest, Tx};
-use woad_identity::user::{self, PurgeProgress};
+use woad_identity::users::user::{self, PurgeProgress};
 use woad_identity::{RealmId, UserId};
 
 use crate::limits::MAX_PURGE_STEPS;

@@ -10,7 +10,7 @@ use serde_json::Value;
 use woad_admin_api::EmptyBody;
 use woad_admin_api::cluster::SetRetentionRequest;
 use woad_http::Problem;
-use woad_identity::audit;
+use woad_identity::events::audit;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::AuditEventPath;
@@ -40,7 +40,7 @@ impl From<StoredEvent> for AuditEventView {
         Self {
             number: event.number,
             index: event.index.0,
-            at_ms: event.stamp.0,
+            at_ms: event.timestamp.0,
             body_digest: HEXLOWER.encode(&event.body_digest),
             head: HEXLOWER.encode(&event.head),
             event: serde_json::from_slice(&event.body).unwrap_or_default(),

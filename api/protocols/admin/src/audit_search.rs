@@ -7,8 +7,8 @@ use serde::Serialize;
 use woad_http::{IpNetwork, Problem};
 use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
-use woad_identity::audit::{self, AuditFilter, AuditSearchPage, EventName};
-use woad_identity::step::HandlerError;
+use woad_identity::events::audit::{self, AuditFilter, AuditSearchPage, EventName};
+use woad_identity::transaction_step::HandlerError;
 
 use crate::audit::{AuditEventView, MAX_PAGE};
 use crate::call::{AdminCall, ClusterCall, bad_request};

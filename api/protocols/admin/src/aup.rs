@@ -9,9 +9,9 @@ use woad_admin_api::aup::SetAupRequest;
 use woad_http::{Problem, scan_table};
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
-use woad_identity::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{self, Users};
+use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::user::{self, Users};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
 
@@ -40,7 +40,7 @@ pub(crate) struct AupView {
 }
 
 impl From<AcceptableUsePolicy> for AupView {
-    fn from(AcceptableUsePolicy { row, terms }: AcceptableUsePolicy) -> Self {
+    fn from(AcceptableUsePolicy { document: row, terms }: AcceptableUsePolicy) -> Self {
         Self {
             url: row.url,
             text: row.text,
@@ -48,7 +48,7 @@ impl From<AcceptableUsePolicy> for AupView {
             validity_days: terms.validity_days,
             reminder_days: row.reminder_days,
             created_ms: row.created_ms,
-            since_ms: terms.since_ms,
+            since_ms: terms.effective_at_ms,
             sign_by_ms: terms.grace_until_ms,
         }
     }
@@ -80,7 +80,7 @@ pub(crate) fn build_patch(body: &SetAupRequest) -> Result<AupPatch, Problem> {
         (true, Some(_)) => return Err(bad_request("Specify only one of keep_signatures and sign_by_ms")),
         (true, None) => SignatureRenewal::Keep,
         (false, Some(0)) => SignatureRenewal::Immediately,
-        (false, Some(at)) => SignatureRenewal::By(at),
+        (false, Some(at)) => SignatureRenewal::Deadline(at),
         (false, None) => SignatureRenewal::IfChanged,
     };
     Ok(AupPatch {
@@ -124,7 +124,7 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
         Ok((realm, before, planned.terms, view.now()))
     });
     let (realm, before, after, now) = planned.await?;
-    let ClusterCall { running, caller, request, .. } = &*call;
+    let ClusterCall { node: running, caller, request, .. } = &*call;
     let authorization = (&realm, caller, Permission::ReadUsers);
     // For each user: whether they are blocked immediately, and whether they must sign soon.
     let counted = scan_table::<Users, _>(

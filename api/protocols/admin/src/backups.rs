@@ -16,7 +16,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 use woad_admin_api::backup::{BackupStatus, CreateBackupRequest};
 use woad_http::Problem;
-use woad_identity::settings::BackupSchedule;
+use woad_identity::cluster_settings::BackupSchedule;
 use zeroize::Zeroizing;
 
 use crate::call::{AdminCall, bad_request};
@@ -91,7 +91,7 @@ fn backups_unavailable() -> Problem {
 
 /// Handles `POST /v1/backups`.
 pub(crate) async fn create(call: AdminCall<CreateBackupRequest>) -> Result<BackupStreamResponse, Problem> {
-    let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
+    let backups = call.node.backups.clone().ok_or_else(backups_unavailable)?;
     let stream = backups.create(&call.request, &call.body.recipients).await?;
     tracing::info!(by = call.caller.name(), "backup started");
     Ok(BackupStreamResponse(stream))
@@ -116,7 +116,7 @@ impl Serialize for BackupSecret {
 
 /// Handles `GET /v1/backups/keys`.
 pub(crate) async fn show_keys(call: AdminCall) -> Result<Json<BackupKeysResponse>, Problem> {
-    let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
+    let backups = call.node.backups.clone().ok_or_else(backups_unavailable)?;
     let secrets = backups.keys().ok_or(BackupError::Sealed)?;
     tracing::warn!(by = call.caller.name(), "the cluster's backup keys were shown");
     Ok(Json(BackupKeysResponse { secrets: secrets.into_iter().map(BackupSecret).collect() }))

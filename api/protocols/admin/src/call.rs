@@ -20,40 +20,40 @@ use woad_http::{
     UnavailableError,
 };
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::realm::{self, Realms};
-use woad_identity::rejection::RejectionKind;
-use woad_identity::step::{self, HandlerError, OperationError};
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::transaction_step::{self, HandlerError, OperationError};
 use woad_identity::{Caller, RealmId};
 
-use crate::lifecycle::RunningNode;
-use crate::stale::{ResponseAge, STALE};
-use crate::{AdminState, operator};
+use crate::node_lifecycle::RunningNode;
+use crate::stale_reads::{ResponseAge, STALE};
+use crate::{AdminState, operator_auth};
 
 /// Query parameters that may be empty. An empty `after` lists from the beginning, as if it were omitted.
-const MAY_BE_EMPTY: [&str; 1] = ["after"];
+const PARAMS_ALLOWING_EMPTY: [&str; 1] = ["after"];
 
 /// An operator's request to the node, which need not be a member of a cluster.
 pub(crate) struct NodeCall {
     pub(crate) caller: Caller,
     /// The raw body; empty if none was sent.
-    bytes: Bytes,
+    raw_body: Bytes,
 }
 
 impl NodeCall {
     /// Rejects the request if it has a body.
     pub(crate) fn require_no_body(self) -> Result<Self, Problem> {
-        if self.bytes.is_empty() { Ok(self) } else { Err(unexpected_body()) }
+        if self.raw_body.is_empty() { Ok(self) } else { Err(unexpected_body()) }
     }
 
     pub(crate) fn parse_body<B: DeserializeOwned>(&self) -> Result<B, Problem> {
-        let bytes = if self.bytes.is_empty() { b"{}" } else { &self.bytes[..] };
+        let bytes = if self.raw_body.is_empty() { b"{}" } else { &self.raw_body[..] };
         parse(bytes).map_err(|error| bad_request(error.to_string()))
     }
 }
 
 /// An operator's request to the cluster, before its query is validated and its body is parsed.
 pub(crate) struct ClusterCall {
-    pub(crate) running: RunningNode,
+    pub(crate) node: RunningNode,
     pub(crate) caller: Caller,
     pub(crate) request: StoreRequest,
     headers: HeaderMap,
@@ -62,7 +62,7 @@ pub(crate) struct ClusterCall {
     realm_param: Option<String>,
     query: Vec<(String, String)>,
     /// The raw body; empty if none was sent.
-    pub(crate) bytes: Bytes,
+    pub(crate) raw_body: Bytes,
     /// The age of the state that the response is based on.
     pub(crate) age: ResponseAge,
 }
@@ -91,12 +91,14 @@ impl<B, P> Deref for AdminCall<B, P> {
 
 fn authenticate(admin: &AdminState, incoming: &IncomingRequest) -> Result<Caller, Rejection> {
     let peer = incoming.context.peer;
-    let name = operator::identify(peer, &incoming.parts.headers, admin.token.as_ref()).inspect_err(|_| {
-        // Without a running cluster there is no audit chain to record the rejected attempt in.
-        if let Some(running) = admin.lifecycle.running() {
-            running.services.rejections.record(None, RejectionKind::Operator, "", peer.ip());
-        }
-    })?;
+    let name = operator_auth::authenticate(peer, &incoming.parts.headers, admin.operator_token.as_ref()).inspect_err(
+        |_| {
+            // Without a running cluster there is no audit chain to record the rejected attempt in.
+            if let Some(running) = admin.lifecycle.running() {
+                running.services.rejections.record(None, RejectionKind::Operator, "", peer.ip());
+            }
+        },
+    )?;
     Ok(Caller::operator(name, peer.ip(), incoming.context.id.as_ref()))
 }
 
@@ -126,7 +128,7 @@ impl RouteRequirement<AdminState> for NodeCall {
 
     async fn admit(admin: &AdminState, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let caller = authenticate(admin, &incoming)?;
-        Ok(Self { caller, bytes: read_body(&mut incoming).await? })
+        Ok(Self { caller, raw_body: read_body(&mut incoming).await? })
     }
 }
 
@@ -156,14 +158,14 @@ impl RouteRequirement<AdminState> for ClusterCall {
         let request = incoming.context.store_request();
         let uri_path = incoming.parts.uri.path().to_owned();
         Ok(Self {
-            running,
+            node: running,
             caller,
             request,
             headers: incoming.parts.headers,
             uri_path,
             realm_param: realm,
             query,
-            bytes,
+            raw_body: bytes,
             age: ResponseAge::default(),
         })
     }
@@ -187,7 +189,7 @@ impl ClusterCall {
                 };
                 return Err(bad_request(format!("The parameter `{name}` is unknown: {known}")));
             }
-            if value.is_empty() && !MAY_BE_EMPTY.contains(&name.as_str()) {
+            if value.is_empty() && !PARAMS_ALLOWING_EMPTY.contains(&name.as_str()) {
                 return Err(bad_request(format!("The parameter `{name}` is empty")));
             }
             if self.query.iter().take(position).any(|(before, _)| before == name) {
@@ -197,11 +199,11 @@ impl ClusterCall {
                 return Err(bad_request("stale must be true or false"));
             }
         }
-        let bytes = match (endpoint.body, self.bytes.is_empty()) {
+        let bytes = match (endpoint.body, self.raw_body.is_empty()) {
             (BodyRequirement::None, false) => return Err(unexpected_body()),
             (BodyRequirement::Required, true) => return Err(bad_request("A JSON body is required")),
             (BodyRequirement::None | BodyRequirement::Optional, true) => b"{}",
-            (BodyRequirement::Optional | BodyRequirement::Required, false) => &self.bytes[..],
+            (BodyRequirement::Optional | BodyRequirement::Required, false) => &self.raw_body[..],
         };
         let body = parse(bytes).map_err(|error| bad_request(error.to_string()))?;
         Ok(AdminCall { inner: self, path, body })
@@ -253,7 +255,7 @@ impl ClusterCall {
 
     /// Returns the request's `Idempotency-Key`, if it has one.
     pub(crate) fn idempotency_key(&self, realm: &str) -> Result<Option<IdempotencyKey>, Problem> {
-        self.idempotency_key_for_body(realm, &self.bytes)
+        self.idempotency_key_for_body(realm, &self.raw_body)
     }
 
     /// Returns the request's `Idempotency-Key`, bound to a body from which the caller has removed the secrets. A fast
@@ -265,7 +267,7 @@ impl ClusterCall {
 
     /// Generates random bytes.
     pub(crate) fn random_bytes<const N: usize>(&self) -> Result<[u8; N], Problem> {
-        self.running.services.random().map_err(|error| UnavailableError::from(error).into())
+        self.node.services.random().map_err(|error| UnavailableError::from(error).into())
     }
 
     /// Loads the realm in the request path.
@@ -293,8 +295,8 @@ impl ClusterCall {
         freshness: Freshness,
         mut read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<T, Problem> {
-        let store = &self.running.services.store;
-        let result = store.view(&self.request, freshness, |view| step::split_abort(read_fn(view))).await?;
+        let store = &self.node.services.store;
+        let result = store.view(&self.request, freshness, |view| transaction_step::split_abort(read_fn(view))).await?;
         if self.query_param(STALE) == Some("true") {
             self.age.record(result.age);
         }
@@ -335,7 +337,7 @@ impl ClusterCall {
         &self,
         steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<StoreResponse<T>, Problem> {
-        self.running.services.transact(&self.request, steps).await
+        self.node.services.transact(&self.request, steps).await
     }
 }
 

@@ -11,11 +11,11 @@ use woad_admin_api::client::{CreateClientRequest, RotateSecretRequest, SHOW};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
-use woad_identity::client::registration::ClientRegistration;
-use woad_identity::client::{
+use woad_identity::clients::client::registration::ClientRegistration;
+use woad_identity::clients::client::{
     self, ClientObject, ClientPatch, ClientSecret, Clients, MAX_PAGE, NewClient, RevocationScope, to_object,
 };
-use woad_identity::step::TransactionStep;
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
@@ -71,7 +71,7 @@ impl ClientView {
             owners: access.owners(id)?.into_iter().map(name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(name).collect::<Result<_, _>>()?,
             registered_by: user_id.map(name).transpose()?,
-            unused_until_ms: registration.map(|registration| registration.ends_ms).filter(|ends| *ends != 0),
+            unused_until_ms: registration.map(|registration| registration.expires_at_ms).filter(|ends| *ends != 0),
         })
     }
 }
@@ -125,7 +125,7 @@ pub(crate) async fn create(
     });
     let result = result.await?;
     let (id, secret, note) = match result.value {
-        CreateOutcome::Created(created) => (id, created.with_secret.then(|| secret.reveal().to_owned()), None),
+        CreateOutcome::Created(created) => (id, created.uses_secret.then(|| secret.reveal().to_owned()), None),
         CreateOutcome::Replayed(id) => {
             let note = "created by an earlier request, which showed its secret: rotate the secret if it was lost";
             (ClientId::parse(&id).map_err(|_| client_not_found())?, None, Some(note))

@@ -9,7 +9,7 @@ use woad_enrolment::email::overrides::{self, EmailTemplateError, EmailTemplateKe
 use woad_enrolment::email::{EmailKind, RenderedEmail};
 use woad_http::Problem;
 use woad_identity::DomainError;
-use woad_identity::step::TransactionStep as _;
+use woad_identity::transaction_step::TransactionStep as _;
 
 use crate::call::{AdminCall, ClusterCall};
 use crate::path::EmailTemplatePath;

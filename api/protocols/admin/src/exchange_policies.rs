@@ -9,12 +9,12 @@ use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule as ScopeRuleWir
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ClientId;
-use woad_identity::exchange::policy::{
+use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
-use woad_identity::policy::{MatchingPolicy, PolicyRule};
-use woad_identity::scope::Scope;
-use woad_identity::step::TransactionStep;
+use woad_identity::tokens::scope::Scope;
+use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
+use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, bad_request, not_found};
 use crate::path::PolicyPath;

@@ -6,8 +6,8 @@ use serde::Serialize;
 use woad_admin_api::lifecycle::ExemptRequest;
 use woad_enrolment::lifecycle::{self, ExpiryListEntry};
 use woad_http::Problem;
-use woad_identity::expiry::LifecycleSubject;
-use woad_identity::step::TransactionStep;
+use woad_identity::lifecycle::expiry::LifecycleSubject;
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};

@@ -7,12 +7,12 @@ use serde::Serialize;
 use woad_admin_api::realm::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::ClientId;
-use woad_identity::audience::Audience;
-use woad_identity::client::{Client, GrantType};
-use woad_identity::exchange::{self, ExchangeError, ScopeCheckOutcome};
-use woad_identity::policy::ScopePolicyDecision;
-use woad_identity::scope::ScopeList;
-use woad_identity::token::{
+use woad_identity::clients::client::{Client, GrantType};
+use woad_identity::protocols::oauth::exchange::{self, ExchangeError, ScopeCheckOutcome};
+use woad_identity::tokens::audience::Audience;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::scope_policy::ScopePolicyDecision;
+use woad_identity::tokens::token::{
     self, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict, TokenExplanation, explain,
 };
 
@@ -176,7 +176,9 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
     let body = &call.body;
     let client = ClientId::parse(&body.client).map_err(|_| client_not_found())?;
     let grant = match &body.grant {
-        Some(name) => Some(GrantType::by_name(name).ok_or_else(|| bad("grant is not a known grant type".to_owned()))?),
+        Some(name) => {
+            Some(GrantType::from_name(name).ok_or_else(|| bad("grant is not a known grant type".to_owned()))?)
+        }
         None => None,
     };
     let scopes = body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|error| bad(error.to_string()))?;
@@ -194,7 +196,8 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
             (Some(grant), None) => grant,
             (None, None) => default_grant_type(&client.row, user.is_some()),
         };
-        let preview = PreviewRequest { client: &client, user, grant, scopes: scopes.as_ref(), expires_in: None };
+        let preview =
+            PreviewRequest { client: &client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
         let explained = explain(view, &realm, &preview)?;
         let Some(from) = &from else {
             return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?));

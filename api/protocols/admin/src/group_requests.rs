@@ -10,8 +10,8 @@ use woad_enrolment::group_request::{
     list as list_requests,
 };
 use woad_http::Problem;
-use woad_identity::group_request::{GroupRequestState, GroupRequests};
-use woad_identity::step::TransactionStep;
+use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{DomainError, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};

@@ -2,7 +2,9 @@
 
 use serde_json::json;
 use woad_enrolment::group_request::create_request;
-use woad_identity::{Caller, GroupId, RequestId, UserId, realm, session};
+use woad_identity::authentication::session;
+use woad_identity::realms::realm;
+use woad_identity::{Caller, GroupId, RequestId, UserId};
 use woad_test_realm::{TestRealm, cheap_password_hash, vo};
 
 use crate::testing::TestNode;

@@ -12,8 +12,8 @@ use woad_admin_api::identity_source::{
 use woad_connectors::connection_test::{self, ConnectionTestResponse, ConnectionTestResult};
 use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::step::TransactionStep;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{DomainError, GroupId, SourceId, UserId};
 use woad_identity_sources::lint::LintFinding;
 use woad_identity_sources::{LOCAL, MappingPreview, SourceChange, SourceConfig, SourceView, scim_keys, sync_runs};
@@ -48,7 +48,7 @@ pub(crate) fn build_change(
 async fn build_request_context(call: &ClusterCall) -> Result<SourceRequestContext<'_>, Problem> {
     call.read(|view| call.load_realm(view).map(drop)).await?;
     Ok(SourceRequestContext {
-        services: &call.running.services,
+        services: &call.node.services,
         request: call.request.clone(),
         caller: call.caller.clone(),
     })

@@ -10,8 +10,9 @@ use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::{InvitationId, outbox};
+use woad_identity::InvitationId;
+use woad_identity::events::outbox;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 
 use crate::call::{AdminCall, ClusterCall, not_found};
 use crate::groups::GroupRef;
@@ -45,7 +46,7 @@ pub(crate) struct InvitationView {
 }
 
 impl InvitationView {
-    fn from_open(open: ResolvedInvitation) -> Result<Self, AbortError> {
+    fn from_resolved(open: ResolvedInvitation) -> Result<Self, AbortError> {
         let ResolvedInvitation { invitation, groups, inviter, claimant, email_message: message, .. } = open;
         let state = message.as_ref().map(outbox::OutboxMessage::state).transpose()?;
         Ok(Self {
@@ -53,7 +54,7 @@ impl InvitationView {
             groups,
             inviter: inviter.map(|user| user.user_name),
             created_ms: invitation.row.created_ms,
-            ends_ms: invitation.row.link_ends_ms,
+            ends_ms: invitation.row.link_expires_ms,
             mail: state.map(outbox::MessageState::name),
             mail_answer: message.map(|message| message.answer).filter(|response| !response.is_empty()),
             claimant: claimant.map(|user| user.user_name),
@@ -82,7 +83,7 @@ async fn load_views(call: &ClusterCall, fresh: Freshness) -> Result<Vec<Invitati
     let found = call.read_at(fresh, |view| {
         let realm = call.load_realm(view)?;
         let all = invitation::list(view, &realm, &call.caller)?;
-        Ok(all.into_iter().map(InvitationView::from_open).collect::<Result<Vec<_>, _>>()?)
+        Ok(all.into_iter().map(InvitationView::from_resolved).collect::<Result<Vec<_>, _>>()?)
     });
     found.await
 }

@@ -10,8 +10,8 @@ use woad_admin_api::realm::{ImportKeysRequest, RotateKeyRequest};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
 use woad_identity::Kid;
-use woad_identity::keys::{self, GeneratedKey, SigningAlg, generate};
-use woad_identity::step::TransactionStep;
+use woad_identity::tokens::keys::{self, GeneratedKey, SigningAlg, generate};
+use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::SigningKeyPath;
@@ -66,7 +66,7 @@ async fn load_keys(call: &ClusterCall) -> Result<ListSigningKeysResponse, Proble
                 alg: key.row.alg()?.name(),
                 state: key.row.state()?.name(),
                 created_ms: key.row.created_ms,
-                signs_since_ms: Some(key.row.signs_since_ms).filter(|at| *at != 0),
+                signs_since_ms: Some(key.row.activated_ms).filter(|at| *at != 0),
                 replaced_ms: Some(key.row.replaced_ms).filter(|at| *at != 0),
                 public_jwk: serde_json::from_str(&key.row.public_jwk).unwrap_or_default(),
             })

@@ -6,6 +6,9 @@
 //! object that the first request created. A client's secret and an administrator's link are omitted from such a
 //! response, because they are shown only once.
 
+mod admin_roles;
+#[cfg(test)]
+mod admin_roles_test;
 mod audit;
 mod audit_search;
 mod aup;
@@ -38,13 +41,13 @@ mod invitations;
 #[cfg(test)]
 mod invitations_test;
 mod keys;
-mod lifecycle;
 mod log_level;
+mod node_lifecycle;
 mod node_query;
 mod operations;
 #[cfg(test)]
 mod operations_test;
-mod operator;
+mod operator_auth;
 mod outbox;
 #[cfg(test)]
 mod outbox_test;
@@ -58,17 +61,14 @@ mod registrations_test;
 mod responses;
 #[cfg(test)]
 mod restore_test;
-mod roles;
-#[cfg(test)]
-mod roles_test;
 mod scope_policies;
 mod scopes;
 mod settings;
 #[cfg(test)]
 mod settings_test;
-mod stale;
+mod stale_reads;
 #[cfg(test)]
-mod stale_test;
+mod stale_reads_test;
 #[cfg(test)]
 mod testing;
 mod users;
@@ -89,11 +89,11 @@ use woad_http::{ErrorFormat, Metrics, Routes, middleware};
 use operations::OperationRegistry;
 
 pub use backups::{BackupError, BackupService, BackupStream};
-pub use cluster::support::{HostInfo, NodeSupportReport};
+pub use cluster::support_bundle::{HostInfo, NodeSupportReport};
 pub use configuration::realm_routes;
-pub use lifecycle::{ClusterInitError, NodeLifecycle, RunningNode};
+pub use node_lifecycle::{ClusterInitError, NodeLifecycle, RunningNode};
 pub use node_query::NodeQuery;
-pub use operator::{InvalidOperatorTokenError, OperatorToken};
+pub use operator_auth::{InvalidOperatorTokenError, OperatorToken};
 pub use woad_admin_api::ShellVariable;
 pub use woad_admin_api::backup::BackupStatus;
 
@@ -103,7 +103,7 @@ pub struct AdminState {
     /// Reports whether this node is a running member of a cluster, and initialises a new cluster.
     pub lifecycle: Arc<dyn NodeLifecycle>,
     /// The token for requests that do not arrive on the operations socket. If `None`, all such requests are rejected.
-    pub token: Option<OperatorToken>,
+    pub operator_token: Option<OperatorToken>,
 }
 
 /// Returns all admin API routes. Every route requires an operator.
@@ -133,12 +133,12 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with_node_body(&cluster_api::JOIN, cluster::join)
         .with(cluster_api::STATUS, cluster::status::show)
         .with(cluster_api::CONFIRM_CUSTODY, cluster::confirm_custody)
-        .with(cluster_api::REVERTED_RESTRICTIONS, cluster::reverted::list)
-        .with(cluster_api::ACKNOWLEDGE_REVERTED, cluster::reverted::acknowledge)
+        .with(cluster_api::REVERTED_RESTRICTIONS, cluster::reverted_restrictions::list)
+        .with(cluster_api::ACKNOWLEDGE_REVERTED, cluster::reverted_restrictions::acknowledge)
         .with(cluster_api::CREATE_JOIN_TOKEN, cluster::create_join_token)
         .with(cluster_api::REMOVE, cluster::remove)
-        .with(cluster_api::PROMOTE, cluster::roles::promote)
-        .with(cluster_api::DEMOTE, cluster::roles::demote)
+        .with(cluster_api::PROMOTE, cluster::promote_demote::promote)
+        .with(cluster_api::DEMOTE, cluster::promote_demote::demote)
         .with(cluster_api::ROTATE_KEY, cluster::rotate_key)
         .with(cluster_api::ROTATE_CA, cluster::rotate_ca)
         .with(cluster_api::FINISH_ROTATION, cluster::finish_rotation)
@@ -150,7 +150,7 @@ fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(cluster_api::STATS, cluster::stats::show)
         .with(cluster_api::PROGRAMS, cluster::binaries::show)
         .with(cluster_api::RESTART, cluster::binaries::restart)
-        .with(cluster_api::SUPPORT, cluster::support::show)
+        .with(cluster_api::SUPPORT, cluster::support_bundle::show)
         .with(cluster_api::LOG_LEVELS, log_level::show)
         .with(cluster_api::SET_LOG_LEVEL, log_level::set)
         .with(cluster_api::EXPLAIN_ERROR, failed_requests::explain)
@@ -244,9 +244,9 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(user::DROP_HELD_END_DATES, users::held_end_dates::drop_held)
         .with(user::GRANT, users::grant_authority)
         .with(user::REVOKE, users::revoke_authority)
-        .with(role::GRANT, roles::grant)
-        .with(role::LIST, roles::list)
-        .with(role::REVOKE, roles::revoke)
+        .with(role::GRANT, admin_roles::grant)
+        .with(role::LIST, admin_roles::list)
+        .with(role::REVOKE, admin_roles::revoke)
         .with(lifecycle_api::LIST, expiry::list)
         .with(lifecycle_api::APPROVE, expiry::approve)
         .with(lifecycle_api::EXEMPT, expiry::exempt)
@@ -273,12 +273,12 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(user::REMOVE_ATTRIBUTE, users::remove_attribute)
         .with(user::SET_LABEL, users::set_label)
         .with(user::REMOVE_LABEL, users::remove_label)
-        .with(user::ADD_CERTIFICATE, users::identity::add_certificate)
-        .with(user::REMOVE_CERTIFICATE, users::identity::remove_certificate)
-        .with(user::ADD_SSH_KEY, users::identity::add_ssh_key)
-        .with(user::REMOVE_SSH_KEY, users::identity::remove_ssh_key)
-        .with(user::LINK_ACCOUNT, users::identity::link)
-        .with(user::UNLINK_ACCOUNT, users::identity::unlink)
+        .with(user::ADD_CERTIFICATE, users::linked_identities::add_certificate)
+        .with(user::REMOVE_CERTIFICATE, users::linked_identities::remove_certificate)
+        .with(user::ADD_SSH_KEY, users::linked_identities::add_ssh_key)
+        .with(user::REMOVE_SSH_KEY, users::linked_identities::remove_ssh_key)
+        .with(user::LINK_ACCOUNT, users::linked_identities::link)
+        .with(user::UNLINK_ACCOUNT, users::linked_identities::unlink)
         .with(user::SET_PASSWORD, users::password::set)
         .with(user::CREATE_LINK, users::password::create_link)
         .with(user::FACTORS, users::factors::list)

@@ -45,26 +45,26 @@ async fn only_operators_are_admitted() {
 
 #[tokio::test]
 async fn cluster_operations_work() {
-    let world = TestNode::new().await;
-    let token = world.post("/v1/cluster/join-tokens", r#"{"valid_seconds":60}"#).await;
+    let fixture = TestNode::new().await;
+    let token = fixture.post("/v1/cluster/join-tokens", r#"{"valid_seconds":60}"#).await;
     assert_eq!((token.status.as_u16(), token.json()), (201, json!({"token": "join", "expires_ms": 60_000})));
-    assert_eq!(world.post("/v1/cluster/join-tokens", "").await.json()["expires_ms"], 3_600_000);
-    assert_eq!(world.post("/v1/cluster/transfer", r#"{"to":2}"#).await.json(), json!({"leader": 2}));
-    let removed = world.call("DELETE", "/v1/cluster/members/1", &[], "").await;
+    assert_eq!(fixture.post("/v1/cluster/join-tokens", "").await.json()["expires_ms"], 3_600_000);
+    assert_eq!(fixture.post("/v1/cluster/transfer", r#"{"to":2}"#).await.json(), json!({"leader": 2}));
+    let removed = fixture.call("DELETE", "/v1/cluster/members/1", &[], "").await;
     assert_eq!((removed.status.as_u16(), removed.json()["recovery_bundle"]["format"].as_str()), (200, Some("test")));
-    assert_eq!(world.call("DELETE", "/v1/cluster/members/1?destroyed=true", &[], "").await.status, 204);
-    assert_eq!(world.call("DELETE", "/v1/cluster/members/1?destroyed=1", &[], "").await.status, 400);
-    let rotated = world.call("POST", "/v1/cluster/rotate-key", &[], "").await;
+    assert_eq!(fixture.call("DELETE", "/v1/cluster/members/1?destroyed=true", &[], "").await.status, 204);
+    assert_eq!(fixture.call("DELETE", "/v1/cluster/members/1?destroyed=1", &[], "").await.status, 400);
+    let rotated = fixture.call("POST", "/v1/cluster/rotate-key", &[], "").await;
     assert_eq!((rotated.status.as_u16(), rotated.json()["recovery_bundle"]["format"].as_str()), (202, Some("test")));
-    assert_eq!(world.call("POST", "/v1/cluster/rotate-ca", &[], "").await.status, 409);
-    let left = world.call("POST", "/v1/cluster/finish-rotation", &[], "").await;
+    assert_eq!(fixture.call("POST", "/v1/cluster/rotate-ca", &[], "").await.status, 409);
+    let left = fixture.call("POST", "/v1/cluster/finish-rotation", &[], "").await;
     assert_eq!(left.json()["left_behind"], serde_json::json!([2]));
     for (node, status, kind) in [("2", 409, "unsafe"), ("9", 404, "no-such-member"), ("x", 404, "no-such-member")] {
         let path = format!("/v1/cluster/members/{node}");
-        assert_eq!(world.call("DELETE", &path, &[], "").await.problem(), (status, kind.to_owned()));
+        assert_eq!(fixture.call("DELETE", &path, &[], "").await.problem(), (status, kind.to_owned()));
     }
     for bad in [r#"{"valid_seconds":0}"#, r#"{"valid_seconds":99999999}"#, r#"{"valid":1}"#, "[]", "x"] {
-        assert_eq!(world.post("/v1/cluster/join-tokens", bad).await.status, 400, "{bad}");
+        assert_eq!(fixture.post("/v1/cluster/join-tokens", bad).await.status, 400, "{bad}");
     }
 }
 

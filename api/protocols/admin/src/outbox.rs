@@ -10,11 +10,11 @@ use woad_admin_api::outbox::SendTestMessageRequest;
 use woad_admin_api::{EmptyBody, Secret};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::ids::MessageId;
-use woad_identity::outbox::{
+use woad_identity::events::outbox::{
     self, EmailContent, MessageContent, MessageKey, MessageKind, MessageState, OutboxEntryView, WebhookContent,
 };
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::ids::MessageId;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::MessagePath;
@@ -138,7 +138,7 @@ fn message_not_found() -> Problem {
 }
 
 fn parse_kind(name: &str) -> Result<MessageKind, Problem> {
-    MessageKind::by_name(name).ok_or_else(|| bad_request("kind must be mail or webhook"))
+    MessageKind::from_name(name).ok_or_else(|| bad_request("kind must be mail or webhook"))
 }
 
 fn parse_id(path: &MessagePath) -> Result<MessageId, Problem> {
@@ -206,7 +206,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, 
     let kind = parse_kind(call.query_param("kind").unwrap_or(MessageKind::Mail.name()))?;
     let known = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
     let parse_state =
-        |name| MessageState::by_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
+        |name| MessageState::from_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
     let states = call
         .query_param("state")
         .map(parse_state)

@@ -10,11 +10,11 @@ use woad_admin_api::realm::{CreateRealmRequest, UpdateRealmRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::RealmId;
-use woad_identity::keys::SigningAlg;
-use woad_identity::realm::secrets::CLIENT_SECRET_KEY_LEN;
-use woad_identity::realm::{self, HostName, Issuer, NewRealm, RealmPatch, Realms, Settings, SettingsPatch};
+use woad_identity::realms::realm::secrets::CLIENT_SECRET_KEY_LEN;
+use woad_identity::realms::realm::{self, HostName, Issuer, NewRealm, RealmPatch, Realms, Settings, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_identity::step::TransactionStep;
+use woad_identity::tokens::keys::SigningAlg;
+use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::keys::generate_keys;

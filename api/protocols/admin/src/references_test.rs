@@ -3,8 +3,11 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{ClusterLevel, Keyspace, Table as _, TableId, layout};
+use woad_identity::clients::cedar_policies;
+use woad_identity::protocols::voms;
 use woad_identity::references::{TargetKind, migrate_step, on_delete};
-use woad_identity::{GroupId, RealmId, group, policy_set, voms};
+use woad_identity::users::group;
+use woad_identity::{GroupId, RealmId};
 
 use crate::testing::TestNode;
 
@@ -190,8 +193,8 @@ async fn check_references(target: &TargetRequests, table: &str) {
             group::Groups::ID,
             voms::Vos::ID,
             voms::VoSigners::ID,
-            policy_set::PolicyFiles::ID,
-            policy_set::PolicyVersions::ID,
+            cedar_policies::PolicyFiles::ID,
+            cedar_policies::PolicyVersions::ID,
         ];
         assert!(
             target.name_field.is_none()

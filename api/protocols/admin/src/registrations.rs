@@ -15,11 +15,11 @@ use woad_enrolment::registration::{
     self, RegistrationDecision, RegistrationNotFoundError, decide, find_duplicates, offer_merge,
 };
 use woad_http::Problem;
-use woad_identity::outbox::{MessageState, OutboxMessage};
-use woad_identity::realm::Realms;
-use woad_identity::registration::{RegistrationRequests, RequestStatus, get};
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::events::outbox::{MessageState, OutboxMessage};
+use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus, get};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::{DomainError, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};

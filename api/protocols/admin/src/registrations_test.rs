@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::registration::{NewRegistration, submit};
-use woad_identity::{Caller, RequestId, UserId, realm};
+use woad_identity::realms::realm;
+use woad_identity::{Caller, RequestId, UserId};
 use woad_test_realm::vo;
 
 use crate::testing::TestNode;

@@ -9,8 +9,10 @@ use woad_admin_api::scope_policy::{SHOW, ScopePolicyRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
-use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::tokens::scope_policy::{
+    self, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector,
+};
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::groups::GroupRef;
@@ -114,7 +116,7 @@ pub(crate) async fn create(call: AdminCall<ScopePolicyRequest>) -> Result<Create
         create_once(tx, key.as_ref(), PolicyId::to_string, |tx| {
             call.load_realm(tx)?;
             let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
-            Ok(policy::create(tx, &realm, &fields, &call.caller).into_result()?.0)
+            Ok(scope_policy::create(tx, &realm, &fields, &call.caller).into_result()?.0)
         })
     });
     let result = result.await?;
@@ -158,7 +160,7 @@ pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest, PolicyPath>) -> 
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
-        Ok(policy::update(tx, &realm, id, &fields, if_revision, &call.caller).into_result()?)
+        Ok(scope_policy::update(tx, &realm, id, &fields, if_revision, &call.caller).into_result()?)
     });
     load_view(&call, id, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }
@@ -168,7 +170,7 @@ pub(crate) async fn delete(call: AdminCall<EmptyBody, PolicyPath>) -> Result<(),
     let (id, if_revision) = (parse_id(&call.path)?, call.if_match()?);
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        Ok(policy::delete(tx, &realm, id, if_revision, &call.caller).into_result()?)
+        Ok(scope_policy::delete(tx, &realm, id, if_revision, &call.caller).into_result()?)
     });
     deleted.await?;
     Ok(())

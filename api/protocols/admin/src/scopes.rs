@@ -8,8 +8,8 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::scope::RealmScope;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes};
-use woad_identity::step::TransactionStep;
+use woad_identity::tokens::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes};
+use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, not_found};
 use crate::path::ScopePath;

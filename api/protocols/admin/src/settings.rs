@@ -8,8 +8,10 @@ use serde::Serialize;
 use woad_admin_api::JsonObject;
 use woad_admin_api::settings::{RollBackSettingsRequest, UpdateSettingsRequest};
 use woad_http::Problem;
-use woad_identity::settings::{self, BackupSchedule, ClusterSettings, SettingDifference, SettingsVersion, diff};
-use woad_identity::step::TransactionStep;
+use woad_identity::cluster_settings::{
+    self, BackupSchedule, ClusterSettings, SettingDifference, SettingsVersion, diff,
+};
+use woad_identity::transaction_step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall};
 
@@ -30,8 +32,9 @@ pub(crate) struct ClusterSettingsView {
 
 impl ClusterSettingsView {
     fn load(view: &View<'_>) -> Result<Self, AbortError> {
-        let (row, revision) =
-            settings::load_latest_version(view)?.map(|stored| (stored.row, stored.revision.0)).unwrap_or_default();
+        let (row, revision) = cluster_settings::load_latest_version(view)?
+            .map(|stored| (stored.row, stored.revision.0))
+            .unwrap_or_default();
         Ok(Self {
             version: row.version,
             changed_ms: (row.version > 0).then_some(row.changed_ms),
@@ -93,11 +96,11 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterSettingsView>, P
 /// Handles `GET /v1/cluster/settings/history`.
 pub(crate) async fn show_history(call: AdminCall) -> Result<Json<SettingsHistoryView>, Problem> {
     let history = call.read(|view| {
-        let versions = settings::list_versions(view)?;
+        let versions = cluster_settings::list_versions(view)?;
         let before = versions.iter().skip(1).map(Some).chain([None]);
         let views =
             versions.iter().zip(before).map(|(version, before)| SettingsVersionView::from_version(version, before));
-        let revision = settings::load_latest_version(view)?.map_or(0, |stored| stored.revision.0);
+        let revision = cluster_settings::load_latest_version(view)?.map_or(0, |stored| stored.revision.0);
         Ok(SettingsHistoryView { versions: views.collect::<Result<_, _>>()?, revision })
     });
     history.await.map(Json)
@@ -108,7 +111,7 @@ pub(crate) async fn update(call: AdminCall<UpdateSettingsRequest>) -> Result<Jso
     let if_revision = call.if_match()?;
     let edit = |settings: &mut ClusterSettings| apply_update(&call.body, settings);
     verify_backup_target(&call, edit).await?;
-    let result = call.transact(|tx| Ok(settings::update(tx, edit, if_revision, &call.caller).into_result()?));
+    let result = call.transact(|tx| Ok(cluster_settings::update(tx, edit, if_revision, &call.caller).into_result()?));
     load_view(&call, Freshness::AtLeast(result.await?.revision)).await
 }
 
@@ -116,20 +119,21 @@ pub(crate) async fn update(call: AdminCall<UpdateSettingsRequest>) -> Result<Jso
 pub(crate) async fn roll_back(call: AdminCall<RollBackSettingsRequest>) -> Result<Json<ClusterSettingsView>, Problem> {
     let if_revision = call.if_match()?;
     let version = call.body.version;
-    let previous = call.read(|view| Ok(settings::load_previous(view, version)?));
+    let previous = call.read(|view| Ok(cluster_settings::load_previous(view, version)?));
     if let Some(previous) = previous.await? {
         verify_backup_target(&call, |settings| settings.clone_from(&previous)).await?;
     }
-    let result = call.transact(|tx| Ok(settings::roll_back(tx, version, if_revision, &call.caller).into_result()?));
+    let result =
+        call.transact(|tx| Ok(cluster_settings::roll_back(tx, version, if_revision, &call.caller).into_result()?));
     load_view(&call, Freshness::AtLeast(result.await?.revision)).await
 }
 
 /// Has the nodes verify the backup target of a schedule that is about to be saved.
 async fn verify_backup_target(call: &ClusterCall, edit: impl Fn(&mut ClusterSettings) + Sync) -> Result<(), Problem> {
-    let Some(backups) = &call.running.backups else { return Ok(()) };
-    let planned = call.read(|view| Ok(settings::find_new_backup_target(view, &edit, &call.caller)?)).await?;
+    let Some(backups) = &call.node.backups else { return Ok(()) };
+    let planned = call.read(|view| Ok(cluster_settings::find_new_backup_target(view, &edit, &call.caller)?)).await?;
     let Some(schedule) = planned else { return Ok(()) };
-    let verified = backups.verify_target(&*call.running.control, &schedule).await;
+    let verified = backups.verify_target(&*call.node.control, &schedule).await;
     verified.map_err(|reason| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, reason).with_kind("place-not-usable"))
 }
 

@@ -204,7 +204,7 @@ impl TestNode {
         let services = Services::new(store.clone(), metrics.clone());
         let lifecycle = Arc::new(FakeNode { services, running: Mutex::new(false) });
         let token = Some(OperatorToken::new(TOKEN).unwrap());
-        Self { router: crate::router(AdminState { lifecycle, token }, metrics), store: memory, uid: 0 }
+        Self { router: crate::router(AdminState { lifecycle, operator_token: token }, metrics), store: memory, uid: 0 }
     }
 
     /// Creates a node with an initialised cluster.

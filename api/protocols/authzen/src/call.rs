@@ -22,9 +22,9 @@ pub(crate) struct AccessCall<B> {
     pub(crate) requester: DecisionClient,
     pub(crate) request: StoreRequest,
     /// The realm's support URL or email address; empty if it has none.
-    pub(crate) contact: String,
+    pub(crate) support_contact: String,
     pub(crate) body: B,
-    pub(crate) echo: RequestIdEcho,
+    pub(crate) request_id_echo: RequestIdEcho,
 }
 
 /// The caller's `X-Request-ID`, to be echoed in the response.
@@ -66,7 +66,13 @@ async fn extract<B: DeserializeOwned>(
     })?;
     let body = json::parse(&bytes).map_err(|error| bad_request(error.to_string()))?;
     let contact = if realm.row.support_url.is_empty() { realm.row.support_mail } else { realm.row.support_url };
-    Ok(AccessCall { requester, request: incoming.context.store_request(), contact, body, echo })
+    Ok(AccessCall {
+        requester,
+        request: incoming.context.store_request(),
+        support_contact: contact,
+        body,
+        request_id_echo: echo,
+    })
 }
 
 impl<B: DeserializeOwned + Send> RouteRequirement<Services> for AccessCall<B> {

@@ -3,7 +3,7 @@
 use axum::Json;
 use serde_json::{Value, json};
 use woad_http::{PublicCall, Services};
-use woad_identity::discovery::endpoint_url;
+use woad_identity::tokens::discovery::endpoint_url;
 
 pub(crate) const EVALUATION: &str = "/access/v1/evaluation";
 pub(crate) const EVALUATIONS: &str = "/access/v1/evaluations";

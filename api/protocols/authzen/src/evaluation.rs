@@ -91,21 +91,25 @@ async fn evaluate_all(
 pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
     let decisions = evaluate_all(
         &services,
-        (&call.requester, &call.request, &call.contact),
+        (&call.requester, &call.request, &call.support_contact),
         [call.body].into_iter(),
         EvaluationSemantic::ExecuteAll,
     )
     .await;
-    call.echo.respond(decisions.map(|mut decisions| decisions.pop().unwrap_or_default()))
+    call.request_id_echo.respond(decisions.map(|mut decisions| decisions.pop().unwrap_or_default()))
 }
 
 pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<EvaluateBatchRequest>) -> Response {
-    let AccessCall { requester, request, contact, body, echo } = call;
+    let AccessCall { requester, request, support_contact: contact, body, request_id_echo: echo } = call;
     let EvaluateBatchRequest { subject, action, resource, context, evaluations, options } = body;
     let (defaults, evaluations) =
         (PartialEvaluation { subject, action, resource, context }, evaluations.unwrap_or_default());
     if evaluations.is_empty() {
-        return evaluate(services, AccessCall { requester, request, contact, body: defaults, echo }).await;
+        return evaluate(
+            services,
+            AccessCall { requester, request, support_contact: contact, body: defaults, request_id_echo: echo },
+        )
+        .await;
     }
     // Each evaluation gets a copy of the defaults.
     let shared = json!([&defaults.resource, &defaults.context, &defaults.subject, &defaults.action]).to_string().len();

@@ -20,6 +20,6 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/.well-known/ssf-configuration", discovery::ssf_configuration).with_cors())
         .with(Route::post(discovery::EVALUATION, evaluation::evaluate))
         .with(Route::post(discovery::EVALUATIONS, evaluation::evaluate_batch))
-        .with(Route::post(discovery::SEARCH_SUBJECT, search::subjects))
-        .with(Route::post(discovery::SEARCH_ACTION, search::actions))
+        .with(Route::post(discovery::SEARCH_SUBJECT, search::search_subjects))
+        .with(Route::post(discovery::SEARCH_ACTION, search::search_actions))
 }

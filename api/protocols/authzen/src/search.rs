@@ -31,8 +31,8 @@ pub(crate) struct SearchSubjectsRequest {
     page: Option<PageParameters>,
 }
 
-pub(crate) async fn subjects(services: Services, call: AccessCall<SearchSubjectsRequest>) -> Response {
-    let AccessCall { requester, request, body, echo, .. } = call;
+pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchSubjectsRequest>) -> Response {
+    let AccessCall { requester, request, body, request_id_echo: echo, .. } = call;
     let search = async {
         let ((subject, evaluation), page) = (body.parts.into_complete()?, body.page.unwrap_or_default());
         let token = page.token.filter(|token| !token.is_empty()).map(|token| UserId::parse(&token));
@@ -59,8 +59,8 @@ pub(crate) async fn subjects(services: Services, call: AccessCall<SearchSubjects
     echo.respond(search.await)
 }
 
-pub(crate) async fn actions(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
-    let AccessCall { requester, request, body, echo, .. } = call;
+pub(crate) async fn search_actions(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
+    let AccessCall { requester, request, body, request_id_echo: echo, .. } = call;
     let search = async {
         let (user, resource) =
             (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);

@@ -5,11 +5,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::consent::{self, ClientAccess};
+use woad_identity::tokens::consent::{self, ClientAccess};
 use woad_identity::{ClientId, UserId};
 
 use crate::objects::format_timestamp;
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::ClientPath;
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
@@ -52,7 +52,7 @@ fn format_seconds(ms: u64) -> String {
 
 impl ApprovedSiteView {
     fn from_access(user_name: &str, access: ClientAccess) -> Self {
-        let (id, since) = (access.client.key.1.to_string(), format_seconds(access.since_ms));
+        let (id, since) = (access.client.key.1.to_string(), format_seconds(access.granted_ms));
         let client = access.client.row;
         Self {
             id: id.clone(),
@@ -63,7 +63,7 @@ impl ApprovedSiteView {
             creation_date: since.clone(),
             authorization_date: since.clone(),
             access_date: since,
-            timeout_date: access.until_ms.map(format_seconds),
+            timeout_date: access.expires_ms.map(format_seconds),
             allowed_scopes: access.scopes.iter().map(|scope| scope.as_str().to_owned()).collect(),
         }
     }
@@ -73,7 +73,7 @@ fn site_not_found(id: &str) -> IamError {
     IamError::not_found(format!("The requested approved site with id: {id} could not be found."))
 }
 
-async fn load_sites(call: &MemberCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
+async fn load_sites(call: &AuthenticatedCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
     let sites = call.read(|view| {
         let seen = call.authorize_read(view, Permission::ReadOwned(user))?;
         let name = seen.user(user)?.map(|user| user.row.user_name).unwrap_or_default();

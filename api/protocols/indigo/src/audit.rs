@@ -8,11 +8,11 @@ use serde_json::Value;
 use woad_http::{IamError, IpNetwork};
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::audit::{AuditFilter, AuditSearchPage, EventName};
-use woad_identity::step::HandlerError;
+use woad_identity::events::audit::{AuditFilter, AuditSearchPage, EventName};
+use woad_identity::transaction_step::HandlerError;
 
 use crate::objects::{TimestampInput, format_timestamp};
-use crate::operation::{IamCall, MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{AuthenticatedCall, IamCall, Operation, OperationTable, PageRange};
 
 const QUERY_PARAMS: &[&str] = &["person", "actor", "event", "since", "until", "address", "before", "count"];
 
@@ -44,7 +44,7 @@ impl From<AuditSearchPage> for SearchAuditEventsResponse {
     fn from(found: AuditSearchPage) -> Self {
         let events = found.events.into_iter().map(|event| AuditEventView {
             number: event.number,
-            time: format_timestamp(event.stamp.0),
+            time: format_timestamp(event.timestamp.0),
             event: serde_json::from_slice(&event.body).unwrap_or_default(),
         });
         Self { events: events.collect(), next: found.next }
@@ -52,11 +52,11 @@ impl From<AuditSearchPage> for SearchAuditEventsResponse {
 }
 
 /// Returns a parameter, if it is present and not empty.
-fn non_empty_param<'a>(call: &'a MemberCall, name: &str) -> Option<&'a str> {
+fn non_empty_param<'a>(call: &'a AuthenticatedCall, name: &str) -> Option<&'a str> {
     call.param(name).filter(|text| !text.is_empty())
 }
 
-fn parse_time_param(call: &MemberCall, name: &str) -> Result<Option<Timestamp>, IamError> {
+fn parse_time_param(call: &AuthenticatedCall, name: &str) -> Result<Option<Timestamp>, IamError> {
     let Some(text) = non_empty_param(call, name) else { return Ok(None) };
     let at = text.parse().ok().or_else(|| TimestampInput::parse(text).and_then(|timestamp| timestamp.0));
     let invalid = || IamError::bad_request(format!("{name} must be a time such as 2027-01-31T12:00:00Z"));
@@ -69,7 +69,7 @@ fn resolve_user_id(access: ReadAccess<'_, View<'_>>, text: &str) -> Result<UserI
         return Ok(id);
     }
     let user_id = access.user_by_name(text)?.map(|user| user.key.1);
-    Ok(user_id.ok_or_else(|| crate::fields::account_not_found(text))?)
+    Ok(user_id.ok_or_else(|| crate::labels_and_attributes::account_not_found(text))?)
 }
 
 async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamError> {

@@ -5,7 +5,7 @@ use raft_store_core::Freshness;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::{IamError, PublicCall, Services};
-use woad_identity::realm::EditableField;
+use woad_identity::realms::realm::EditableField;
 use woad_identity_sources::{SourceConfig, setting};
 
 use crate::operation::{Operation, OperationTable};

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 use woad_identity::Caller;
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::{NOW_MS, vo};
 
 use crate::testing::{ADMIN, CMS, Fixture, TestCaller, USER};

@@ -1,15 +1,16 @@
 //! Test helpers for clients like `oidc-agent`, which register themselves and get their tokens through the device flow.
 
 use serde_json::json;
-use woad_identity::audience::Audience;
-use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::registration::{self, ClientMetadata, NewCredentials};
-use woad_identity::client::{ClientProof, ClientSecret, PresentedCredentials, authenticate};
-use woad_identity::device::{self, DeviceSeed, PresentedDeviceCode};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::scope::ScopeList;
-use woad_identity::{Caller, ClientId, UserId, session};
+use woad_identity::authentication::session;
+use woad_identity::clients::client::registration::{self, ClientMetadata, NewCredentials};
+use woad_identity::clients::client::{ClientProof, ClientSecret, PresentedCredentials, authenticate};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
+use woad_identity::protocols::oauth::device::{self, DeviceSeed, PresentedDeviceCode};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::tokens::audience::Audience;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::{Caller, ClientId, UserId};
 use woad_test_realm::vo;
 
 use crate::testing::{Fixture, lookup_user_name};

@@ -10,7 +10,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 use woad_http::operation::OperationResponse;
 use woad_http::{IamError, PublicCall, Services};
-use woad_identity::outbox;
+use woad_identity::events::outbox;
 
 use crate::operation::{Operation, OperationTable};
 
@@ -48,7 +48,7 @@ mod tests {
     use std::time::Duration;
 
     use woad_identity::Caller;
-    use woad_identity::outbox::{EmailContent, MessageContent};
+    use woad_identity::events::outbox::{EmailContent, MessageContent};
 
     use super::*;
     use crate::testing::{Fixture, TestCaller};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use raft_store_core::Timestamp;
 use serde_json::{Value, json};
-use woad_identity::user;
+use woad_identity::users::user;
 use woad_identity::{Caller, UserId};
 use woad_test_realm::{NOW_MS, vo};
 

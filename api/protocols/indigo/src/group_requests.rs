@@ -10,11 +10,11 @@ use woad_enrolment::group_request::{
 };
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::group_request::{GroupRequestState, GroupRequests};
-use woad_identity::step::HandlerError;
+use woad_identity::lifecycle::group_request::{GroupRequestState, GroupRequests};
+use woad_identity::transaction_step::HandlerError;
 use woad_identity::{DomainError, RequestId};
 
-use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, ListResponse, Operation, OperationTable, PageRange};
 use crate::path::IdPath;
 
 const PATH: &str = "/iam/group_requests";
@@ -181,7 +181,7 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
 /// Returns a request as a transaction left it, for the caller who created or changed it.
 /// `requested_id` is the ID in the path, for the error message; it is empty for a new request.
 async fn load_written_request(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     requested_id: &str,
     done: StoreResponse<StoredRecord<GroupRequests>>,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
@@ -192,7 +192,7 @@ async fn load_written_request(
     .await
 }
 
-fn load_caller_user_name(call: &MemberCall, read: &impl Read) -> Result<String, AbortError> {
+fn load_caller_user_name(call: &AuthenticatedCall, read: &impl Read) -> Result<String, AbortError> {
     let Some(user) = call.caller.user_id() else { return Ok(String::new()) };
     let found = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
     Ok(found.map(|user| user.row.user_name).unwrap_or_default())
@@ -216,7 +216,7 @@ async fn handle_reject(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestRes
 }
 
 async fn apply_decision(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     path: &IdPath,
     decision: &GroupRequestDecision,
 ) -> Result<Json<GroupRequestResponse>, IamError> {

@@ -14,10 +14,10 @@ mod aup;
 mod client;
 mod config;
 mod email_health;
-mod fields;
 mod group;
 mod group_requests;
 mod info;
+mod labels_and_attributes;
 pub mod limits;
 mod mfa;
 mod objects;
@@ -64,7 +64,7 @@ pub fn routes() -> Routes<Services> {
         group_requests::add_operations,
         config::add_operations,
         client::add_operations,
-        token::operations,
+        token::add_operations,
         approved_sites::add_operations,
         scopes::add_operations,
         policy::add_operations,

@@ -12,11 +12,11 @@ use woad_http::operation::OperationResponse;
 use woad_http::qr_code::QrCode;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::factor::{self, AddFactorError, ChangeFactorError, TotpSecret, VerifyFactorError};
-use woad_identity::rejection::RejectionKind;
+use woad_identity::authentication::factor::{self, AddFactorError, ChangeFactorError, TotpSecret, VerifyFactorError};
+use woad_identity::events::rejection::RejectionKind;
 
-use crate::fields::{account_not_found, parse_account_id};
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::labels_and_attributes::{account_not_found, parse_account_id};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;
 
 const CODE_PARAMS: &[&str] = &["code"];
@@ -99,7 +99,7 @@ impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
 }
 
 async fn load_settings(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     id: UserId,
     permission: Permission,
 ) -> Result<Json<MfaSettingsView>, IamError> {

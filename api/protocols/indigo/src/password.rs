@@ -8,9 +8,11 @@ use woad_http::IamError;
 use woad_http::operation::OperationResponse;
 use woad_http::password_pool::PasswordPoolError;
 use woad_identity::access::Permission;
-use woad_identity::password::{self, PasswordHash};
-use woad_identity::rejection::RejectionKind;
-use woad_identity::signin::{self, ChangePasswordError, PasswordSignInError, SignInAttempt, ThrottledError};
+use woad_identity::authentication::password::{self, PasswordHash};
+use woad_identity::authentication::signin::{
+    self, ChangePasswordError, PasswordSignInError, SignInAttempt, ThrottledError,
+};
+use woad_identity::events::rejection::RejectionKind;
 use zeroize::Zeroizing;
 
 use crate::operation::{IamCall, Operation, OperationTable};
@@ -59,7 +61,7 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
     let (current, new) = (field("currentPassword"), field("updatedPassword"));
     let user =
         call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
-    let user = user.await?.ok_or_else(|| crate::fields::account_not_found(&id.to_string()))?;
+    let user = user.await?.ok_or_else(|| crate::labels_and_attributes::account_not_found(&id.to_string()))?;
     let invalid = |field: &str, error: &str| bad_request(format!("Invalid password: [passwordDTO.{field} : {error}]"));
     if current.is_empty() {
         return Ok(invalid("currentPassword", "must not be empty"));
@@ -120,7 +122,8 @@ async fn hash_password(call: &IamCall, new: Zeroizing<String>) -> Result<Passwor
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::{Caller, UserId, password};
+    use woad_identity::authentication::password;
+    use woad_identity::{Caller, UserId};
     use woad_test_realm::{cheap_password_hash, vo};
 
     use crate::testing::{ADMIN, Fixture, MIRA, TestCaller};

@@ -14,14 +14,14 @@ use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::IamError;
 use woad_http::operation::OperationResponse;
 use woad_http::password_pool::PasswordPoolError;
-use woad_identity::link;
-use woad_identity::opaque::TokenHash;
-use woad_identity::password;
+use woad_identity::authentication::one_time_link;
+use woad_identity::authentication::password;
+use woad_identity::opaque_token::TokenHash;
 use woad_identity::text::trim;
-use woad_identity::user::is_email;
+use woad_identity::users::user::is_email;
 use zeroize::Zeroizing;
 
-use crate::operation::{IamCall, MemberCall, Operation, OperationTable, RedirectResponse};
+use crate::operation::{AuthenticatedCall, IamCall, Operation, OperationTable, RedirectResponse};
 use crate::path::TokenPath;
 
 const TOKEN_PATH: &str = "/iam/password-reset/token/{token}";
@@ -46,7 +46,7 @@ struct TextResponse(StatusCode, String);
 
 impl OperationResponse for TextResponse {
     const STATUS: StatusCode = StatusCode::OK;
-    const MEDIA: &'static str = "text/plain";
+    const MEDIA_TYPE: &'static str = "text/plain";
 
     fn into_http_response(self) -> Response {
         (self.0, self.1).into_response()
@@ -82,10 +82,13 @@ async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
 }
 
 /// Returns the link that a token belongs to, if it is still valid.
-async fn find_valid_link(call: &MemberCall, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
+async fn find_valid_link(
+    call: &AuthenticatedCall,
+    token: &str,
+) -> Result<Option<(TokenHash, one_time_link::LiveLink)>, IamError> {
     call.check_throttle("link", token)?;
     let Some(hash) = TokenHash::from_presented(token) else { return Ok(None) };
-    let lookup = call.view(Freshness::Linearizable, |view| Ok(link::validate(view, call.realm_id(), &hash)?));
+    let lookup = call.view(Freshness::Linearizable, |view| Ok(one_time_link::validate(view, call.realm_id(), &hash)?));
     Ok(lookup.await?.ok().map(|link| (hash, link)))
 }
 
@@ -133,22 +136,24 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     let user = link.user.key.1;
     let temporary = call.read(|view| Ok(password::load_temporary_hash(view, call.realm_id(), user)?)).await?;
     if let Some(temporary) = temporary
-        && call.services.passwords.verify(temporary, new.clone()).await?.ok
+        && call.services.passwords.verify(temporary, new.clone()).await?.matches
     {
         return invalid("it must differ from the temporary one");
     }
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
     let new = hashed.map_err(|_| IamError::from(PasswordPoolError::Failed))?;
-    let done = call.transact(|tx| Ok(link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
+    let done =
+        call.transact(|tx| Ok(one_time_link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
     if done.await?.value.is_err() { invalid_link() } else { Ok(text_response(StatusCode::CREATED, "")) }
 }
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
-    use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-    use woad_identity::{Caller, password, signin};
+    use woad_identity::Caller;
+    use woad_identity::authentication::{password, signin};
+    use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
+    use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
     use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
     use crate::testing::{Fixture, MIRA, TestCaller};
@@ -202,7 +207,7 @@ mod tests {
     fn is_miras_password(fixture: &Fixture, text: &str) -> bool {
         let anonymous = Caller::anonymous(None, "r1");
         let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), "mira", None, &anonymous));
-        password::verify(&attempt.hash(), text).ok
+        password::verify(&attempt.hash(), text).matches
     }
 
     #[tokio::test]

@@ -6,11 +6,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId};
-use woad_identity::scope::system::SYSTEM_SCOPES;
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::tokens::realm_scope::{self, NewRealmScope, RealmScopeId};
+use woad_identity::tokens::scope::system::SYSTEM_SCOPES;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;
 
 /// The offset added to the ID of a realm's custom scope. It leaves room for the system scopes of later releases.
@@ -76,7 +76,10 @@ impl SaveScopeRequest {
 }
 
 /// Returns every scope with its API ID, and the ID of the realm's own record for it, if there is one.
-fn load_scopes(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, AbortError> {
+fn load_scopes(
+    call: &AuthenticatedCall,
+    read: &impl Read,
+) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, AbortError> {
     let realm = call.realm_id();
     let custom = realm_scope::list(read, realm)?.into_iter().map(|custom| {
         let suffix = if custom.row.path { PATH_SUFFIX } else { "" };
@@ -102,7 +105,7 @@ fn load_scopes(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Op
 
 /// Loads the scope whose ID is in the path.
 fn load_scope(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     path: &IdPath,
     read: &impl Read,
 ) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
@@ -143,7 +146,7 @@ async fn create(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, IamE
     done.await.map(|done| Json(done.value))
 }
 
-fn load_saved_scope(call: &MemberCall, tx: &Tx<'_>, value: &str) -> Result<ScopeView, HandlerError<IamError>> {
+fn load_saved_scope(call: &AuthenticatedCall, tx: &Tx<'_>, value: &str) -> Result<ScopeView, HandlerError<IamError>> {
     let found = load_scopes(call, tx)?.into_iter().find(|(scope, _)| scope.value == value);
     Ok(found.ok_or_else(|| AbortError::corrupt("a scope that was just written"))?.0)
 }

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 use woad_identity::Caller;
-use woad_identity::client::ClientPatch;
-use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_test_realm::vo;
 
 use crate::testing::{Fixture, MIRA, TestCaller};

@@ -7,10 +7,10 @@ use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
 use woad_http::{ErrorFormat, Metrics, Services, middleware};
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::user::{self, Authority, Provenance};
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId};
 use woad_test_realm::{TestRealm, TestResponse, call, cheap_password_hash, vo};
 
@@ -96,7 +96,8 @@ impl Fixture {
         let fixture = Self::new();
         for (id, name, role) in USERS_WITH_ROLES {
             fixture.insert_user(id, name, "", Some(&cheap_password_hash()));
-            fixture.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(id), None, &Caller::system()));
+            fixture
+                .run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(id), None, &Caller::system()));
         }
         fixture
     }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use woad_http::Peer;
 use woad_http::limits::AUTH_FAILURE_LIMITS;
 use woad_identity::ClientId;
-use woad_identity::client::{ASSERTION_TYPE, ClientPatch, NewClient};
+use woad_identity::clients::client::{ASSERTION_TYPE, ClientPatch, NewClient};
 
 use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse, send};
 

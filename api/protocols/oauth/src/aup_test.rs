@@ -1,7 +1,7 @@
 //! Tests of what clients receive for users who must sign the acceptable use policy.
 
 use serde_json::json;
-use woad_identity::aup::{self, AupPatch, SignatureRenewal};
+use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, RealmId};
 
 use crate::testing::{ANNA, Fixture};

@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_http::{Metrics, Services};
-use woad_identity::consent::ConsentDuration;
+use woad_identity::tokens::consent::ConsentDuration;
 
 use crate::assertion_test::GRANT;
 use crate::certificate_test;

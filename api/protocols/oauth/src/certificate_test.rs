@@ -7,9 +7,9 @@ use axum::Extension;
 use serde_json::json;
 use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
 use woad_http::{ClientCertChain, ClientCertValidator, ClientCertificates, Metrics, Services};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_identity::{Caller, GroupId};
 use woad_test_realm::vo;
 

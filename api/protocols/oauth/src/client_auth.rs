@@ -2,10 +2,10 @@
 
 use raft_store_core::{AbortError, Read, StoreError, StoreResponse, StoredRecord, Tx, TxDecision};
 use woad_http::{AUTH_FAILURE_EVENT, ClientCall, OAuthError, OAuthErrorCode, Services};
-use woad_identity::binding::{self, DpopError};
-use woad_identity::client::{AuthenticatedClient, ClientAuthError, authenticate, authenticate_once};
-use woad_identity::realm::{self, Realms};
-use woad_identity::rejection::RejectionKind;
+use woad_identity::clients::client::{AuthenticatedClient, ClientAuthError, authenticate, authenticate_once};
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::tokens::sender_constraint::{self, DpopError};
 
 /// The reason why a request's client was not authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -77,7 +77,7 @@ pub(crate) fn authenticate_client(
     Ok(match authenticate(read, &realm.key, &call.credentials.to_presented())? {
         Ok(client) => {
             call.set_authenticated_client(&realm.row, client.record());
-            Ok((realm, client.with_possession(call.possession())))
+            Ok((realm, client.with_possession(call.proof_of_possession())))
         }
         Err(error) => Err(error.into()),
     })
@@ -95,9 +95,9 @@ fn authenticate_client_once(
         Err(error) => return Ok(Err(error.into())),
     };
     call.set_authenticated_client(&realm.row, client.record());
-    let possession = match call.proof.as_deref().filter(|_| tx.level() >= binding::SINCE) {
-        None => Ok(call.possession()),
-        Some(Ok(proof)) => proof.consume(tx, &realm.key, call.possession())?,
+    let possession = match call.dpop_proof.as_deref().filter(|_| tx.level() >= sender_constraint::SINCE) {
+        None => Ok(call.proof_of_possession()),
+        Some(Ok(proof)) => proof.consume(tx, &realm.key, call.proof_of_possession())?,
         Some(Err(failure)) => Err(*failure),
     };
     Ok(possession.map(|possession| (realm, client.with_possession(possession))).map_err(ClientCheckError::from))

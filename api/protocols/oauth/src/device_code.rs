@@ -7,12 +7,15 @@ use raft_store_core::{AbortError, StoreError, Tx, TxDecision};
 use serde::Serialize;
 use woad_http::services::RandomError;
 use woad_http::{ClientCall, DeviceCodeStep, OAuthError, OAuthErrorCode, Services, UnavailableError};
-use woad_identity::authorize::{AuthorizationRequest, AuthorizeError};
-use woad_identity::client::{AuthMethod, ClientAuthError};
-use woad_identity::device::{self, DeviceAuthorization, DeviceAuthorizationError, DeviceSeed, INTERVAL_SECONDS};
-use woad_identity::discovery::{DEVICE_PATH, endpoint_url};
-use woad_identity::token::IssueTokenError;
-use woad_identity::{Caller, ClientId, realm};
+use woad_identity::clients::client::{AuthMethod, ClientAuthError};
+use woad_identity::protocols::oauth::authorize::{AuthorizationRequest, AuthorizeError};
+use woad_identity::protocols::oauth::device::{
+    self, DeviceAuthorization, DeviceAuthorizationError, DeviceSeed, INTERVAL_SECONDS,
+};
+use woad_identity::realms::realm;
+use woad_identity::tokens::discovery::{DEVICE_PATH, endpoint_url};
+use woad_identity::tokens::token::IssueTokenError;
+use woad_identity::{Caller, ClientId};
 
 use crate::client_auth::ClientCheckError;
 use crate::token::map_issue_denial;

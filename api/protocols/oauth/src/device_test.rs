@@ -7,11 +7,13 @@ use prometheus::Registry;
 use raft_store_core::{AttemptId, StoreError};
 use serde_json::Value;
 use woad_http::{Metrics, Services};
-use woad_identity::client::ClientPatch;
-use woad_identity::device::{UserCode, approve, deny};
-use woad_identity::opaque::TokenHash;
-use woad_identity::scope::ScopeList;
-use woad_identity::{Caller, realm, session};
+use woad_identity::Caller;
+use woad_identity::authentication::session;
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::protocols::oauth::device::{UserCode, approve, deny};
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::ScopeList;
 use woad_test_realm::vo;
 
 use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse, basic};

@@ -3,10 +3,10 @@
 use axum::response::Response;
 use raft_store_core::{Freshness, Read};
 use woad_http::{OAuthError, PublicCall, Services};
-use woad_identity::discovery::build_document;
-use woad_identity::realm_scope;
+use woad_identity::tokens::discovery::build_document;
+use woad_identity::tokens::realm_scope;
 
-use crate::cached;
+use crate::etag;
 
 /// How long relying parties may cache the document: as long as INDIGO IAM caches it itself.
 const MAX_AGE_SECONDS: u32 = 300;
@@ -18,5 +18,5 @@ pub(crate) async fn handle(services: Services, call: PublicCall) -> Result<Respo
     let metadata = services.store.view(&request, Freshness::Local, |view| {
         Ok(build_document(&realm.row, view.level(), &realm_scope::list_known(view, &realm.key)?))
     });
-    Ok(cached::respond(&call.parts.headers, metadata.await?.value.to_string(), MAX_AGE_SECONDS))
+    Ok(etag::respond(&call.parts.headers, metadata.await?.value.to_string(), MAX_AGE_SECONDS))
 }

@@ -3,9 +3,9 @@
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::exchange::policy::{ClientSelector, ExchangePolicyFields, create};
-use woad_identity::policy::PolicyRule;
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::protocols::oauth::exchange::policy::{ClientSelector, ExchangePolicyFields, create};
+use woad_identity::tokens::scope_policy::PolicyRule;
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::vo;
 

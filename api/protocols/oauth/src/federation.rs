@@ -12,8 +12,8 @@ use woad_http::{
     ErrorFormat, OAuthError, OAuthErrorCode, OptionalAuthCall, PublicCall, RegistrationOutcome, RequestContext,
     Services, UnavailableError,
 };
-use woad_identity::openid_federation::{self, EntityKey};
-use woad_identity::realm::Realms;
+use woad_identity::protocols::openid_federation::{self, EntityKey};
+use woad_identity::realms::realm::Realms;
 use woad_identity_sources::federation::{STATEMENT_TYPE, entity_configuration};
 
 use crate::register::error::RegistrationEndpointError;

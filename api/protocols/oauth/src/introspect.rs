@@ -5,12 +5,12 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, View};
 use serde_json::{Value, json};
-use woad_connectors::provider::{self, TrustedProvider};
+use woad_connectors::oidc_upstream::{self, TrustedProvider};
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
-use woad_identity::client::AuthMethod;
-use woad_identity::client::registration::should_record_use;
-use woad_identity::expiry::LifecycleSubject;
-use woad_identity::token::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
+use woad_identity::clients::client::AuthMethod;
+use woad_identity::clients::client::registration::should_record_use;
+use woad_identity::lifecycle::expiry::LifecycleSubject;
+use woad_identity::tokens::token::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
 
 use crate::client_auth::{ClientCheckError, RealmClient, authenticate_client, read_with_single_use_credentials};
 
@@ -60,7 +60,7 @@ fn look_up_token(
     }
     let introspection = introspect(read, realm, &services.keys, client, token)?;
     if matches!(introspection, Ok(Introspection::Inactive(IntrospectionInactiveReason::Invalid(_))))
-        && let Some(trusted) = provider::find_trusted_provider(services, read, realm, token)?
+        && let Some(trusted) = oidc_upstream::find_trusted_provider(services, read, realm, token)?
     {
         let audience = client.record().introspect_own_audience_only.then(|| client.id().to_string());
         return Ok(Ok(TokenLookup::Foreign(Box::new(trusted), audience)));
@@ -88,7 +88,7 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     services.count_call(&call);
     match outcome.value {
         Ok(TokenLookup::Foreign(trusted, audience)) => {
-            let introspection = Box::pin(provider::introspect(*trusted, token, audience.as_deref()))
+            let introspection = Box::pin(oidc_upstream::introspect(*trusted, token, audience.as_deref()))
                 .await
                 .map_err(UnavailableError::from)?;
             Ok(Json(introspection.map_or_else(|| json!({ "active": false }), Value::Object)).into_response())

@@ -1,20 +1,20 @@
 //! OAuth 2.0 and OpenID Connect provider: the discovery, JWKS, authorization, device authorization, token, userinfo,
 //! introspection, revocation and dynamic client registration endpoints.
 
-mod authorizations;
 mod authorize;
-mod cached;
 mod client_auth;
 mod device_code;
 mod discovery;
+mod etag;
 mod federation;
 mod introspect;
-mod jwk;
+mod jwks;
 mod par;
 mod register;
-mod revocations;
+mod revocation_list;
 mod revoke;
 mod token;
+mod user_attributes;
 mod userinfo;
 
 #[cfg(test)]
@@ -28,7 +28,7 @@ mod binding_test;
 #[cfg(test)]
 mod certificate_test;
 #[cfg(test)]
-mod clients_test;
+mod compatibility_test;
 #[cfg(test)]
 mod cost_test;
 #[cfg(test)]
@@ -63,7 +63,7 @@ mod user_token_test;
 use axum::Router;
 pub use register::MAX_METADATA_BYTES;
 use woad_http::{ErrorFormat, Route, Routes, Services, middleware};
-use woad_identity::openid_federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
+use woad_identity::protocols::openid_federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
 /// Returns all routes of the provider, each with the authentication it requires.
 #[must_use]
@@ -71,13 +71,13 @@ pub fn routes() -> Routes<Services> {
     Routes::new(ErrorFormat::OAuth)
         .with(Route::get("/.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("/.well-known/oauth-authorization-server", discovery::handle).with_cors())
-        .with(Route::get("/jwk", jwk::handle).with_cors())
+        .with(Route::get("/jwk", jwks::handle).with_cors())
         .with(Route::get(CONFIGURATION_PATH, federation::entity_configuration).with_cors())
         .with(Route::post(REGISTRATION_PATH, federation::register))
         // Aliases with a doubled leading slash: see `middleware::DOUBLE_SLASH_PATHS`.
         .with(Route::get("//.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("//.well-known/oauth-authorization-server", discovery::handle).with_cors())
-        .with(Route::get("//jwk", jwk::handle).with_cors())
+        .with(Route::get("//jwk", jwks::handle).with_cors())
         // `/authorize` must never allow CORS, because it authenticates the user by cookie.
         .with(Route::get("/authorize", authorize::handle_get))
         .with(Route::post("/authorize", authorize::handle_post))
@@ -88,8 +88,8 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/par", par::handle).with_cors())
         .with(Route::post("/devicecode", device_code::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
-        .with(Route::get("/authorizations", authorizations::handle))
-        .with(Route::post("/revocations", revocations::handle))
+        .with(Route::get("/authorizations", user_attributes::handle))
+        .with(Route::post("/revocations", revocation_list::handle))
         .with(Route::post("/revoke", revoke::handle).with_cors())
         .with(Route::post("/iam/api/client-registration", register::create).with_cors())
         .with(Route::get("/iam/api/client-registration/{client}", register::get).with_cors())

@@ -9,10 +9,10 @@ use serde_json::json;
 use woad_connectors::federation::register_automatically;
 use woad_http::services::RandomError;
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
-use woad_identity::authorize::{
+use woad_identity::clients::client::{AuthMethod, FetchedKeys};
+use woad_identity::protocols::oauth::authorize::{
     self, AuthorizeError, AuthorizeRequestError, IncomingRequest, PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequests,
 };
-use woad_identity::client::{AuthMethod, FetchedKeys};
 
 use crate::client_auth::{ClientCheckError, RealmClient, transact_as_client};
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_identity::consent::ConsentDuration;
+use woad_identity::tokens::consent::ConsentDuration;
 
 use crate::assertion_test::post;
 use crate::signing_testing::{ClientKey, merge_json};

@@ -1,7 +1,8 @@
 //! Tests of the password grant.
 
 use serde_json::json;
-use woad_identity::{Caller, password};
+use woad_identity::Caller;
+use woad_identity::authentication::password;
 use woad_test_realm::{cheap_password_hash, vo};
 
 use crate::assertion_test::{post, register};

@@ -6,7 +6,7 @@ use http::header::{CONTENT_TYPE, HOST};
 use serde_json::Value;
 use woad_http::Peer;
 use woad_identity::Caller;
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::vo;
 
 use crate::exchange_test::EXCHANGE;

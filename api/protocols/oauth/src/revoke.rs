@@ -5,7 +5,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Tx, TxDecision};
 use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services};
 use woad_identity::Caller;
-use woad_identity::token::{RevocationOutcome, revoke};
+use woad_identity::tokens::token::{RevocationOutcome, revoke};
 
 use crate::client_auth::{ClientCheckError, RealmClient, transact_as_client};
 

@@ -10,8 +10,8 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use prometheus::Registry;
 use woad_http::{Metrics, Services};
 use woad_identity::ClientId;
-use woad_identity::activity::ActivityTracker;
-use woad_identity::client::{ClientPatch, NewClient};
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::lifecycle::activity::ActivityTracker;
 use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::{ANNA, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, TestResponse, send};
 
@@ -20,7 +20,7 @@ pub(crate) struct Fixture {
     pub(crate) registry: Registry,
     pub(crate) router: Router,
     /// The user and client activity recorded by the router.
-    pub(crate) uses: Arc<ActivityTracker>,
+    pub(crate) activity: Arc<ActivityTracker>,
 }
 
 impl Deref for Fixture {
@@ -60,7 +60,7 @@ impl Fixture {
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
         let uses = Arc::clone(&services.activity);
-        let fixture = Self { realm, registry, router: crate::router(services), uses };
+        let fixture = Self { realm, registry, router: crate::router(services), activity: uses };
         for client in ["reader", "poster", "watcher", "idle"] {
             fixture.create_client("vo", client);
         }

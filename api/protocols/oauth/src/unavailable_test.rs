@@ -14,14 +14,14 @@ fn lose_quorum(fixture: &mut Fixture, grace: bool, error: StoreError) {
     fixture.router = crate::router(Services::new(fixture.realm.isolated_store(grace, error), metrics));
 }
 
-const NOT_DONE: StoreError = StoreError::Unavailable { retry_after: Duration::from_millis(300) };
+const STORE_UNAVAILABLE: StoreError = StoreError::Unavailable { retry_after: Duration::from_millis(300) };
 const GRANT: &str = "grant_type=client_credentials";
 
 #[tokio::test]
 async fn within_grace_period_tokens_are_issued_but_none_is_reported_active() {
     let mut fixture = Fixture::new();
     let token = fixture.obtain_client_token("reader", "").await;
-    lose_quorum(&mut fixture, true, NOT_DONE);
+    lose_quorum(&mut fixture, true, STORE_UNAVAILABLE);
     assert_eq!(fixture.post_form("/token", "reader", GRANT).await.status, 200);
     for path in ["/jwk", "/.well-known/openid-configuration"] {
         assert_eq!(fixture.get(path).await.status, 200, "{path}");
@@ -36,7 +36,7 @@ async fn within_grace_period_tokens_are_issued_but_none_is_reported_active() {
 #[tokio::test]
 async fn after_grace_period_no_token_is_issued() {
     let mut fixture = Fixture::new();
-    lose_quorum(&mut fixture, false, NOT_DONE);
+    lose_quorum(&mut fixture, false, STORE_UNAVAILABLE);
     let response = fixture.post_form("/token", "reader", GRANT).await;
     assert_eq!(response.error(), (503, "temporarily_unavailable".to_owned()));
     assert_eq!(response.headers["retry-after"], "1");
@@ -69,7 +69,7 @@ async fn revocation_with_unknown_outcome_is_neither_success_nor_failure() {
 async fn within_grace_period_no_rejection_is_final_and_disabled_clients_get_no_token() {
     let mut fixture = Fixture::new();
     fixture.set_client_active("idle", false);
-    lose_quorum(&mut fixture, true, NOT_DONE);
+    lose_quorum(&mut fixture, true, STORE_UNAVAILABLE);
     for (client, form) in [
         ("idle", GRANT),
         ("made-elsewhere", GRANT),
@@ -98,7 +98,8 @@ async fn sign_in_fails_without_quorum() {
     let (access, refresh) = (tokens["access_token"].as_str().unwrap(), tokens["refresh_token"].as_str().unwrap());
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
-    for error in [NOT_DONE, StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, StoreError::Contended] {
+    for error in [STORE_UNAVAILABLE, StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, StoreError::Contended]
+    {
         lose_quorum(&mut fixture, true, error);
         for response in [fixture.redeem(&code, "").await, fixture.refresh("web", refresh, "").await] {
             assert_eq!(response.error(), (503, "temporarily_unavailable".to_owned()));

@@ -3,14 +3,16 @@
 use http::header::{CONTENT_TYPE, COOKIE};
 use serde_json::Value;
 use url::form_urlencoded;
-use woad_identity::authorize::{
+use woad_identity::authentication::session;
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::protocols::oauth::authorize::{
     AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource, approve,
 };
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::consent::ConsentDuration;
-use woad_identity::opaque::TokenHash;
-use woad_identity::scope::ScopeList;
-use woad_identity::{Caller, ClientId, realm, session};
+use woad_identity::realms::realm;
+use woad_identity::tokens::consent::ConsentDuration;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::{Caller, ClientId};
 use woad_test_realm::vo;
 
 use crate::testing::{FORM_CONTENT_TYPE, Fixture, TestResponse, basic, secret};

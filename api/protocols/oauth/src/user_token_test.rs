@@ -8,8 +8,8 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
-use woad_identity::client::ClientPatch;
-use woad_identity::expiry::LifecycleSubject;
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::lifecycle::expiry::LifecycleSubject;
 use woad_test_realm::vo;
 
 use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse};
@@ -246,10 +246,10 @@ async fn refresh_counts_as_account_activity() {
     let fixture = Fixture::with_user();
     let tokens = fixture.obtain_user_tokens().await;
     let anna = [(vo(), LifecycleSubject::User(ANNA))];
-    assert_eq!(fixture.uses.drain(), anna);
+    assert_eq!(fixture.activity.drain(), anna);
     let refreshed = fixture.refresh("web", tokens["refresh_token"].as_str().unwrap(), "").await;
     assert_eq!(refreshed.status, 200, "{}", refreshed.text);
-    assert_eq!(fixture.uses.drain(), anna);
+    assert_eq!(fixture.activity.drain(), anna);
 }
 
 #[tokio::test]

@@ -5,8 +5,8 @@ use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, StoreError};
 use woad_http::{BearerError, ErrorFormat, OAuthError, OAuthErrorCode, Services, UserinfoCall};
-use woad_identity::keys::SignError;
-use woad_identity::token::{UserinfoDenial, build_userinfo};
+use woad_identity::tokens::keys::SignError;
+use woad_identity::tokens::token::{UserinfoDenial, build_userinfo};
 
 /// The reason why no claims are returned.
 #[derive(Debug, thiserror::Error)]

@@ -13,9 +13,10 @@ use woad_http::{
     Services, TokenLocation, VerifiedBearer,
 };
 use woad_identity::access::{self, Permission, ReadAccess, WriteAccess};
-use woad_identity::realm::{self, Realms};
-use woad_identity::step::HandlerError;
-use woad_identity::{Caller, RealmId, SourceId, discovery};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::tokens::discovery;
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::{Caller, RealmId, SourceId};
 use woad_identity_sources::provision::ScimSource;
 use woad_scim_resources::projection::ProjectionParams;
 use woad_scim_resources::schema::ResourceType;
@@ -23,7 +24,7 @@ use woad_scim_resources::schema::ResourceType;
 use crate::error::ScimApiError;
 use crate::etag::Preconditions;
 use crate::identity_source::{self, AuthenticatedSource};
-use crate::ignored::IgnoredAttributes;
+use crate::ignored_attributes::IgnoredAttributes;
 use crate::patch::{self, PatchOperation};
 use crate::{input, json};
 
@@ -89,7 +90,7 @@ impl ScimCall {
     }
 
     /// Returns the ID of the client or the identity source, for the log.
-    fn sender(&self) -> &str {
+    fn caller_id(&self) -> &str {
         match &self.credential {
             ScimCredential::Token(bearer) => bearer.token.client.as_str(),
             ScimCredential::Key(source) => source.id.as_str(),
@@ -102,7 +103,7 @@ impl ScimCall {
     }
 
     /// Returns the request context for the store.
-    pub(crate) fn request(&self) -> raft_store_core::StoreRequest {
+    pub(crate) fn store_request(&self) -> raft_store_core::StoreRequest {
         self.context.store_request()
     }
 
@@ -117,7 +118,7 @@ impl ScimCall {
         let mut ignored = IgnoredAttributes::default();
         let read = self.parse_json().and_then(|body| Ok(input::parse_resource(kind, body, &mut ignored)?));
         let resource = self.authorize_before_reporting(services, permission, read).await?;
-        ignored.report(kind, self.sender(), &services.metrics);
+        ignored.report(kind, self.caller_id(), &services.metrics);
         Ok(resource)
     }
 
@@ -143,7 +144,7 @@ impl ScimCall {
         let mut ignored = IgnoredAttributes::default();
         let read = self.parse_json().and_then(|body| Ok(patch::parse(kind, body, &mut ignored)?));
         let operations = self.authorize_before_reporting(services, permission, read).await?;
-        ignored.report(kind, self.sender(), &services.metrics);
+        ignored.report(kind, self.caller_id(), &services.metrics);
         Ok(operations)
     }
 
@@ -206,7 +207,7 @@ impl ScimCall {
         freshness: Freshness,
         f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<A, ScimApiError> {
-        Ok(services.store.view(&self.request(), freshness, f).await?.value)
+        Ok(services.store.view(&self.store_request(), freshness, f).await?.value)
     }
 
     /// Runs several steps in one transaction: all take effect, or none.
@@ -215,7 +216,7 @@ impl ScimCall {
         services: &Services,
         steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<ScimApiError>> + Send,
     ) -> Result<StoreResponse<T>, ScimApiError> {
-        services.transact(&self.request(), steps).await
+        services.transact(&self.store_request(), steps).await
     }
 
     /// Creates a resource with this ID, which requires this permission, unless an earlier request with the same

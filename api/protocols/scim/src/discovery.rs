@@ -14,7 +14,7 @@ use crate::{identity_source, response};
 
 /// An unauthenticated request for a discovery document.
 pub(crate) struct DiscoveryCall {
-    base: String,
+    base_url: String,
 }
 
 impl RouteRequirement<Services> for DiscoveryCall {
@@ -30,18 +30,18 @@ impl RouteRequirement<Services> for DiscoveryCall {
                 ScimApiError::from_status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into()
             );
         }
-        Ok(Self { base: build_base_url(&realm, source.as_ref()) })
+        Ok(Self { base_url: build_base_url(&realm, source.as_ref()) })
     }
 }
 
 /// Handles `GET /ServiceProviderConfig`.
 pub(crate) async fn get_config(_: Services, call: DiscoveryCall) -> Response {
-    response::json(StatusCode::OK, &service_provider_config(&call.base))
+    response::json(StatusCode::OK, &service_provider_config(&call.base_url))
 }
 
 /// Handles `GET /Schemas`.
 pub(crate) async fn list_schemas(_: Services, call: DiscoveryCall) -> Response {
-    list_response(&SCHEMAS.map(|schema| render_schema(schema, &call.base)))
+    list_response(&SCHEMAS.map(|schema| render_schema(schema, &call.base_url)))
 }
 
 /// Handles `GET /Schemas/{id}`.
@@ -51,12 +51,12 @@ pub(crate) async fn get_schema(
 ) -> Result<Response, ScimApiError> {
     let is_requested = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&path.id);
     let schema = SCHEMAS.iter().find(is_requested).ok_or_else(ScimApiError::not_found)?;
-    Ok(response::json(StatusCode::OK, &render_schema(schema, &call.base)))
+    Ok(response::json(StatusCode::OK, &render_schema(schema, &call.base_url)))
 }
 
 /// Handles `GET /ResourceTypes`.
 pub(crate) async fn list_resource_types(_: Services, call: DiscoveryCall) -> Response {
-    list_response(&RESOURCE_TYPES.map(|kind| kind.to_json(&call.base)))
+    list_response(&RESOURCE_TYPES.map(|kind| kind.to_json(&call.base_url)))
 }
 
 /// Handles `GET /ResourceTypes/{id}`.
@@ -65,7 +65,7 @@ pub(crate) async fn get_resource_type(
     WithPath(call, path): WithPath<DiscoveryCall, ResourcePath>,
 ) -> Result<Response, ScimApiError> {
     let kind = RESOURCE_TYPES.iter().find(|kind| kind.name == path.id).ok_or_else(ScimApiError::not_found)?;
-    Ok(response::json(StatusCode::OK, &kind.to_json(&call.base)))
+    Ok(response::json(StatusCode::OK, &kind.to_json(&call.base_url)))
 }
 
 fn list_response(resources: &[Value]) -> Response {

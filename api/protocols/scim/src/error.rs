@@ -7,7 +7,7 @@ use woad_http::form::FormError;
 use woad_http::idempotency::{InvalidKeyError, KeyReusedError};
 use woad_http::services::RandomError;
 use woad_http::{BearerError, ErrorFormat, HttpRequestError, PasswordPoolError, ScimError, ScimType, UnavailableError};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 use woad_scim_resources::filter::FilterError;
 use woad_scim_resources::list::{ListError, QueryError, SortError};
 use woad_scim_resources::projection::ProjectionError;

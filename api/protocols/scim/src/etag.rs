@@ -3,7 +3,7 @@
 use http::HeaderMap;
 use http::header::{HeaderName, IF_MATCH, IF_NONE_MATCH};
 use raft_store_core::{AbortError, Revision};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 
 use crate::error::ScimApiError;
 

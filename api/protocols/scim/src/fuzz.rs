@@ -8,7 +8,7 @@ use woad_scim_resources::path;
 use woad_scim_resources::schema::{GROUPS, ResourceType, USERS};
 
 use crate::etag::Preconditions;
-use crate::ignored::IgnoredAttributes;
+use crate::ignored_attributes::IgnoredAttributes;
 use crate::{input, json, patch};
 
 /// The maximum size of a filter in bytes.

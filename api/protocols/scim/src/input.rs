@@ -5,8 +5,8 @@ use serde_json::{Map, Value};
 use woad_scim_resources::path::{self, AttributeSlot, ResolvedPath, truncate};
 use woad_scim_resources::schema::{Attribute, AttributeType, ResourceType};
 
-use crate::ignored::IgnoredAttributes;
-use crate::normalize;
+use crate::ignored_attributes::IgnoredAttributes;
+use crate::normalise;
 
 /// The reason that a resource or one of its values was rejected. Messages name attributes, never values.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -108,11 +108,11 @@ fn insert_by_name(
     }
     match path::resolve(kind, name) {
         Ok(ResolvedPath::Attribute { slot: AttributeSlot { attribute, .. }, .. }) if attribute.is_read_only() => Ok(()),
-        Ok(ResolvedPath::Attribute { slot, sub: None }) => {
+        Ok(ResolvedPath::Attribute { slot, sub_attribute: None }) => {
             slot.with_container(out, |fields| insert_attribute(fields, slot.attribute, value, ignored))
         }
         // Some clients use dotted names for the parts of an object: `name.givenName`.
-        Ok(ResolvedPath::Attribute { slot, sub: Some(sub) }) if slot.attribute.is_optional_object() => slot
+        Ok(ResolvedPath::Attribute { slot, sub_attribute: Some(sub) }) if slot.attribute.is_optional_object() => slot
             .with_container(out, |fields| {
                 let mut parts = match fields.remove(slot.attribute.name) {
                     Some(Value::Object(parts)) => parts,
@@ -144,8 +144,8 @@ fn insert_attribute(
     if out.contains_key(attribute.name) {
         return Err(InputError::Duplicate(attribute.name.to_owned()));
     }
-    let value = normalize::all_values(attribute, value, ignored);
-    if normalize::is_invalid_url(attribute, &value) {
+    let value = normalise::all_values(attribute, value, ignored);
+    if normalise::is_invalid_url(attribute, &value) {
         ignored.add(attribute.name);
         return Ok(());
     }

@@ -31,7 +31,7 @@ fn run_query(
     fixture.read_as_system(|read_access| {
         execute_query_with_limit(
             limit,
-            ListContext { access: read_access, lists, base: "https://x.example" },
+            ListContext { access: read_access, lists, base_url: "https://x.example" },
             kinds,
             &query,
         )

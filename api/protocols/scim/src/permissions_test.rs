@@ -1,7 +1,7 @@
 //! Permission tests: every role with every method on every resource.
 
 use serde_json::{Value, json};
-use woad_identity::role::{self, Role, RoleHolder};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::{Caller, GroupId, UserId};
 
 use crate::testing::{ADMIN, Fixture, GROUP, INDIGO_GROUP, INDIGO_USER, PATCH, SEARCH, ScimResponse, USER, vo};
@@ -223,7 +223,7 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
         (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("staff", json!({})).await.id());
     let auditors = RoleHolder::Group(GroupId::parse(&staff).unwrap());
     for (role, holder) in [(Role::UserAdministrator, RoleHolder::User(pia)), (Role::Auditor, auditors)] {
-        fixture.run_operation(|tx| role::grant(tx, &vo(), role, holder, None, &Caller::system()));
+        fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, holder, None, &Caller::system()));
     }
     let token = fixture.issue_token(Some(pia), "openid scim:read scim:write");
     let patch = |op: &str, path: &str, value: Value| json!({ "schemas": [PATCH], "Operations": [{ "op": op, "path": path, "value": value }] });
@@ -272,7 +272,7 @@ async fn group_managers_create_subgroups_of_their_groups() {
     let (ours, theirs) =
         (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("theirs", json!({})).await.id());
     let managed = GroupId::parse(&ours).unwrap();
-    fixture.run_operation(|tx| woad_identity::group::add_manager(tx, &vo(), managed, max, &Caller::system()));
+    fixture.run_operation(|tx| woad_identity::users::group::add_manager(tx, &vo(), managed, max, &Caller::system()));
     let token = fixture.issue_token(Some(max), "openid iam:self.write");
     let make = async |parent: Option<&str>| {
         let mut body = json!({ "schemas": [GROUP, INDIGO_GROUP], "displayName": "night" });

@@ -48,7 +48,9 @@ async fn render_resource(
             ReadAuthorization::Permission(permission) => call.authorize_read(view, permission)?,
             ReadAuthorization::AfterWrite(committed) => committed.value.read_access(view),
         };
-        let Some(record) = RecordReader { access: read_access, kind }.get(id)? else { return Ok(Ok(None)) };
+        let Some(record) = RecordReader { access: read_access, resource_type: kind }.get(id)? else {
+            return Ok(Ok(None));
+        };
         Ok(record
             .render(&Renderer::new(read_access, &call.base_url, RelatedData::from_projection(projection)))?
             .map(Some))

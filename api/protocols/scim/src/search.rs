@@ -69,11 +69,11 @@ async fn respond(
     }
     let _turn = if cost.is_expensive { Some(acquire_permit().await?) } else { None };
     let build = |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| {
-        list::execute_query(ListContext { access: read_access, lists, base: &call.base_url }, kinds, query)
+        list::execute_query(ListContext { access: read_access, lists, base_url: &call.base_url }, kinds, query)
     };
     let result = if cost.uses_lists {
         let access = (&call.realm, &call.caller, Permission::ReadUsers);
-        services.listings.view(&services.store, &call.request(), access, build).await?
+        services.listings.view(&services.store, &call.store_request(), access, build).await?
     } else {
         let freshness = Freshness::Linearizable;
         call.view(services, freshness, |view| {

@@ -5,7 +5,7 @@
 #[error("{message}")]
 pub struct VomsError {
     /// The machine-readable error code.
-    pub reason: VomsErrorCode,
+    pub code: VomsErrorCode,
     /// The human-readable message. Clients search it for certain phrases, such as `User unknown to this VO`.
     pub message: String,
 }
@@ -36,7 +36,7 @@ pub enum VomsErrorCode {
 impl VomsError {
     /// Creates an error with a human-readable message.
     pub fn new(reason: VomsErrorCode, message: impl Into<String>) -> Self {
-        Self { reason, message: message.into() }
+        Self { code: reason, message: message.into() }
     }
 
     pub(crate) fn bad_request(message: impl Into<String>) -> Self {

@@ -2,7 +2,7 @@
 //! grid-maps.
 
 use crate::VomsError;
-use crate::reply::{escape_xml, render_http};
+use crate::response::{escape_xml, render_http};
 
 const ENVELOPE_START: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
     <soapenv:Envelope xmlns:soapenv=\"http://schemas.xmlsoap.org/soap/envelope/\" \
@@ -31,18 +31,18 @@ pub fn render_list(subjects: &[String]) -> Vec<u8> {
 
 /// Renders an error as a SOAP fault. The HTTP status reports it too, because scripts that use GET check nothing else.
 pub(crate) fn render_soap_fault(error: &VomsError) -> Vec<u8> {
-    let side = if error.reason.status().starts_with('5') { "Server" } else { "Client" };
+    let side = if error.code.status().starts_with('5') { "Server" } else { "Client" };
     let body = format!(
         "{ENVELOPE_START}<soapenv:Fault><faultcode>soapenv:{side}</faultcode><faultstring>{}</faultstring></soapenv:Fault>{ENVELOPE_END}",
         escape_xml(&error.message)
     );
-    render_http(error.reason.status(), &body)
+    render_http(error.code.status(), &body)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Dialect, VomsErrorCode, reply, xml};
+    use crate::{Dialect, VomsErrorCode, response, xml};
 
     fn split_response(response: Vec<u8>) -> (String, String) {
         let response = String::from_utf8(response).unwrap();
@@ -72,7 +72,8 @@ mod tests {
         for (reason, status, code) in
             [(VomsErrorCode::Unavailable, "503", "Server"), (VomsErrorCode::UnauthenticatedClient, "403", "Client")]
         {
-            let (head, body) = split_response(reply::render_error(Dialect::Soap, &VomsError::new(reason, "not <now>")));
+            let (head, body) =
+                split_response(response::render_error(Dialect::Soap, &VomsError::new(reason, "not <now>")));
             assert!(head.starts_with(&format!("HTTP/1.1 {status} ")), "{head}");
             let error = format!("<faultcode>soapenv:{code}</faultcode><faultstring>not &lt;now&gt;</faultstring>");
             assert!(body.contains(&error), "{body}");

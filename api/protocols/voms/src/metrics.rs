@@ -46,7 +46,7 @@ impl VomsMetrics {
     }
 
     /// Counts a rejected client certificate. `reason` is one of the few values that
-    /// [`reason`](woad_grid_certificates::CertificateValidationError::reason) returns.
+    /// [`code`](woad_grid_certificates::CertificateValidationError::reason) returns.
     pub fn record_certificate_rejected(&self, reason: &'static str) {
         self.rejected_certificates.with_label_values(&[reason]).inc();
     }

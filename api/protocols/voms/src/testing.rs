@@ -5,9 +5,9 @@ use std::ops::Deref;
 
 use prometheus::Registry;
 use woad_http::Services;
-use woad_identity::group::{self, NewGroup};
-use woad_identity::user::{self, CertificateIdentity, Label, NewCertificate, Provenance};
-use woad_identity::voms::{self, SignerFiles, VoSettings};
+use woad_identity::protocols::voms::{self, SignerFiles, VoSettings};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, CertificateIdentity, Label, NewCertificate, Provenance};
 use woad_identity::{Caller, GroupId, UserId, VoName};
 use woad_test_realm::{TestRealm, vo as realm};
 

@@ -8,8 +8,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use tokio::time::timeout;
-use woad_identity::{ClassifiedError, ErrorClass, RealmId, SourceId, realm};
-use woad_identity_sources::provider::UpstreamIdentity;
+use woad_identity::realms::realm;
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, SourceId};
+use woad_identity_sources::oidc_upstream::UpstreamIdentity;
 use woad_identity_sources::{
     Claims, MappingPreview, SourceAttributes, SourceChange, SourceChangeError, SourceKind, build_draft, setting,
 };

@@ -9,12 +9,13 @@ use http::{HeaderMap, HeaderValue, Method};
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Read};
 use woad_http::{Metrics, Services};
-use woad_identity::{RealmId, SourceId, identity_source};
+use woad_identity::users::identity_source;
+use woad_identity::{RealmId, SourceId};
 use woad_identity_sources::{SourceConfig, UserMapping, setting};
 use woad_outgoing::{OutgoingClient, OutgoingRequest, OutgoingResponse, RequestPurpose, TlsOverrides};
 
 use crate::error::ConnectorError;
-use crate::{ldap, provider, saml_sp, user_refresh};
+use crate::{ldap, oidc_upstream, saml_sp, user_refresh};
 
 /// The maximum size of an HTTPS response.
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
@@ -47,7 +48,7 @@ pub struct SourceConnector {
     outgoing: Option<Arc<OutgoingClient>>,
     metrics: Metrics,
     pub(crate) pool: ldap::ConnectionPool,
-    pub(crate) discovery: provider::DiscoveryCache,
+    pub(crate) discovery: oidc_upstream::DiscoveryCache,
     pub(crate) lookups: user_refresh::LookupCache,
     pub(crate) saml: saml_sp::SamlCache,
 }
@@ -61,7 +62,7 @@ pub(crate) struct HttpsRequest<'a> {
     /// The URL-encoded form to post; if empty, the request is a `GET`.
     pub(crate) form: &'a str,
     /// Our client certificate and its key in PEM; empty for none.
-    pub(crate) identity: &'a str,
+    pub(crate) client_identity_pem: &'a str,
 }
 
 impl SourceConnector {
@@ -72,7 +73,7 @@ impl SourceConnector {
             outgoing: services.outgoing.clone(),
             metrics: services.metrics.clone(),
             pool: ldap::ConnectionPool::default(),
-            discovery: provider::DiscoveryCache::default(),
+            discovery: oidc_upstream::DiscoveryCache::default(),
             lookups: user_refresh::LookupCache::default(),
             saml: saml_sp::SamlCache::default(),
         }))
@@ -140,10 +141,19 @@ impl SourceConnector {
         if method == Method::POST {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
         }
-        let trust = TlsOverrides { certificates: self.source().text(setting::CERTIFICATE), identity: request.identity };
+        let trust = TlsOverrides {
+            certificates: self.source().text(setting::CERTIFICATE),
+            identity: request.client_identity_pem,
+        };
         let body = Bytes::copy_from_slice(request.form.as_bytes());
-        let call =
-            OutgoingRequest { method, url: request.url, headers, body, max_response_bytes: MAX_RESPONSE_BYTES, trust };
+        let call = OutgoingRequest {
+            method,
+            url: request.url,
+            headers,
+            body,
+            max_response_bytes: MAX_RESPONSE_BYTES,
+            tls_overrides: trust,
+        };
         Ok(self.outgoing()?.request(RequestPurpose::IdentitySources, call).await?)
     }
 

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Freshness, StoreRequest, StoredRecord, Tx, TxDecision, View};
 use woad_http::{RequestContext, Services};
-use woad_identity::realm::{self, Realms};
-use woad_identity::user::LinkedIdentity;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::users::user::LinkedIdentity;
 use woad_identity::{Caller, UserId};
 use woad_identity_sources::groups::{self, GroupPath, ResolvedGroup};
 use woad_identity_sources::{MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, upsert_user};
@@ -115,10 +115,10 @@ impl<'a> SourceRequestContext<'a> {
             groups: paths.map(|_| resolved.as_slice()),
             account,
             new_user_id: fresh_id,
-            read_ms,
+            fetched_at_ms: read_ms,
             allow_suspend: true,
         };
-        let upserted = self.upsert_fully(source, &update).await?;
+        let upserted = self.upsert_until_complete(source, &update).await?;
         notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
             let (realm, manager, detail) = (&source.realm, &source.id, notes.join("; "));
@@ -128,7 +128,7 @@ impl<'a> SourceRequestContext<'a> {
     }
 
     /// Applies an update in as many transactions as it needs. Returns the outcome of the first.
-    pub(crate) async fn upsert_fully(
+    pub(crate) async fn upsert_until_complete(
         &self,
         source: &SourceConfig,
         update: &UpsertRequest<'_>,

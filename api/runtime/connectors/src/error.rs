@@ -45,7 +45,7 @@ pub enum ConnectorError {
     Store(#[from] StoreError),
     /// The password could not be hashed.
     #[error(transparent)]
-    Busy(#[from] PasswordPoolError),
+    PasswordPool(#[from] PasswordPoolError),
     /// The random number generator failed.
     #[error(transparent)]
     Random(#[from] RandomError),
@@ -55,7 +55,7 @@ impl ConnectorError {
     /// Returns whether this node or the cluster failed, rather than the identity source.
     #[must_use]
     pub const fn is_internal(&self) -> bool {
-        matches!(self, Self::Store(_) | Self::Busy(_) | Self::Random(_))
+        matches!(self, Self::Store(_) | Self::PasswordPool(_) | Self::Random(_))
     }
 
     /// Returns whether the source is unreachable, so that looking up other users would fail too.
@@ -68,7 +68,7 @@ impl From<ConnectorError> for UnavailableError {
     fn from(failure: ConnectorError) -> Self {
         match failure {
             ConnectorError::Store(error) => error.into(),
-            ConnectorError::Busy(error) => error.into(),
+            ConnectorError::PasswordPool(error) => error.into(),
             ConnectorError::Random(error) => error.into(),
             _ => Self::IDENTITY_SOURCE,
         }

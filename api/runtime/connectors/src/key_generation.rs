@@ -1,8 +1,9 @@
 //! Generates the keys that a new identity source needs, so that administrators do not have to supply them.
 
 use raft_store_core::{Freshness, Read as _, StoreError, View};
+use woad_identity::RealmId;
 use woad_identity::access::{self, Permission};
-use woad_identity::{RealmId, realm};
+use woad_identity::realms::realm;
 use woad_identity_sources::federation::entity_configuration::generate_client_key;
 use woad_identity_sources::{SourceChange, setting};
 use woad_saml::SamlKeyPairs;

@@ -4,16 +4,16 @@
 //! No transaction waits for another server: the source is queried first, and [`woad_identity_sources`] writes the
 //! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
 
+mod attribute_endpoint;
 pub mod connection_test;
 mod connector;
 mod context;
-mod endpoint;
 mod error;
 pub mod federation;
 mod key_generation;
 mod ldap;
+pub mod oidc_upstream;
 mod password;
-pub mod provider;
 pub mod saml_sp;
 pub mod sync;
 mod user_refresh;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Freshness, Read as _, TxDecision, View};
 use woad_http::SignInPermit;
 use woad_identity::RealmId;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::signin::{self, PasswordChecker, PasswordProof, SignInAttempt};
+use woad_identity::authentication::signin::{self, PasswordChecker, PasswordProof, SignInAttempt};
+use woad_identity::tokens::credential_holder::PresentedCredential;
 use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, record_sign_in, setting};
 use zeroize::Zeroizing;
 
@@ -136,7 +136,7 @@ async fn upsert_verified_user(
     let source = connector.source();
     let upserted = source_context.upsert_user(source, (user_id, None), true, read_ms).await?;
     let Some(user) = upserted.user.filter(|_| user_id.active) else {
-        let (manager, detail) = (&source.id, format!("{:?}", upserted.outcome));
+        let (manager, detail) = (&source.id, format!("{:?}", upserted.change));
         tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };

@@ -9,12 +9,12 @@ use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Freshness, Read as _, StoreError, StoredRecord, View};
 use woad_http::{RequestContext, Services};
-use woad_identity::credential::PresentedCredential;
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{self, Realms};
-use woad_identity::user::{SourceLink, Users};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::users::user::{SourceLink, Users};
 use woad_identity::{RealmId, UserId};
-use woad_identity_sources::presence::set_missing;
+use woad_identity_sources::missing_user::set_missing;
 use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, setting, sync_runs};
 
 use crate::connector::SourceConnector;
@@ -95,7 +95,7 @@ impl LookupCache {
 struct RefreshTarget {
     connector: Arc<SourceConnector>,
     user: UserId,
-    managed: SourceLink,
+    source_link: SourceLink,
     /// When a response about the user was last stored.
     stored_ms: u64,
     now_ms: u64,
@@ -116,7 +116,7 @@ fn load_target(
     let source = connector.source();
     let synchronised_ms = if source.has_endpoint() { 0 } else { sync_runs::load_state(view, source)?.succeeded_ms };
     let stored_ms = synchronised_ms.max(managed.vouched_ms).max(managed.read_ms);
-    Ok(Some(RefreshTarget { user: user.key.1, managed: *managed, stored_ms, now_ms: view.now().0, connector }))
+    Ok(Some(RefreshTarget { user: user.key.1, source_link: *managed, stored_ms, now_ms: view.now().0, connector }))
 }
 
 /// Queries the source, stores any changes, and returns whether the source lists the user.
@@ -129,8 +129,13 @@ async fn query_source(
         return Err(ConnectorError::BackingOff);
     }
     let mut user = if source.kind == SourceKind::Ldap {
-        match ldap::look_up_user(connector, LookupKey::for_existing_user(source, &target.managed), None, target.now_ms)
-            .await?
+        match ldap::look_up_user(
+            connector,
+            LookupKey::for_existing_user(source, &target.source_link),
+            None,
+            target.now_ms,
+        )
+        .await?
         {
             LookupOutcome::Found(attributes) => connector
                 .mapping
@@ -140,7 +145,7 @@ async fn query_source(
             LookupOutcome::NotFound | LookupOutcome::WrongPassword => return Ok(false),
         }
     } else {
-        MappedUser::from_managed(&target.managed)
+        MappedUser::from_managed(&target.source_link)
     };
     if !connector.enrich_from_endpoint(&mut user).await? {
         return Ok(false);
@@ -168,7 +173,7 @@ async fn refresh_if_stale(
     let slot = connector.lookups.slot(target.user);
     let LookupState { last, failed_at: failed } = &mut *slot.lock().await;
     // Discard the cached result if another node or a sync has since found the opposite.
-    last.take_if(|last| last.is_listed == target.managed.missing && last.requested_ms < target.managed.read_ms);
+    last.take_if(|last| last.is_listed == target.source_link.missing && last.requested_ms < target.source_link.read_ms);
     let is_fresh = |last: &LastLookup| {
         arrived_at.saturating_duration_since(last.requested_at) <= source.duration(setting::MAX_AGE)
     };
@@ -202,7 +207,7 @@ async fn refresh_if_stale(
             }
         }
     }
-    Ok(last.map_or(!target.managed.missing, |last| last.is_listed))
+    Ok(last.map_or(!target.source_link.missing, |last| last.is_listed))
 }
 
 /// Returns whether the realm has a directory or an endpoint.

@@ -19,7 +19,7 @@ struct AttemptState {
     /// The user or client that the credential is for exists.
     subject_exists: AtomicBool,
     /// The credential was issued here, so it is not a guess, even if it is no longer valid.
-    genuine: AtomicBool,
+    issued_here: AtomicBool,
     /// The credential was rejected, regardless of the response status.
     rejected: AtomicBool,
 }
@@ -45,16 +45,16 @@ impl AuthAttempt {
             subject,
             credential,
             subject_exists: AtomicBool::new(false),
-            genuine: AtomicBool::new(false),
+            issued_here: AtomicBool::new(false),
             rejected: AtomicBool::new(false),
         });
     }
 
     /// Records that the credential was issued here. If it is rejected, like an expired token, that does not count as a
     /// guess.
-    pub(crate) fn mark_genuine(&self) {
+    pub(crate) fn mark_issued_here(&self) {
         if let Some(attempt) = self.0.get() {
-            attempt.genuine.store(true, Ordering::Relaxed);
+            attempt.issued_here.store(true, Ordering::Relaxed);
         }
     }
 
@@ -83,7 +83,7 @@ impl AuthAttempt {
         }
         // 410 is the response to a one-time link that never existed or is no longer valid.
         if status == StatusCode::UNAUTHORIZED || status == StatusCode::GONE {
-            if attempt.genuine.load(Ordering::Relaxed) {
+            if attempt.issued_here.load(Ordering::Relaxed) {
                 return;
             }
             attempt.throttle.record_failure(attempt.source, subject);

@@ -7,8 +7,8 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoredRecord};
 use woad_admission::{CredentialHash, SourceAddress, Throttle, ThrottledError};
 
-use woad_identity::client;
-use woad_identity::realm::Realms;
+use woad_identity::clients::client;
+use woad_identity::realms::realm::Realms;
 
 use crate::context::RequestContext;
 use crate::error::HttpRequestError;

@@ -11,7 +11,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::error::HttpRequestError;
 use crate::limits::{BODY_GRACE, BODY_TIMEOUT, MIN_BODY_RATE};
-use crate::load::RequestPermit;
+use crate::load_shedding::RequestPermit;
 
 /// Reads the whole body. If `Content-Length` exceeds the limit, the request is rejected before any of the body is read,
 /// so that a client waiting for `100 Continue` never sends it.

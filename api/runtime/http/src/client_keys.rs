@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use http::HeaderMap;
 use http::header::CACHE_CONTROL;
 use parking_lot::Mutex;
-use woad_identity::client::{FetchedKeys, KeySet, KeySetError};
+use woad_identity::clients::client::{FetchedKeys, KeySet, KeySetError};
 use woad_identity::{ClientId, RealmId};
 use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose};
 

@@ -7,7 +7,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use prometheus::Registry;
 use serde_json::json;
-use woad_identity::client::KeySet;
+use woad_identity::clients::client::KeySet;
 use woad_identity::{ClientId, RealmId};
 use woad_outgoing::OutgoingClient;
 

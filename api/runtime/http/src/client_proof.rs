@@ -6,10 +6,10 @@
 
 use raft_store_core::{Freshness, Read as _, StoredRecord, View};
 use woad_identity::ClientId;
-use woad_identity::client::{
+use woad_identity::clients::client::{
     self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, RegisteredAuthMethod, RequestObject,
 };
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
 
 use crate::certificates::CertificateAuthError;
 use crate::context::RequestContext;
@@ -121,7 +121,7 @@ impl ProofResolver<'_> {
             |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate rejected");
         match self.services.verify_host_certificate(self.context) {
             // The holder of a delegated proxy certificate is not the service itself.
-            Ok(presented) if presented.proxies > 0 => log_rejection(&"proxy certificates are not accepted"),
+            Ok(presented) if presented.proxy_count > 0 => log_rejection(&"proxy certificates are not accepted"),
             Ok(presented) => {
                 return ClientCertificate::from_ca_issued(&presented.certificate)
                     .map(|certificate| KeyProof::Certificate(certificate, None));

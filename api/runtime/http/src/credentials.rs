@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
-use woad_identity::client::{
+use woad_identity::clients::client::{
     ASSERTION_TYPE, Assertion, AssertionError, AuthMethod, ClientCertificate, ClientProof, FetchedKeys,
     PresentedCredentials,
 };
@@ -28,7 +28,7 @@ pub struct Credentials {
     /// The proof of key possession, presented instead of a secret.
     pub(crate) proof: Option<Box<KeyProof>>,
     /// The literal reading of the Basic header, if it differs from the decoded one.
-    pub(crate) literal: Option<Box<Self>>,
+    pub(crate) undecoded_basic: Option<Box<Self>>,
 }
 
 /// A proof that a client holds a private key.
@@ -105,13 +105,13 @@ impl Credentials {
         let mut matching =
             matching_id.filter(|reading| secret.is_none_or(|secret| reading.secret.as_deref() == Some(secret)));
         let first = matching.next().ok_or(CredentialsError::MultipleMethods)?;
-        Ok(Self { literal: matching.next().map(Box::new), ..first })
+        Ok(Self { undecoded_basic: matching.next().map(Box::new), ..first })
     }
 
     /// Creates credentials. Without a secret, they are those of a public client.
     fn new(client_id: String, secret: Option<String>, method: AuthMethod) -> Self {
         let method = if secret.is_some() { method } else { AuthMethod::None };
-        Self { client_id, secret, method, proof: None, literal: None }
+        Self { client_id, secret, method, proof: None, undecoded_basic: None }
     }
 
     /// Extracts a client assertion from the form (RFC 7521 §4.2).
@@ -125,7 +125,7 @@ impl Credentials {
         }
         let (client_id, method) = (assertion.client_id().to_owned(), assertion.alg().method());
         let proof = Some(Box::new(KeyProof::Assertion(assertion, None)));
-        Ok(Self { client_id, secret: None, method, proof, literal: None })
+        Ok(Self { client_id, secret: None, method, proof, undecoded_basic: None })
     }
 
     /// Returns whether the credentials are single-use, so that the operation must record their use.

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Freshness, Store, StoreError, StoreRequest};
 use serde_json::{Value, json};
-use woad_identity::data_export::{AuditExportPage, export_audit_events, export_records};
+use woad_identity::users::data_export::{AuditExportPage, export_audit_events, export_records};
 use woad_identity::{Caller, RealmId, UserId};
 
 /// Maximum number of audit log reads. Each covers a few thousand events, so that a long log does not keep a node busy

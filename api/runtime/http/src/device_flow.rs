@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use http::StatusCode;
 use woad_admission::{SourceAddress, Throttle};
-use woad_identity::device::INTERVAL_SECONDS;
+use woad_identity::protocols::oauth::device::INTERVAL_SECONDS;
 
 use crate::context::RequestContext;
 use crate::error::{OAuthError, OAuthErrorCode};

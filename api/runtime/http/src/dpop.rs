@@ -2,8 +2,8 @@
 
 use http::HeaderName;
 use http::request::Parts;
-use woad_identity::binding::{DpopError, DpopProof};
-use woad_identity::realm::Realm;
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::sender_constraint::{DpopError, DpopProof};
 
 const DPOP: HeaderName = HeaderName::from_static("dpop");
 

@@ -4,7 +4,7 @@ use http::header::HOST;
 use http::request::Parts;
 use http::{HeaderMap, Uri};
 use raft_store_core::{Freshness, StoreError, StoredRecord};
-use woad_identity::realm::{self, HostName, Realms};
+use woad_identity::realms::realm::{self, HostName, Realms};
 
 use crate::context::RequestContext;
 use crate::error::HttpRequestError;
@@ -90,7 +90,7 @@ pub(crate) async fn find_local_realm(
 #[cfg(test)]
 mod tests {
     use woad_identity::Caller;
-    use woad_identity::realm::RealmPatch;
+    use woad_identity::realms::realm::RealmPatch;
     use woad_test_realm::{HOST_NAME, TestRealm, vo};
 
     use super::*;

@@ -7,7 +7,7 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use http::HeaderMap;
 use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 
 /// How long a key is retained: longer than any client retries.
 const RETENTION_MS: u64 = 24 * 3600 * 1000;

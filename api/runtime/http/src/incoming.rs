@@ -14,7 +14,7 @@ use crate::error::HttpRequestError;
 use crate::form::{Form, FormError};
 use crate::json::JsonError;
 use crate::limits::{MAX_FORM_BYTES, MAX_JSON_BYTES, MAX_UPLOAD_BYTES};
-use crate::load::RequestPermit;
+use crate::load_shedding::RequestPermit;
 use crate::media_type::MediaType;
 use crate::multipart;
 

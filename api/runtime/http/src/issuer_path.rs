@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::Uri;
 use http::request::Parts;
 use tower::ServiceExt as _;
-use woad_identity::discovery::resolve_issuer_relative;
+use woad_identity::tokens::discovery::resolve_issuer_relative;
 
 use crate::context::RequestContext;
 use crate::host;

@@ -114,7 +114,7 @@ pub const DEVICE_CODE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 1_000, pe
 pub const MAX_DESCRIPTION: usize = 256;
 
 /// The limits above as rows of the configuration reference: name, value and rationale.
-pub const TABLE: &[(&str, &str, &str)] = &[
+pub const REFERENCE_TABLE: &[(&str, &str, &str)] = &[
     ("Form body", "64 KiB", "a token and a few hundred scopes"),
     ("Form body with an image or long text", "256 KiB", "a logo, or an AUP in which every character is encoded"),
     (

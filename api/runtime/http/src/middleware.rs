@@ -23,7 +23,7 @@ use crate::drain_body::BodyDrain;
 use crate::error::{ErrorFormat, HttpRequestError};
 use crate::issuer_path::{self, ResolvedRoute};
 use crate::limits::{MAX_HEADER_BYTES, MAX_HEADERS, MAX_URI_BYTES};
-use crate::load::{LoadShedder, RequestPermit};
+use crate::load_shedding::{LoadShedder, RequestPermit};
 use crate::metrics::Metrics;
 use crate::rejection_responder::RejectionResponder;
 use crate::services::Services;

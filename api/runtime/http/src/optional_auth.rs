@@ -3,19 +3,20 @@
 use http::request::Parts;
 use raft_store_core::{AbortError, Freshness, StoreError, StoredRecord, View};
 use serde::Deserialize;
+use woad_identity::Caller;
 use woad_identity::ClientId;
-use woad_identity::client::registration;
-use woad_identity::realm::Realms;
-use woad_identity::{Caller, session};
+use woad_identity::authentication::session;
+use woad_identity::clients::client::registration;
+use woad_identity::realms::realm::Realms;
 
 use crate::bearer::{BearerCall, TokenLocation, token_from_header};
-use crate::call::reject_unknown_realm;
 use crate::context::RequestContext;
 use crate::error::{ErrorFormat, OAuthError};
 use crate::host;
 use crate::incoming::{IncomingRequest, Rejection};
 use crate::page::{is_same_origin, may_be_same_origin};
 use crate::route::{RequirementKind, RouteRequirement};
+use crate::route_requirements::reject_unknown_realm;
 use crate::services::Services;
 use crate::session_cookie;
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Store, StoreError, StoreRequest, View};
 use tokio::time::{Instant, sleep};
-use woad_identity::step::{self, HandlerError};
+use woad_identity::transaction_step::{self, HandlerError};
 
 /// The resolution of the timers.
 const MIN_PAUSE: Duration = Duration::from_millis(1);
@@ -47,7 +47,8 @@ pub async fn run_in_steps<E: From<StoreError> + Send>(
     loop {
         // Each step gets its own deadline.
         let request = StoreRequest::new(&*request.id);
-        let more = store.view(&request, Freshness::Local, |view| step::split_abort(step(view))).await?.value?;
+        let more =
+            store.view(&request, Freshness::Local, |view| transaction_step::split_abort(step(view))).await?.value?;
         if !more || started.elapsed() >= max_duration {
             return Ok(());
         }

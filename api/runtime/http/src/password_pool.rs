@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, TryAcquireError};
-use woad_identity::password::{self, HashMemory, HashParams, PasswordError, PasswordHash, PasswordVerification};
+use woad_identity::authentication::password::{
+    self, HashMemory, HashParams, PasswordError, PasswordHash, PasswordVerification,
+};
 use zeroize::Zeroizing;
 
 use crate::error::UnavailableError;
@@ -211,8 +213,8 @@ mod tests {
         let pool = pool(1, 1, &Registry::new());
         let password = || Zeroizing::new("correct horse".to_owned());
         let hash = pool.hash(password(), [7; 16]).await.unwrap().unwrap();
-        assert!(pool.verify(hash.clone(), password()).await.unwrap().ok);
-        assert!(!pool.verify(hash, Zeroizing::new("wrong".to_owned())).await.unwrap().ok);
+        assert!(pool.verify(hash.clone(), password()).await.unwrap().matches);
+        assert!(!pool.verify(hash, Zeroizing::new("wrong".to_owned())).await.unwrap().matches);
         assert!(pool.hash(Zeroizing::new("a\0".to_owned()), [7; 16]).await.unwrap().is_err());
     }
 

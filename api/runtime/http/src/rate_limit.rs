@@ -3,15 +3,15 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use woad_admission::{RateKey, SourceAddress};
-use woad_identity::client::Client;
-use woad_identity::realm::Realm;
+use woad_identity::clients::client::Client;
+use woad_identity::realms::realm::Realm;
 use woad_identity::{RealmId, UserId};
 
 use crate::auth_throttle::to_retry_seconds;
-use crate::call::ClientCall;
 use crate::context::RequestContext;
 use crate::credentials::Credentials;
 use crate::rate_limit_error::{RateLimitError, RateLimitKind};
+use crate::route_requirements::ClientCall;
 use crate::services::Services;
 
 /// Derives the counter key, which is the same on every node.
@@ -30,7 +30,7 @@ impl ClientCall {
             client_limit => client_limit,
         };
         // Setting it again changes nothing: it is always the same client.
-        let _ = self.rate.0.set(limit);
+        let _ = self.rate_limit.0.set(limit);
     }
 }
 
@@ -69,23 +69,23 @@ impl Services {
         realm: &RealmId,
         id: impl FnOnce() -> String,
     ) -> Result<(), RateLimitError> {
-        if self.rates.is_empty() {
+        if self.rate_limiter.is_empty() {
             return Ok(());
         }
-        let Some(wait) = self.rates.retry_after(build_rate_key(kind, realm, &id())) else { return Ok(()) };
+        let Some(wait) = self.rate_limiter.retry_after(build_rate_key(kind, realm, &id())) else { return Ok(()) };
         self.metrics.record_rate_limited(kind.name());
         Err(RateLimitError { kind, seconds: to_retry_seconds(wait) })
     }
 
     fn count_towards_rate(&self, kind: RateLimitKind, realm: &RealmId, id: impl FnOnce() -> String, limit: u32) {
-        if limit != 0 || !self.rates.is_empty() {
-            self.rates.record(build_rate_key(kind, realm, &id()), limit);
+        if limit != 0 || !self.rate_limiter.is_empty() {
+            self.rate_limiter.record(build_rate_key(kind, realm, &id()), limit);
         }
     }
 
     /// Counts a call, if its client has authenticated.
     pub fn count_call(&self, call: &ClientCall) {
-        if let Some(limit) = call.rate.0.get() {
+        if let Some(limit) = call.rate_limit.0.get() {
             self.count_towards_rate(
                 RateLimitKind::Client,
                 &call.realm.key,

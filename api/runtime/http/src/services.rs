@@ -10,14 +10,14 @@ use parking_lot::Mutex;
 use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse, StoredRecord, Tx, TxDecision, View};
 use woad_admission::{RateLimiter, Throttle};
 use woad_identity::RealmId;
-use woad_identity::activity::ActivityTracker;
-use woad_identity::keys::KeyCache;
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{HostName, Realms};
-use woad_identity::rejection::RejectionCounter;
-use woad_identity::signin::{self, PasswordProof, SignInAttempt};
-use woad_identity::stats::{ClientTokenCounter, UsageCounter};
-use woad_identity::step::{self, HandlerError};
+use woad_identity::authentication::signin::{self, PasswordProof, SignInAttempt};
+use woad_identity::events::rejection::RejectionCounter;
+use woad_identity::events::stats::{ClientTokenCounter, UsageCounter};
+use woad_identity::lifecycle::activity::ActivityTracker;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::{HostName, Realms};
+use woad_identity::tokens::keys::KeyCache;
+use woad_identity::transaction_step::{self, HandlerError};
 use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
@@ -89,7 +89,7 @@ pub struct ServicesInner {
     /// Throttles failed authentications by client IP address.
     pub throttle: Arc<Throttle>,
     /// The per-minute rate limit counters of clients and users.
-    pub rates: Arc<RateLimiter>,
+    pub rate_limiter: Arc<RateLimiter>,
     /// Renders the pages that any protocol may have to show.
     pub pages: Arc<dyn PageRenderer>,
     /// Counts rejected operations for the audit chains.
@@ -105,7 +105,7 @@ pub struct ServicesInner {
     /// A cache of the realms of recently requested hosts.
     pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
     /// Caches, for each client ID from an ambiguous Basic header, whether the literal reading is the right one.
-    pub(crate) basic_auth_readings: Arc<ViewCache<(RealmId, String), bool>>,
+    pub(crate) basic_auth_is_undecoded: Arc<ViewCache<(RealmId, String), bool>>,
     /// The in-memory listings of users and groups.
     pub listings: Arc<ListingCache>,
     /// The rate limits of the device flow.
@@ -148,7 +148,7 @@ impl Services {
             random: Arc::new(SystemRandom),
             passwords: PasswordPool::with_defaults(metrics.clone()),
             throttle: Arc::new(Throttle::new(AUTH_FAILURE_LIMITS)),
-            rates: Arc::default(),
+            rate_limiter: Arc::default(),
             pages: Arc::new(PlainTextRenderer),
             rejections: Arc::default(),
             activity: Arc::default(),
@@ -156,7 +156,7 @@ impl Services {
             tokens_by_client: Arc::default(),
             cluster: None,
             realms_by_host: Arc::default(),
-            basic_auth_readings: Arc::default(),
+            basic_auth_is_undecoded: Arc::default(),
             listings: Arc::default(),
             device_flow: Arc::default(),
             certificates: None,
@@ -241,7 +241,7 @@ impl Services {
         freshness: Freshness,
         mut read: impl FnMut(&View<'_>) -> Result<T, HandlerError<E>> + Send,
     ) -> Result<T, E> {
-        self.store.view(request, freshness, |view| step::split_abort(read(view))).await?.value
+        self.store.view(request, freshness, |view| transaction_step::split_abort(read(view))).await?.value
     }
 
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.
@@ -253,7 +253,7 @@ impl Services {
         request: &StoreRequest,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<E>> + Send,
     ) -> Result<StoreResponse<T>, E> {
-        let done = self.store.transact(request, |tx| step::run_all(tx, &mut steps)).await?;
+        let done = self.store.transact(request, |tx| transaction_step::run_all(tx, &mut steps)).await?;
         Ok(StoreResponse { value: done.value?, revision: done.revision, age: done.age })
     }
 
@@ -281,7 +281,7 @@ impl Services {
             Some(Ok(salt)) => self.passwords.hash(password, salt).await.ok().and_then(Result::ok),
             _ => None,
         };
-        Ok(PasswordProof { verified: verified.ok, rehash })
+        Ok(PasswordProof { verified: verified.matches, rehash })
     }
 
     /// Returns `N` cryptographically random bytes.

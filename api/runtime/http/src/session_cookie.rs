@@ -5,8 +5,8 @@
 //! without it.
 
 use http::{HeaderMap, HeaderValue};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::realm::Realm;
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::realms::realm::Realm;
 
 use crate::cookie::{Cookie, SESSION};
 

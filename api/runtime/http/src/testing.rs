@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use axum::Router;
 use prometheus::Registry;
-use woad_identity::opaque::TokenHash;
+use woad_identity::opaque_token::TokenHash;
 use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::{ANNA, FORM_CONTENT_TYPE, HOST_NAME, TestResponse, call, vo};
 
@@ -39,7 +39,7 @@ impl Fixture {
 
     /// Returns the CSRF proof for a form that is shown to a browser with this cookie.
     pub(crate) fn csrf_proof(&self, browser: &TokenHash) -> String {
-        self.memory.with_view(|view| woad_identity::csrf::issue_token(view, &vo(), browser)).unwrap()
+        self.memory.with_view(|view| woad_identity::authentication::csrf::issue_token(view, &vo(), browser)).unwrap()
     }
 
     pub(crate) fn router(&self, routes: Routes<Services>) -> Router {

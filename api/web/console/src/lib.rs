@@ -14,7 +14,7 @@ mod identity_sources;
 mod own_clients;
 mod panel;
 mod path;
-mod referrers;
+mod references;
 mod reports;
 mod requests;
 mod search;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::Router;
 use prometheus::Registry;
 use woad_http::{ErrorFormat, Metrics, RejectionResponder, Services, middleware};
-use woad_identity::user::{self, Authority};
+use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, UserId};
 pub(crate) use woad_test_realm::{Browser, PageExt, TestResponse, vo};
 use woad_test_realm::{TestRealm, cheap_password_hash};

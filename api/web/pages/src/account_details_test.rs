@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
-use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::tokens::scope_policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::{
     self, Authority, CertificateIdentity, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshPublicKey,
 };
 use woad_identity::{Caller, GroupId, UserId};
@@ -189,7 +189,7 @@ async fn only_manager_can_leave_group_restricted_by_policy() {
         scopes: None,
         block_parents: false,
     };
-    fixture.run_operation(|tx| policy::create(tx, &vo(), &ban, &Caller::system()));
+    fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &ban, &Caller::system()));
     let by_parent = browser.open_and_submit("/account/groups", &[("leave", &top.to_string())]).await;
     for response in [by_parent, browser.submit_form("/account/groups", &earlier_confirmation, &[]).await] {
         assert!(browser.get(response.location()).await.contains_text("You cannot leave atlas/pilots yourself"));

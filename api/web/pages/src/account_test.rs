@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use woad_identity::client::ClientPatch;
-use woad_identity::link::LinkKind;
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{self, RealmPatch};
-use woad_identity::session::SessionId;
-use woad_identity::{Caller, password};
+use woad_identity::Caller;
+use woad_identity::authentication::one_time_link::LinkKind;
+use woad_identity::authentication::password;
+use woad_identity::authentication::session::SessionId;
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::{self, RealmPatch};
 
 use crate::testing::{Browser, CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 

@@ -9,10 +9,10 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, Timestamp, TxDecision};
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind};
-use woad_identity::aup::{self, AcceptableUsePolicy, SignAupError};
-use woad_identity::csrf;
-use woad_identity::session::LiveSession;
-use woad_identity::user::User;
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, SignAupError};
+use woad_identity::users::user::User;
 use woad_ui::menu::Menu;
 
 use crate::error::PageError;
@@ -75,7 +75,7 @@ impl SignAupForm {
             continuation: None,
             signer: message_with_text(lang, "aup-signer", "user", &user.user_name),
             text: signature_status(lang, aup, user, now).text,
-            version: aup.terms.since_ms,
+            version: aup.terms.effective_at_ms,
         }
     }
 }
@@ -107,11 +107,11 @@ pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &Use
 impl AupView {
     fn new(lang: Lang, aup: &AcceptableUsePolicy) -> Self {
         let paragraph = |text: &str| text.lines().map(str::to_owned).collect::<Vec<_>>();
-        let url = Some(aup.row.url.as_str()).filter(|url| !url.is_empty());
+        let url = Some(aup.document.url.as_str()).filter(|url| !url.is_empty());
         Self {
-            description: aup.row.description.clone(),
-            since: lang.with("aup-since", "day", time_format::format_date(lang, aup.terms.since_ms).text),
-            paragraphs: aup.row.text.split("\n\n").map(paragraph).filter(|lines| !lines.is_empty()).collect(),
+            description: aup.document.description.clone(),
+            since: lang.with("aup-since", "day", time_format::format_date(lang, aup.terms.effective_at_ms).text),
+            paragraphs: aup.document.text.split("\n\n").map(paragraph).filter(|lines| !lines.is_empty()).collect(),
             link: url.map(|url| message_with_link(lang, "aup-there", "address", url, url)),
         }
     }
@@ -130,7 +130,7 @@ pub(crate) async fn render(
     (status, error): (StatusCode, Option<String>),
     redirects_to_client: bool,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let (form, sign_in) = match form {
         Ok(form) => (Some(form), None),
         Err(sign_in) => (None, Some(sign_in)),
@@ -232,7 +232,7 @@ async fn respond(
 fn layout_with_menu(visit: &PageRequest, read: &impl Read, session: &LiveSession) -> Result<PageLayout, AbortError> {
     let principal = (session, &visit.call.caller(Some(session)));
     let menu = Menu::for_session(read, (&visit.call.realm.key, visit.lang), principal, None)?;
-    Ok(PageLayout { menu: Some(menu), ..visit.shell(read)? })
+    Ok(PageLayout { menu: Some(menu), ..visit.layout(read)? })
 }
 
 /// Returns the continuation for the sign-in page: the pending one if there is one, or else one that returns here.

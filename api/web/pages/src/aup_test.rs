@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::DAY;
-use woad_identity::aup::{self, AupPatch, SignatureRenewal};
+use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Fixture, PASSWORD, PageExt, is_login_redirect, vo};

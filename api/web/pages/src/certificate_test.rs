@@ -9,8 +9,8 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
 use woad_http::{ClientCertChain, ClientCertValidator, ClientCertificates};
-use woad_identity::realm::{self, HostName, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
+use woad_identity::realms::realm::{self, HostName, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_identity::{Caller, UserId};
 
 use crate::register_test;

@@ -8,13 +8,14 @@ use raft_store_core::{AbortError, Freshness, Read, TxDecision};
 use url::Url;
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind, redirect_to_client};
-use woad_identity::authorize::{
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::protocols::oauth::authorize::{
     self, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentPrompt, ConsentSource, RedirectUrl,
 };
-use woad_identity::consent::ConsentDuration;
-use woad_identity::scope::ScopeList;
-use woad_identity::session::LiveSession;
-use woad_identity::{csrf, realm};
+use woad_identity::realms::realm;
+use woad_identity::tokens::consent::ConsentDuration;
+use woad_identity::tokens::scope::ScopeList;
 
 use crate::client_summary::{self, ClientSummary};
 use crate::error::{DefaultPageRenderer, PageError};
@@ -127,7 +128,7 @@ fn build_page(
     session: &LiveSession,
 ) -> Result<ConsentPage, AbortError> {
     let lang = visit.lang;
-    let shell = visit.shell(read)?;
+    let shell = visit.layout(read)?;
     let descriptions = CustomScopeDescriptions::load(read, &visit.call.realm.key)?;
     let client = ClientSummary::new(lang, &descriptions, &visit.call.realm.row, &prompt.client, &prompt.scopes)?;
     let mut warnings: Vec<_> =

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use woad_identity::UserId;
-use woad_identity::client::ClientPatch;
+use woad_identity::clients::client::ClientPatch;
 
 use crate::testing::{Browser, CALLBACK, Fixture, PASSWORD, PageExt, TestResponse};
 

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use woad_identity::audience::Audience;
-use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::{self, AuthMethod, ClientPatch, ClientProof, PresentedCredentials};
-use woad_identity::device::{self, DeviceAuthorization, DeviceSeed, PollError, PresentedDeviceCode};
-use woad_identity::{Caller, ClientId, realm};
+use woad_identity::clients::client::{self, AuthMethod, ClientPatch, ClientProof, PresentedCredentials};
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
+use woad_identity::protocols::oauth::device::{self, DeviceAuthorization, DeviceSeed, PollError, PresentedDeviceCode};
+use woad_identity::realms::realm;
+use woad_identity::tokens::audience::Audience;
+use woad_identity::{Caller, ClientId};
 use woad_test_realm::client_secret;
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, vo};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, queued_emails, vo};

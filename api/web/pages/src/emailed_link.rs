@@ -1,7 +1,7 @@
 //! Links sent by email, which carry their secret in the path.
 
 use woad_http::page::PageErrorKind;
-use woad_identity::opaque::TokenHash;
+use woad_identity::opaque_token::TokenHash;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;

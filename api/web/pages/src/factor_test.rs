@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use raft_store_core::Read as _;
-use woad_identity::client::ClientPatch;
-use woad_identity::link::LinkKind;
-use woad_identity::realm::{self, HostName, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Email, Provenance, UserPatch};
-use woad_identity::{Caller, UserId, factor};
+use woad_identity::authentication::factor;
+use woad_identity::authentication::one_time_link::LinkKind;
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::realms::realm::{self, HostName, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Email, Provenance, UserPatch};
+use woad_identity::{Caller, UserId};
 use woad_test_authenticator::{AuthenticatorApp, Passkey, PasskeyAlgorithm};
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, queued_emails, vo};

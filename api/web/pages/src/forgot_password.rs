@@ -12,7 +12,7 @@ use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::realm::{self, Realm};
+use woad_identity::realms::realm::{self, Realm};
 use woad_identity::text;
 
 use crate::error::PageError;
@@ -51,11 +51,11 @@ async fn render(
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let binding = visit.bind_csrf().await?;
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = ForgotPasswordPage {
         error,
         errors,
-        csrf: binding.proof,
+        csrf: binding.token,
         login: FormInput {
             value: username.to_owned(),
             max: 320,

@@ -1,8 +1,8 @@
 //! Browser-level tests of password reset by email.
 
 use woad_identity::Caller;
-use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 
 use crate::register_test::{self, MIRA, checkbox_names, fill_slowly};
 use crate::testing::{Fixture, PASSWORD, PageExt, vo};

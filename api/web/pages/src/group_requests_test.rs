@@ -1,7 +1,7 @@
 //! Tests of group requests: a member requests to join a group, and a manager decides.
 
-use woad_identity::group::{self, NewGroup};
-use woad_identity::user::{self, Authority};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, GroupId, UserId};
 
 use crate::testing::{Browser, Fixture, PageExt, TestResponse, vo};
@@ -117,7 +117,7 @@ async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
     let (alice, soon) = (UserId([1; 16]), woad_test_realm::NOW_MS + 20 * 86_400_000);
     let period = Some(group::MembershipPeriod { ends_ms: soon, ..group::MembershipPeriod::PERMANENT });
-    let provenance = woad_identity::user::Provenance::Administrator;
+    let provenance = woad_identity::users::user::Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
     let page = format!("{PAGE}/{ATLAS}");
     assert_eq!(fixture.signed_in("alice").await.get(&page).await.status, 403);
@@ -144,7 +144,7 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
         ends_ms: woad_test_realm::NOW_MS + 86_400_000,
         ..group::MembershipPeriod::PERMANENT
     });
-    let provenance = woad_identity::user::Provenance::Administrator;
+    let provenance = woad_identity::users::user::Provenance::Administrator;
     for number in 100..170 {
         let id = UserId([number; 16]);
         woad_test_realm::TestRealm::insert_user(&fixture, id, &format!("guest{number}"), "Guest", None);
@@ -153,7 +153,7 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let (bob, page) = (fixture.signed_in("bob").await, format!("{PAGE}/{ATLAS}"));
     let fetched = bob.get(&page).await;
     assert!(fetched.contains_text("70 memberships") && fetched.contains_text("There are more."), "{}", fetched.text);
-    assert_eq!(woad_test_realm::controls::find_ambiguous_names(&fetched.text), [""; 0], "all have one name");
+    assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&fetched.text), [""; 0], "all have one name");
     let boxes =
         (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| fetched.contains_text(name));
     let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), fetched.field_value("csrf"));

@@ -1,7 +1,7 @@
 //! Queries a user's identity source from a page.
 
 use woad_connectors::SourceRequestContext;
-use woad_identity::credential::PresentedCredential;
+use woad_identity::tokens::credential_holder::PresentedCredential;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;

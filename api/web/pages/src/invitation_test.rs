@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, NewGroup};
-use woad_identity::realm::SettingsPatch;
+use woad_identity::realms::realm::SettingsPatch;
+use woad_identity::users::group::{self, NewGroup};
 use woad_identity::{Caller, GroupId, UserId};
 
 use crate::register_test::{checkbox_names, fill_slowly, latest_emailed_link, registration_fixture};

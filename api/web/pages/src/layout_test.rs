@@ -1,7 +1,7 @@
 //! HTTP-level tests of what every page offers besides its content: language switching and help.
 
 use woad_identity::Caller;
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 
 use crate::testing::{Fixture, PageExt, vo};
 
@@ -35,7 +35,7 @@ async fn every_page_is_available_in_another_language() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     let consent = format!("/consent?continue={}", fixture.continuation("rp", &[]));
-    let reset = fixture.create_link(2, woad_identity::link::LinkKind::SetPassword);
+    let reset = fixture.create_link(2, woad_identity::authentication::one_time_link::LinkKind::SetPassword);
     for path in ["/login?done=logout", "/account", "/logout?state=a%26b", &consent, &reset] {
         for tag in ["de", "fr", "it", "en"] {
             let switched = browser.get(&language_link(&browser.get(path).await, tag)).await;

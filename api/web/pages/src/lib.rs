@@ -13,7 +13,6 @@ mod device;
 mod emailed_link;
 mod factor;
 mod forgot_password;
-mod home;
 mod identity_source;
 mod invitation;
 mod login;
@@ -24,6 +23,7 @@ mod path;
 mod profile_page;
 mod register;
 mod return_target;
+mod root_redirect;
 mod saml;
 mod switch_user;
 
@@ -58,7 +58,7 @@ mod profile_test;
 #[cfg(test)]
 mod register_test;
 #[cfg(test)]
-mod requests_test;
+mod registration_approval_test;
 #[cfg(test)]
 mod ssh_key_test;
 #[cfg(test)]
@@ -105,7 +105,7 @@ fn provider_routes() -> Routes<Services> {
 #[must_use]
 pub fn routes() -> Routes<Services> {
     provider_routes()
-        .with(Route::get("/", home::handle))
+        .with(Route::get("/", root_redirect::handle))
         .with(Route::get("/login", login::show))
         .with(Route::post("/login", login::submit))
         .with(Route::get("/login/password", login::show_choose_password))
@@ -146,7 +146,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/account/certificate", certificate::link))
         .with(Route::post("/account/certificates/remove", certificate::unlink))
         .with(Route::post("/account/password", account::change_password))
-        .with(Route::get("/account/factors/add", factor::begin_adding))
+        .with(Route::get("/account/factors/add", factor::begin_enrolment))
         .with(Route::post("/account/factors/remove", factor::remove))
         .with(Route::post("/account/recovery-codes", factor::renew_recovery_codes))
         .with(Route::get("/account/profile", account::show_profile))

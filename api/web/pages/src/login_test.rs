@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use woad_identity::UserId;
-use woad_identity::keys::{KeyCache, SigningAlg};
+use woad_identity::tokens::keys::{KeyCache, SigningAlg};
 
 use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 

@@ -12,9 +12,10 @@ use raft_store_core::{AbortError, Freshness, Read};
 use url::form_urlencoded::Serializer;
 use woad_http::page::{CSRF_FIELD, PageErrorKind, SessionlessCall};
 use woad_http::{Form, Services, cookie};
-use woad_identity::logout::{self, LogoutParams, ValidatedLogout};
-use woad_identity::session::{self, LiveSession};
-use woad_identity::{client, csrf};
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::logout::{self, LogoutParams, ValidatedLogout};
+use woad_identity::authentication::session::{self, LiveSession};
+use woad_identity::clients::client;
 
 use crate::error::PageError;
 use crate::html::message_with_text;
@@ -86,7 +87,7 @@ fn build_page(
     session: &LiveSession,
 ) -> Result<LogoutPage, AbortError> {
     let (lang, realm, query) = (visit.lang, &visit.call.realm.key, &visit.call.query);
-    let shell = visit.shell(read)?;
+    let shell = visit.layout(read)?;
     let from = match &logout.client {
         Some(id) => client::load_name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
         None => None,

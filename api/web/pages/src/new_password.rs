@@ -7,10 +7,10 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
 use woad_http::page::PageErrorKind;
-use woad_identity::opaque::TokenHash;
-use woad_identity::password::{self, PasswordError, PasswordHash};
-use woad_identity::realm::Realm;
-use woad_identity::user::User;
+use woad_identity::authentication::password::{self, PasswordError, PasswordHash};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realm;
+use woad_identity::users::user::User;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -21,8 +21,8 @@ use crate::page_request::PageRequest;
 use crate::{layout, page};
 
 /// The form fields, in display order.
-const NEW: &str = "password";
-const AGAIN: &str = "again";
+const NEW_PASSWORD: &str = "password";
+const CONFIRM_PASSWORD: &str = "again";
 
 #[derive(Template)]
 #[template(path = "new_password.html")]
@@ -61,13 +61,13 @@ pub(crate) async fn render(
         Some(token) => visit.bind_csrf_to(token).await?,
         None => visit.bind_csrf().await?,
     };
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = NewPasswordPage {
         title: visit.lang.text(prompt.title),
         text: prompt.text,
         error,
         errors,
-        csrf: binding.proof,
+        csrf: binding.token,
         user_name: prompt.user_name.to_owned(),
         hint: hint(visit.lang, &visit.call.realm.row),
         shell: PageLayout { failed: status.is_client_error(), ..shell },
@@ -92,16 +92,16 @@ pub(crate) fn validate_form(
 ) -> Result<Zeroizing<String>, FormErrors> {
     let lang = visit.lang;
     let form = &visit.call.form;
-    let (new, again) = (form.get(NEW).unwrap_or_default(), form.get(AGAIN).unwrap_or_default());
+    let (new, again) = (form.get(NEW_PASSWORD).unwrap_or_default(), form.get(CONFIRM_PASSWORD).unwrap_or_default());
     if new.is_empty() {
-        errors.push(NEW, lang.text("password-need-new"));
+        errors.push(NEW_PASSWORD, lang.text("password-need-new"));
     } else if let Err(error) = password::check_policy(&visit.call.realm.row, user, new) {
-        errors.push(NEW, policy_error_message(visit, error));
+        errors.push(NEW_PASSWORD, policy_error_message(visit, error));
     }
     if again.is_empty() {
-        errors.push(AGAIN, lang.text("password-need-again"));
+        errors.push(CONFIRM_PASSWORD, lang.text("password-need-again"));
     } else if !new.is_empty() && new != again {
-        errors.push(AGAIN, lang.text("password-differ"));
+        errors.push(CONFIRM_PASSWORD, lang.text("password-differ"));
     }
     if errors.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(errors) }
 }
@@ -114,7 +114,7 @@ pub(crate) async fn check_differs_from_temporary(
 ) -> Result<Option<FormErrors>, PageError> {
     let verification =
         visit.services.passwords.verify(temporary, new.clone()).await.map_err(|error| visit.unavailable(error))?;
-    Ok(verification.ok.then(|| FormErrors::single(NEW, visit.lang.text("password-temporary"))))
+    Ok(verification.matches.then(|| FormErrors::single(NEW_PASSWORD, visit.lang.text("password-temporary"))))
 }
 
 /// Hashes the password on the hashing pool.

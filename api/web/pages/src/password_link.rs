@@ -7,9 +7,9 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
-use woad_identity::link::{self, LinkKind, LiveLink};
-use woad_identity::opaque::TokenHash;
-use woad_identity::password;
+use woad_identity::authentication::one_time_link::{self, LinkKind, LiveLink};
+use woad_identity::authentication::password;
+use woad_identity::opaque_token::TokenHash;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -42,7 +42,8 @@ async fn render(
 /// Loads the link in the path, if it is still valid.
 async fn load_link(visit: &PageRequest, path: &TokenPath) -> Result<(TokenHash, LiveLink), PageError> {
     let hash = emailed_link::token_hash(visit, path)?;
-    let lookup = visit.view(Freshness::Linearizable, |view| link::validate(view, &visit.call.realm.key, &hash)).await?;
+    let lookup =
+        visit.view(Freshness::Linearizable, |view| one_time_link::validate(view, &visit.call.realm.key, &hash)).await?;
     lookup.map(|link| (hash, link)).map_err(|_| visit.fail(PageErrorKind::InvalidLink))
 }
 
@@ -85,7 +86,7 @@ pub(crate) async fn submit(
     }
     let new = new_password::hash(&visit, new).await?;
     let caller = visit.call.caller(None);
-    let redeemed = visit.transact(|tx| link::redeem(tx, realm, &hash, &new, &caller)).await?;
+    let redeemed = visit.transact(|tx| one_time_link::redeem(tx, realm, &hash, &new, &caller)).await?;
     redeemed.map_err(|_| visit.fail(PageErrorKind::InvalidLink))?;
     Ok(page::see_other(&login::url_after_password_change(&link.user.row.user_name)))
 }

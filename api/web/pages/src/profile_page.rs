@@ -68,9 +68,9 @@ pub(crate) async fn render(
     (status, error): (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    let template = ProfileFormPage { error, errors, ..page.into_page(visit.lang, shell, binding.proof) };
+    let template = ProfileFormPage { error, errors, ..page.into_page(visit.lang, shell, binding.token) };
     let mut response = page::render_redirecting(status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
@@ -85,7 +85,7 @@ pub(crate) async fn render_for_account(
     (status, error): (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Account)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Account)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
     let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
     let user_id = Some(visitor.user_id().to_string());

@@ -1,7 +1,7 @@
 //! Tests of users filling in and editing their own profile.
 
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Provenance, User, UserPatch};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Provenance, User, UserPatch};
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Fixture, PASSWORD, PageExt, vo};

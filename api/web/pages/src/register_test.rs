@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::registration::RequestStatus;
-use woad_identity::user::{self, Authority};
+use woad_identity::lifecycle::registration::RequestStatus;
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Authority};
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, queued_emails, vo};
@@ -50,7 +50,7 @@ pub(crate) fn latest_emailed_link(fixture: &Fixture) -> String {
 }
 
 fn count_requests(fixture: &Fixture, status: RequestStatus) -> usize {
-    fixture.memory.with_view(|view| woad_identity::registration::list(view, &vo(), status)).unwrap().len()
+    fixture.memory.with_view(|view| woad_identity::lifecycle::registration::list(view, &vo(), status)).unwrap().len()
 }
 
 #[tokio::test]

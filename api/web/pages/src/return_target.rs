@@ -1,12 +1,13 @@
 //! The destination that waits while a user signs in: an authorization request, a device's code, or one of our pages.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::authorize::{self, AuthorizationRequest, AuthorizeContext, MAX_WAIT};
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::Realms;
-use woad_identity::session::LiveSession;
-use woad_identity::{ClientId, RealmId, client};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::clients::client;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::protocols::oauth::authorize::{self, AuthorizationRequest, AuthorizeContext, REQUEST_LIFETIME};
+use woad_identity::realms::realm::Realms;
+use woad_identity::{ClientId, RealmId};
 
 use crate::device;
 
@@ -26,7 +27,7 @@ pub(crate) struct PendingAuthorization {
 }
 
 impl PendingAuthorization {
-    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
+    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
     pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         Self::open_with(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
     }
@@ -48,7 +49,7 @@ impl PendingAuthorization {
         text: &str,
         request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, AbortError>,
     ) -> Result<Option<Self>, AbortError> {
-        let opened = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)?;
+        let opened = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?;
         let Some(opened) = opened else { return Ok(None) };
         let Some(request) = request(&opened.payload)? else { return Ok(None) };
         let client_name = match ClientId::parse(request.client_id()) {
@@ -103,13 +104,13 @@ pub(crate) enum ReturnTarget {
 }
 
 impl ReturnTarget {
-    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
+    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`REQUEST_LIFETIME`].
     pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
         if let Some(pending) = PendingAuthorization::open(read, realm, text)? {
             return Ok(Some(Self::Authorization(Box::new(pending))));
         }
         let read_as = |kind| -> Result<Option<String>, AbortError> {
-            let opened = continuation::verify(read, &realm.key, kind, text, MAX_WAIT)?;
+            let opened = continuation::verify(read, &realm.key, kind, text, REQUEST_LIFETIME)?;
             Ok(opened.and_then(|opened| String::from_utf8(opened.payload).ok()))
         };
         if let Some(user_code) = read_as(ContinuationKind::UserCode)? {

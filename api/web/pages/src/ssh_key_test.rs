@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use woad_identity::UserId;
-use woad_identity::user::SshKey;
+use woad_identity::users::user::SshKey;
 
 use crate::testing::{Browser, Fixture, PageExt};
 

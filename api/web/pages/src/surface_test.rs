@@ -1,9 +1,9 @@
 //! Tests of the properties of every page: headers, escaping and limits.
 
 use woad_identity::Caller;
-use woad_identity::client::ClientPatch;
-use woad_identity::link::LinkKind;
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::authentication::one_time_link::LinkKind;
+use woad_identity::clients::client::ClientPatch;
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 
 use crate::testing::{FORM_CONTENT_TYPE, Fixture, PASSWORD, PageExt, vo};
 

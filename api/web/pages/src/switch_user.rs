@@ -1,7 +1,7 @@
 //! Shows who is signed in and offers to switch users. Pages that ask for a decision show this first.
 
 use askama::filters::Safe;
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::session::LiveSession;
 
 use crate::html::message_with_text;
 use crate::i18n::Lang;

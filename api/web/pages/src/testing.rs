@@ -10,16 +10,18 @@ use prometheus::Registry;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::{ErrorFormat, RejectionResponder, middleware};
 use woad_http::{Metrics, Services};
-use woad_identity::audience::Audience;
-use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::{self, AuthMethod, ClientPatch, ClientProof, NewClient, PresentedCredentials};
-use woad_identity::code::{self, PresentedCode};
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::link::{self, LinkKind};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::password::{self, HashParams, PasswordHash};
-use woad_identity::realm::{self, RealmPatch};
-use woad_identity::{Caller, ClientId, UserId, outbox, refresh};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::password::{self, HashParams, PasswordHash};
+use woad_identity::clients::client::{self, AuthMethod, ClientPatch, ClientProof, NewClient, PresentedCredentials};
+use woad_identity::events::outbox;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
+use woad_identity::protocols::oauth::code::{self, PresentedCode};
+use woad_identity::protocols::oauth::refresh;
+use woad_identity::realms::realm::{self, RealmPatch};
+use woad_identity::tokens::audience::Audience;
+use woad_identity::{Caller, ClientId, UserId};
 pub(crate) use woad_test_realm::{Browser, FORM_CONTENT_TYPE, PageExt, TestResponse, encode_form, vo};
 use woad_test_realm::{TestRealm, client_secret};
 
@@ -147,7 +149,7 @@ impl Fixture {
         let token = OpaqueToken::from_random(&[user; 32]);
         let token_and_lifetime = (token.hash(), Duration::from_secs(600));
         self.run_operation(|tx| {
-            link::create(tx, &vo(), UserId([user; 16]), kind, token_and_lifetime, &Caller::system())
+            one_time_link::create(tx, &vo(), UserId([user; 16]), kind, token_and_lifetime, &Caller::system())
         });
         format!("/link/{}", token.reveal())
     }
@@ -169,7 +171,7 @@ impl Fixture {
                 verifier: Some(VERIFIER),
                 audience: &Audience::default(),
                 expires_in: None,
-                secret: &[9; 32],
+                refresh_secret: &[9; 32],
             };
             code::redeem(tx, &realm, &client, &presented, &Caller::system())
         });

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use askama::filters::Safe;
 use raft_store_core::AbortError;
-use woad_identity::client::Client;
-use woad_identity::realm::Realm;
-use woad_identity::scope::{Scope, ScopeList, parse_single_claim};
-use woad_identity::token::JwtProfile;
+use woad_identity::clients::client::Client;
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::scope::{Scope, ScopeList, parse_single_claim};
+use woad_identity::tokens::token::JwtProfile;
 
 use crate::html::{escape_text, message_with_html};
 use crate::i18n::Lang;

@@ -5,8 +5,8 @@ use raft_store_core::{AbortError, Freshness, Read, Tx, TxDecision, View};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, UnavailableError};
 use woad_identity::access::{self, Permission, ReadAccess};
+use woad_identity::authentication::session::{self, LiveSession};
 use woad_identity::listing::RealmLists;
-use woad_identity::session::{self, LiveSession};
 use woad_identity::{Caller, RealmId, UserId};
 
 use crate::error::PageError;
@@ -194,13 +194,13 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the session is no longer valid, or storage fails.
-    pub fn shell(&self, read: &impl Read, current: MenuSection) -> Result<PageLayout, AbortError> {
+    pub fn layout(&self, read: &impl Read, current: MenuSection) -> Result<PageLayout, AbortError> {
         let menu = Menu::for_session(read, (self.realm(), self.lang()), (&self.session, &self.caller), Some(current))?;
         let outcome = match self.page.call.query.get(OUTCOME_PARAM) {
             Some(text) => FlashMessage::decode(read, self.realm(), self.user_id(), text)?,
             None => None,
         };
-        Ok(PageLayout { menu: Some(menu), outcome, ..self.page.shell(read)? })
+        Ok(PageLayout { menu: Some(menu), outcome, ..self.page.layout(read)? })
     }
 
     /// Redirects to one of our pages, which then shows the outcome of the action.

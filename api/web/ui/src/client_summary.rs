@@ -3,10 +3,10 @@
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read, StoredRecord};
 use url::Url;
-use woad_identity::client::{self, Client, Clients};
-use woad_identity::realm::Realm;
-use woad_identity::scope::ScopeList;
-use woad_identity::token::WLCG_ANY_AUDIENCE;
+use woad_identity::clients::client::{self, Client, Clients};
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::WLCG_ANY_AUDIENCE;
 use woad_identity::{ClientId, RealmId};
 
 use crate::access_summary::AccessSummary;

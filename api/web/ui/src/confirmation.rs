@@ -61,7 +61,7 @@ impl AuthenticatedRequest {
         section: MenuSection,
         question: ConfirmationPrompt,
     ) -> Result<Response, PageError> {
-        let shell = self.read(|view| self.shell(view, section)).await?;
+        let shell = self.read(|view| self.layout(view, section)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let (failed, by) = (!question.errors.is_empty(), self.user_id().to_string());
         let template = ConfirmationPage { shell: PageLayout { failed, ..shell }, csrf, by, question };

@@ -1,6 +1,6 @@
 //! The delivery status of an email, for users who are waiting for its effect.
 
-use woad_identity::outbox::{MessageState, OutboxMessage};
+use woad_identity::events::outbox::{MessageState, OutboxMessage};
 
 use crate::i18n::Lang;
 

@@ -7,7 +7,7 @@ use http::{HeaderMap, HeaderValue};
 use woad_enrolment::forgotten_password;
 use woad_http::HttpRequestError;
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind, PageRenderer, render_error_page};
-use woad_identity::authorize::FormPostResponse;
+use woad_identity::protocols::oauth::authorize::FormPostResponse;
 
 use crate::i18n::Lang;
 use crate::layout::PageLayout;

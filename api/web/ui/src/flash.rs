@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read};
 use serde::{Deserialize, Serialize};
-use woad_identity::continuation::{self, ContinuationKind};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
 use woad_identity::{RealmId, UserId};
 
 /// How long the message can be shown and the action undone.

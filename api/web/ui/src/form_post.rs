@@ -4,7 +4,7 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use woad_http::page::PageCall;
-use woad_identity::authorize::FormPostResponse;
+use woad_identity::protocols::oauth::authorize::FormPostResponse;
 
 use crate::layout::PageLayout;
 use crate::{locale, page};

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_http::page::PageCall;
-use woad_identity::organisation::Organisations;
-use woad_identity::realm::{self, Realms};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::users::organisation::Organisations;
 
 use crate::flash::FlashMessage;
 use crate::i18n::Lang;

@@ -3,8 +3,8 @@
 use axum::response::Response;
 use raft_store_core::Freshness;
 use woad_identity::access;
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::session::LiveSession;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;

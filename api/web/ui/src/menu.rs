@@ -2,8 +2,9 @@
 
 use raft_store_core::{AbortError, Read};
 use woad_identity::access::{self, Permission};
-use woad_identity::session::LiveSession;
-use woad_identity::{Caller, RealmId, csrf};
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::{Caller, RealmId};
 
 use crate::i18n::Lang;
 

@@ -33,6 +33,6 @@ struct MessagePage {
 /// # Errors
 /// When the store is unavailable.
 pub async fn render(request: &PageRequest, status: StatusCode, message: PageMessage) -> Result<Response, PageError> {
-    let shell = request.view(Freshness::Local, |view| request.shell(view)).await?;
+    let shell = request.view(Freshness::Local, |view| request.layout(view)).await?;
     Ok(page::render(status, &MessagePage { shell, message }))
 }

@@ -4,9 +4,9 @@ use http::HeaderValue;
 use raft_store_core::{AbortError, Freshness, Read, StoreError, Tx, TxDecision, View};
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind};
 use woad_http::{Services, UnavailableError, cookie};
-use woad_identity::csrf;
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::session::{self, LiveSession};
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::{self, LiveSession};
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 
 use crate::error::PageError;
 use crate::i18n::Lang;
@@ -26,7 +26,7 @@ pub struct PageRequest {
 /// Binds a form to this browser, so that no other site can post it (CSRF).
 pub struct CsrfBinding {
     /// The value for the form's hidden CSRF field.
-    pub proof: String,
+    pub token: String,
     /// The cookie to set with the page, if the browser has none yet.
     pub cookie: Option<HeaderValue>,
 }
@@ -107,7 +107,7 @@ impl PageRequest {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn shell(&self, read: &impl Read) -> Result<PageLayout, AbortError> {
+    pub fn layout(&self, read: &impl Read) -> Result<PageLayout, AbortError> {
         PageLayout::for_request(read, &self.call, self.lang)
     }
 
@@ -150,6 +150,6 @@ impl PageRequest {
     /// When the store is unavailable.
     pub async fn bind_csrf_to(&self, token: &TokenHash) -> Result<CsrfBinding, PageError> {
         let proof = self.view(Freshness::Local, |view| csrf::issue_token(view, &self.call.realm.key, token)).await?;
-        Ok(CsrfBinding { proof, cookie: None })
+        Ok(CsrfBinding { token: proof, cookie: None })
     }
 }

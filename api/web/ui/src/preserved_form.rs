@@ -36,7 +36,7 @@ fn is_excluded(name: &str) -> bool {
 /// Renders the page that says that nothing was saved and preserves the other fields.
 pub(crate) async fn render(request: &PageRequest) -> Result<Response, PageError> {
     let continuation = login_redirect::create_continuation(request, "/home?done=tab").await?;
-    let shell = request.view(Freshness::Local, |view| request.shell(view)).await?;
+    let shell = request.view(Freshness::Local, |view| request.layout(view)).await?;
     let fields = request.call.form.parameters().iter().filter(|(name, _)| !is_excluded(name)).cloned();
     let template = PreservedFormPage {
         shell: PageLayout { languages: Vec::new(), ..shell },

@@ -1,6 +1,6 @@
 //! Form inputs for the profile fields that a realm asks its users to fill in.
 
-use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
+use woad_identity::realms::realm::{FieldRequirement, ProfileField, ProfileFields};
 
 use crate::i18n::Lang;
 use crate::input::{FormInput, InputKind};

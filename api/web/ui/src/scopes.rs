@@ -2,8 +2,9 @@
 
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read};
-use woad_identity::scope::parse_single_claim;
-use woad_identity::{RealmId, realm_scope};
+use woad_identity::RealmId;
+use woad_identity::tokens::realm_scope;
+use woad_identity::tokens::scope::parse_single_claim;
 
 use crate::html::{escape_text, isolate, message_with_html, message_with_text};
 use crate::i18n::Lang;
@@ -194,7 +195,7 @@ fn find_message(scope: &str) -> ScopeMessage<'_> {
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::scope::system::SYSTEM_SCOPES;
+    use woad_identity::tokens::scope::system::SYSTEM_SCOPES;
 
     use super::*;
 

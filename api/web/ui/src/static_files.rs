@@ -12,7 +12,9 @@ use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::{PageErrorKind, SessionlessCall};
-use woad_identity::{GroupId, organisation, realm};
+use woad_identity::GroupId;
+use woad_identity::realms::realm;
+use woad_identity::users::organisation;
 
 use crate::asset::AssetCall;
 use crate::error::PageError;

@@ -2,7 +2,7 @@
 
 use askama::filters::Safe;
 use url::form_urlencoded::byte_serialize;
-use woad_identity::realm::Realm;
+use woad_identity::realms::realm::Realm;
 
 use crate::html::{message_with_link, message_with_text};
 use crate::i18n::Lang;

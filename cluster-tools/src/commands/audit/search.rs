@@ -29,7 +29,7 @@ pub(super) struct SearchAuditArgs {
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     until: Option<EpochMillis>,
     /// Only events requested from this IP address, or from a network such as 10.0.0.0/8.
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long = "ip", alias = "address", value_name = "ADDRESS")]
     address: Option<String>,
     /// Only events with a lower number. To get the next page, pass the number that the previous page printed.
     #[arg(long, value_name = "NUMBER")]

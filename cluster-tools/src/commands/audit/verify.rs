@@ -34,19 +34,19 @@ pub(super) enum ExportLine {
 pub(super) struct ChainReader<'a> {
     operator: &'a OperatorContext,
     chain: &'a AuditChainArgs,
-    next: Option<u64>,
+    next_number: Option<u64>,
     started: bool,
 }
 
 impl<'a> ChainReader<'a> {
     pub(super) const fn new(operator: &'a OperatorContext, chain: &'a AuditChainArgs) -> Self {
-        Self { operator, chain, next: Some(1), started: false }
+        Self { operator, chain, next_number: Some(1), started: false }
     }
 
     /// Returns the next lines, or `None` after the end. If the chain grows meanwhile, it ends at the count in the last
     /// page.
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<ExportLine>>, CliError> {
-        let Some(from) = self.next else { return Ok(None) };
+        let Some(from) = self.next_number else { return Ok(None) };
         let page = self.chain.fetch_page(self.operator, from, MAX_PAGE_SIZE).await?;
         let records: Vec<ChainRecord> = serde_json::from_value(page.get("events").cloned().unwrap_or_default())
             .map_err(|_| CliError::InvalidResponse)?;
@@ -60,8 +60,8 @@ impl<'a> ChainReader<'a> {
         }
         let last = records.last().map(|record| record.number);
         parts.extend(records.into_iter().map(ExportLine::Record));
-        self.next = last.filter(|last| *last < end.count).map(|last| last + 1);
-        if self.next.is_none() {
+        self.next_number = last.filter(|last| *last < end.count).map(|last| last + 1);
+        if self.next_number.is_none() {
             parts.push(ExportLine::End(end));
         }
         Ok(Some(parts))
@@ -119,13 +119,13 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Re
     }
     let verifier = verification.0.ok_or(CliError::InvalidResponse)?;
     let summary = json!({
-        "holds": true, "count": verifier.count(), "verified": verifier.records, "erased": verifier.erased,
+        "holds": true, "count": verifier.count(), "verified": verifier.verified, "erased": verifier.erased,
         "signed_through": verifier.signed_through,
     });
     operator.output.print(&summary, |_| {
         format!(
             "the chain is valid: {} records verified, {} of them erased; signed through record {} of {}\n",
-            verifier.records,
+            verifier.verified,
             verifier.erased,
             verifier.signed_through,
             verifier.count()

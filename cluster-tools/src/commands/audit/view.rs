@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::commands::OperatorContext;
-use crate::commands::names::{NameCache, ObjectKind};
+use crate::commands::name_cache::{NameCache, ObjectKind};
 use crate::table::{array_field, format_cell, render_columns};
 
 /// Returns the kind of an event's object, from the first part of the event name.

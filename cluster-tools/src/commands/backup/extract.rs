@@ -14,12 +14,12 @@ use super::extract_warnings::collect_warnings;
 use crate::admin::ApiCall;
 use crate::commands::restore::{CopyOptions, RestoreSourceArgs, with_restored_copy};
 use crate::error::CliError;
-use crate::export::ExportError;
-use crate::export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
 use crate::output::print_note;
 use crate::private_file;
 use crate::table::{array_field, format_cell};
 use crate::units;
+use crate::user_export::ExportError;
+use crate::user_export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
 
 /// The environment variable that holds the default realm.
 const REALM_VARIABLE: &str = "WOAD_REALM";
@@ -47,7 +47,7 @@ pub(crate) struct ExtractBackupArgs {
     deleted_users: bool,
     /// Do not reapply this author's later revocations, such as removing the members of a group that has a role. Users
     /// whom the author deleted are restored as active. Can be repeated.
-    #[arg(long, value_name = "AUTHOR")]
+    #[arg(long = "exclude-author", alias = "leave-out", value_name = "AUTHOR")]
     leave_out: Vec<String>,
     /// File to create, with mode 0600 because it contains personal data; - for standard output.
     #[arg(long, alias = "to", value_name = "FILE")]
@@ -72,7 +72,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     // Create the file first: a restore can take a long time, and would be wasted if this failed afterwards.
     let file =
         if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| to_failure(error.into()))?) };
-    let options = CopyOptions { leave_out: &args.leave_out, ..CopyOptions::default() };
+    let options = CopyOptions { excluded_authors: &args.leave_out, ..CopyOptions::default() };
     let extracted = with_restored_copy(&args.source, options, operator, async |copy| {
         let realm = resolve_realm(&copy.operator, args.realm.as_deref()).await?;
         let ids =
@@ -98,8 +98,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (ExtractSummary { counts: exported, left_out, .. }, warnings, restore_point, was_deleted) = extracted
-        .inspect_err(|_| {
+    let (ExtractSummary { counts: exported, omitted_user_ids: left_out, .. }, warnings, restore_point, was_deleted) =
+        extracted.inspect_err(|_| {
             if !is_stdout {
                 // The file was created above, and its content is incomplete.
                 let _ = std::fs::remove_file(&args.out);

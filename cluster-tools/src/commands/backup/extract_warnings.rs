@@ -6,13 +6,13 @@ use serde_json::Value;
 
 use crate::admin::{AdminClient, ApiCall};
 use crate::error::CliError;
-use crate::export::extract::{ExtractSummary, ExtractTarget};
 use crate::table::{array_field, format_cell};
+use crate::user_export::extract::{ExtractSummary, ExtractTarget};
 
 /// The maximum number of users listed on one line, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;
 const REAPPLIED_HEADING: &str =
-    "these later revocations are applied to the file, unless --leave-out names their author";
+    "these later revocations are applied to the file, unless --exclude-author names their author";
 const NOT_REAPPLIED_HEADING: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
     and managers that are missing, and does not change existing ones";
 
@@ -75,7 +75,7 @@ fn affects_file(entry: &Value, selection: ExtractTarget<'_>, file: &ExtractSumma
     let is_written = file.user_names.contains_key(&user);
     match (selection, entry.get("group").and_then(Value::as_str)) {
         (ExtractTarget::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_repeated(entry)),
-        _ => is_written || (is_repeated(entry) && file.left_out.contains(&user)),
+        _ => is_written || (is_repeated(entry) && file.omitted_user_ids.contains(&user)),
     }
 }
 

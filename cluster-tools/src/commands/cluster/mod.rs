@@ -22,7 +22,7 @@ use woad_admin_api::{Endpoint, Secret};
 use zeroize::Zeroizing;
 
 use super::OperatorContext;
-use super::token::parse_whole_seconds;
+use super::duration_parsers::parse_whole_seconds;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;

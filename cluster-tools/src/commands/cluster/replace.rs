@@ -11,7 +11,7 @@ use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, CreateJoinTokenRequest, STATUS}
 
 use super::{KeyRotationArgs, OperatorContext, remove_member};
 use crate::admin::ApiCall;
-use crate::commands::token::parse_duration_up_to_week;
+use crate::commands::duration_parsers::parse_duration_up_to_week;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;

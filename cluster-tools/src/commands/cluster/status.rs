@@ -129,7 +129,7 @@ fn render_pending_binaries(status: &Value) -> String {
 }
 
 /// Adds to each member the binary that is installed on its host, where known.
-fn add_programs(status: &mut Value, programs: &Value) {
+fn add_installed_binaries(status: &mut Value, programs: &Value) {
     let Some(members) = status.get_mut("members").and_then(Value::as_array_mut) else { return };
     for member in members {
         let node = array_field(programs, "nodes").iter().find(|node| node.get("node") == member.get("id"));
@@ -182,7 +182,7 @@ pub(crate) async fn run(operator: &OperatorContext) -> Result<(), CliError> {
     let mut status = operator.call(ApiCall::new(&STATUS, &[])).await?;
     // Nodes of the first release do not have this endpoint.
     if let Ok(programs) = operator.call(ApiCall::new(&PROGRAMS, &[])).await {
-        add_programs(&mut status, &programs);
+        add_installed_binaries(&mut status, &programs);
     }
     operator.output.print(&status, |status| render_status(status, operator.output.is_wide()))?;
     warn_about_even_voters(&status);
@@ -219,7 +219,7 @@ mod tests {
         let program = |replaced: bool| json!({ "running": "1.0.0", "installed": "1.1.0", "replaced": replaced });
         let programs =
             [json!({ "node": 2, "program": program(true) }), json!({ "node": 3, "program": program(false) })];
-        add_programs(&mut status, &json!({ "nodes": programs }));
+        add_installed_binaries(&mut status, &json!({ "nodes": programs }));
         let backup_status = render_pending_binaries(&status);
         assert!(
             backup_status.contains("woadctl upgrade run") && backup_status.ends_with(")\n  node 2: 1.1.0\n"),

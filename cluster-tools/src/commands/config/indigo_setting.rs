@@ -25,7 +25,7 @@ pub(super) enum Translation {
     /// It is combined with other settings.
     Used(&'static str),
     /// Woad configures this somewhere else.
-    Elsewhere(&'static str),
+    ConfiguredElsewhere(&'static str),
     /// Woad does not support this yet.
     Unsupported(&'static str),
     /// It does not apply to Woad.
@@ -55,7 +55,7 @@ fn parse_translation(line: &'static str) -> Option<Translation> {
             Translation::RealmOption { name, syntax }
         }
         "used" => Translation::Used(text),
-        "elsewhere" => Translation::Elsewhere(text),
+        "elsewhere" => Translation::ConfiguredElsewhere(text),
         "later" => Translation::Unsupported(text),
         "nothing" => Translation::NotApplicable(text),
         _ => return None,

@@ -10,11 +10,11 @@ use crate::error::CliError;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Issuer {
     /// The issuer as INDIGO IAM publishes it: always with a trailing slash, whatever its configuration says.
-    pub(super) published: String,
+    pub(super) url: String,
     /// The issuer's host, including its port if it has one.
     pub(super) host: String,
     /// The host of the base URL, if it differs from the issuer's.
-    pub(super) other_host: Option<String>,
+    pub(super) base_url_host: Option<String>,
 }
 
 /// The scheme and host of a URL.
@@ -85,12 +85,12 @@ impl Issuer {
             ))
         };
         let issuer = origin.ok_or_else(missing_error)?;
-        Ok(Self { published: format!("{}://{}/", issuer.scheme, issuer.host), host: issuer.host, other_host })
+        Ok(Self { url: format!("{}://{}/", issuer.scheme, issuer.host), host: issuer.host, base_url_host: other_host })
     }
 
     /// Returns whether the issuer is a loopback URL without TLS.
     pub(super) fn is_plain_http(&self) -> bool {
-        self.published.starts_with("http://")
+        self.url.starts_with("http://")
     }
 
     /// Returns the host without the port.

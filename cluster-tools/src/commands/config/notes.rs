@@ -110,7 +110,7 @@ impl MigrationNotes {
                 _ if self.skipped.contains(&setting.name) => {}
                 Translation::RealmOption { name, .. } => used.add(&format!("--{name}"), setting.name),
                 Translation::Used(text) => used.add(text, setting.name),
-                Translation::Elsewhere(position) => elsewhere.add(position, setting.name),
+                Translation::ConfiguredElsewhere(position) => elsewhere.add(position, setting.name),
                 Translation::Unsupported(text) => unsupported.add(text, setting.name),
                 Translation::NotApplicable(reason) => not_applicable.add(reason, setting.name),
             }

@@ -69,11 +69,11 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
             ("--scopes", &scopes),
             ("--name", property("loginbutton.text")),
             ("--callback", callback),
-            ("--newcomers", if provisions_users { "create" } else { "" }),
+            ("--jit", if provisions_users { "create" } else { "" }),
             ("--button", if property("loginbutton.visible") == "false" { "false" } else { "" }),
             ("--introspection", if is_truthy(property("allowproxiedintrospection")) { "true" } else { "" }),
             // INDIGO IAM never checks a user with the provider again.
-            ("--vouches-for", "0"),
+            ("--reauth-interval", "0"),
         ];
         line.extend(
             options

@@ -111,7 +111,8 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
     let removal = days("IAM_LIFECYCLE_ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS", 30, MAX_REMOVAL_DAYS);
     let removes = config.get("IAM_LIFECYCLE_REMOVE_EXPIRED_ACCOUNTS").is_none_or(|(_, value)| is_truthy(&value));
     let removal = if removes { removal.saturating_sub(grace).max(1) } else { 0 };
-    let chosen = [("--end-grace-days", grace), ("--removal-days", removal)].into_iter().filter(|(_, days)| *days != 0);
+    let chosen =
+        [("--expiry-grace-days", grace), ("--removal-days", removal)].into_iter().filter(|(_, days)| *days != 0);
     chosen.flat_map(|(option, days)| [option.to_owned(), days.to_string()]).collect()
 }
 
@@ -128,7 +129,7 @@ fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     let chosen = [
         ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&enabled_for.as_str())),
         ("--hide-password-form", "true", value("IAM_LOCAL_AUTHN_LOGIN_PAGE_VISIBILITY").starts_with("hidden")),
-        ("--second-factor-for", "everybody", is_truthy(&value("IAM_MULTI_FACTOR_MANDATORY"))),
+        ("--mfa-required-for", "everybody", is_truthy(&value("IAM_MULTI_FACTOR_MANDATORY"))),
     ];
     chosen.into_iter().filter(|(.., is_set)| *is_set).flat_map(|(option, value, _)| to_args(&[option, value])).collect()
 }
@@ -177,7 +178,7 @@ fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     }
     let has_mail_server = config.get("IAM_MAIL_HOST").is_some();
     if has_mail_server && !config.get("IAM_NOTIFICATION_DISABLE").is_some_and(|(_, value)| is_truthy(&value)) {
-        argv.extend(self::to_args(&["--mail-language", "en"]));
+        argv.extend(self::to_args(&["--email-language", "en"]));
     }
     argv.extend(registration::realm_options(config, notes));
     argv.extend(login_options(config, notes));
@@ -266,8 +267,8 @@ pub(super) fn build_script(
     let name = config.get("IAM_ORGANISATION_NAME").map(|(_, name)| name).unwrap_or_default();
     let derived = [slugify(&name), slugify(issuer.host_name())].into_iter().find(|id| !id.is_empty());
     let realm = realm.or(derived).unwrap_or_else(|| "iam".to_owned());
-    let mut line = to_args(&["realm", "create", &realm, "--issuer", &issuer.published]);
-    if let Some(other) = &issuer.other_host {
+    let mut line = to_args(&["realm", "create", &realm, "--issuer", &issuer.url]);
+    if let Some(other) = &issuer.base_url_host {
         line.extend(to_args(&["--host", &issuer.host, "--host", other]));
     }
     if !name.is_empty() {

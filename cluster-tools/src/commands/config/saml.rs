@@ -105,7 +105,7 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
     if provisions_users && !trusts_all {
         notes.add_action(
             "users of all identity providers must request an account: give the trusted providers an \
-            identity source with --newcomers create"
+            identity source with --jit create"
                 .to_owned(),
         );
     }
@@ -123,14 +123,14 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
         ("--name-id", if ["persistent", "transient"].contains(&name_id.as_str()) { name_id } else { String::new() }),
         ("--categories", categories.join(" ")),
         ("--sync-every", value("IAM_SAML_METADATA_REFRESH_PERIOD_SEC")),
-        ("--newcomers", if provisions_users && trusts_all { "create".to_owned() } else { String::new() }),
+        ("--jit", if provisions_users && trusts_all { "create".to_owned() } else { String::new() }),
         // INDIGO IAM trusts the email addresses of the users that it provisions, and never checks a user with the
         // identity provider again.
-        ("--trust-addresses", if provisions_users && trusts_all { "true".to_owned() } else { String::new() }),
-        ("--vouches-for", "0".to_owned()),
+        ("--trust-emails", if provisions_users && trusts_all { "true".to_owned() } else { String::new() }),
+        ("--reauth-interval", "0".to_owned()),
     ];
     let listed = value("IAM_SAML_IDP_ENTITY_ID_WHITELIST");
-    let listed = listed.split(',').map(|entity_id| ("--institutes", entity_id.trim().to_owned()));
+    let listed = listed.split(',').map(|entity_id| ("--idps", entity_id.trim().to_owned()));
     line.extend(
         options
             .into_iter()

@@ -46,9 +46,9 @@ IAM_MAIL_HOST=smtp.mail.example
 fn the_documented_environment_gives_a_node_and_a_realm() {
     let (node, script) = translate_files(&[("iam.env", MINIMAL)]).unwrap();
     let expected = [
-        "woadctl realm create iam-local-io --issuer https://iam.local.io/ --requests-mail \
-         iam-administrators@mail.example --access-token-alg RS256 --mail-language en --registration approval \
-         --end-grace-days 7 --removal-days 23",
+        "woadctl realm create iam-local-io --issuer https://iam.local.io/ --requests-email \
+         iam-administrators@mail.example --access-token-alg RS256 --email-language en --registration approval \
+         --expiry-grace-days 7 --removal-days 23",
         "woadctl key import iam-local-io --file /iam-keystore.jks --signs rsa1",
     ];
     assert_eq!(woadctl_lines(&script), expected, "{script}");
@@ -95,7 +95,7 @@ fn settings_become_options_of_the_realm() {
                     --host login.example.org:8443 --display-name \"PanDA's DOMA\" --default-profile wlcg --include-nbf \
                     --access-token-seconds 43200 --max-access-token-seconds 43200 --client-registration nobody \
                     --access-token-alg RS256 --entitlement-namespace urn:geant:example.org \
-                    --scim-include 'authorities managed-groups' --end-grace-days 7 --removal-days 23";
+                    --scim-include 'authorities managed-groups' --expiry-grace-days 7 --removal-days 23";
     assert_eq!(woadctl_lines(&script), [expected, "woadctl key import panda-s-doma --file /etc/iam/k.jwks --signs k1"]);
     assert!(node.contains("\"0.0.0.0:443\""), "{node}");
 }
@@ -135,11 +135,11 @@ iam:
 #[test]
 fn accounts_expire_on_the_same_days_as_before() {
     for (settings, words) in [
-        ("ACCOUNT_LIFETIME_DAYS=0", Some("--end-grace-days 7 --removal-days 23")),
+        ("ACCOUNT_LIFETIME_DAYS=0", Some("--expiry-grace-days 7 --removal-days 23")),
         ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=0", Some("--removal-days 30")),
-        ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=40", Some("--end-grace-days 40 --removal-days 1")),
-        ("REMOVE_EXPIRED_ACCOUNTS=false", Some("--end-grace-days 7")),
-        ("ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS=many", Some("--end-grace-days 7 --removal-days 23")),
+        ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=40", Some("--expiry-grace-days 40 --removal-days 1")),
+        ("REMOVE_EXPIRED_ACCOUNTS=false", Some("--expiry-grace-days 7")),
+        ("ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS=many", Some("--expiry-grace-days 7 --removal-days 23")),
         ("EXPIRED_ACCOUNT_TASK_ENABLED=false", None),
     ] {
         let given = format!("IAM_HOST=iam.example.org\nIAM_LIFECYCLE_{settings}\n");
@@ -186,7 +186,7 @@ fn providers_become_identity_sources_with_indigos_redirect_uri() {
     let env = format!("{MINIMAL}IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED=true\n");
     let (_, script) = translate_files(&[("iam.env", &env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = " cilogon --preset oidc --untested --client-secret-file cilogon.secret --issuer https://cilogon.org --client-id ours \
-                    --scopes 'openid email' --callback indigo-without-iss --newcomers create --vouches-for 0";
+                    --scopes 'openid email' --callback indigo-without-iss --jit create --reauth-interval 0";
     assert!(
         woadctl_lines(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"),
         "{script}"
@@ -202,7 +202,8 @@ fn saml_becomes_one_identity_source_with_indigos_entity_id_and_key() {
     let (_, script) = translate_files(&[("iam.env", &env)]).unwrap();
     let expected = " saml --untested --saml-key-file saml-key.pem --preset edugain --metadata-certificates-file metadata-signers.pem \
                     --metadata-urls https://mds.example.org/all.xml --entity-id urn:iam:vo \
-                    --id-from 'eduPersonUniqueId eduPersonTargetedId eduPersonPrincipalName' --name-id transient --categories sirtfi --vouches-for 0";
+                    --id-from 'eduPersonUniqueId eduPersonTargetedId eduPersonPrincipalName' --name-id transient \
+                    --categories sirtfi --reauth-interval 0";
     assert!(woadctl_lines(&script).iter().any(|line| line.ends_with(expected)), "{script}");
     assert!(script.contains("/keys/saml.jks") && !script.contains("s3cret"), "{script}");
 }

@@ -61,20 +61,20 @@ pub(crate) struct RestoredCopy {
     /// The report that `woad restore --report` wrote.
     pub(crate) report: Value,
     /// The duration of the restore.
-    pub(crate) restored_in: Duration,
+    pub(crate) restore_duration: Duration,
     /// The time that the node took to start and become the leader.
-    pub(crate) started_in: Duration,
+    pub(crate) startup_duration: Duration,
 }
 
 /// The options for restoring a copy.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct CopyOptions<'a> {
     /// A new directory in which to keep the copy. By default the copy is removed.
-    pub(crate) keep: Option<&'a Path>,
+    pub(crate) keep_dir: Option<&'a Path>,
     /// Whether an older backup and the log must lead to the same state.
-    pub(crate) prove: bool,
+    pub(crate) verify_replay: bool,
     /// The authors whose later revocations are not reapplied.
-    pub(crate) leave_out: &'a [String],
+    pub(crate) excluded_authors: &'a [String],
 }
 
 /// Restores a copy, starts it, and passes it to `work`. When this returns, the node has exited and the temporary
@@ -93,7 +93,7 @@ pub(crate) async fn with_restored_copy<T>(
         biased;
         signal = wait_for_shutdown_signal() => Err(CliError::Backup(format!("stopped by {signal}; the copy is discarded"))),
         outcome = async {
-            let scratch = scratch.insert(ScratchNode::create(source, &location, options.keep).await?);
+            let scratch = scratch.insert(ScratchNode::create(source, &location, options.keep_dir).await?);
             let copy = scratch.restore(&binary, (source, &location), options, output).await?;
             work(&copy).await
         } => outcome,
@@ -175,8 +175,9 @@ impl ScratchNode {
             let until = format_end_of_day(until).unwrap_or_else(|| until.clone());
             command.arg(format!("--until={until}"));
         }
-        command.args(options.leave_out.iter().map(|author| format!("--leave-out={author}")));
-        if options.prove {
+        // These are the earlier option names, because `--node-binary` may be of an earlier release.
+        command.args(options.excluded_authors.iter().map(|author| format!("--leave-out={author}")));
+        if options.verify_replay {
             command.arg("--prove");
         }
         // The settings of this machine's own node must not apply to the copy.
@@ -194,7 +195,7 @@ impl ScratchNode {
         self.start(binary, &config)?;
         let operator = OperatorContext { admin: AdminClient::unix(self.socket()), output };
         self.wait_until_leader(&operator).await?;
-        Ok(RestoredCopy { operator, http, report, restored_in, started_in: started.elapsed() })
+        Ok(RestoredCopy { operator, http, report, restore_duration: restored_in, startup_duration: started.elapsed() })
     }
 
     fn spawn(&mut self, command: &mut Command) -> Result<(), CliError> {

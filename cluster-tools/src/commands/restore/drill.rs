@@ -26,10 +26,10 @@ pub(crate) struct DrillArgs {
 
 pub(in crate::commands) async fn run(operator: &OperatorContext, args: DrillArgs) -> Result<(), CliError> {
     let started = Instant::now();
-    let options = CopyOptions { keep: args.keep.as_deref(), prove: true, ..CopyOptions::default() };
+    let options = CopyOptions { keep_dir: args.keep.as_deref(), verify_replay: true, ..CopyOptions::default() };
     let drill = with_restored_copy(&args.source, options, operator, async |copy| {
         let checks = check::run_all(copy).await;
-        let restore = [("restore", copy.restored_in), ("start", copy.started_in)];
+        let restore = [("restore", copy.restore_duration), ("start", copy.startup_duration)];
         let mut report = copy.report.clone();
         if let Some(report) = report.as_object_mut() {
             let seconds = restore.map(|(name, elapsed)| (name.to_owned(), json!(elapsed.as_secs_f64())));

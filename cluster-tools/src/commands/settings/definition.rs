@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::{Map, Value, json};
 
-use crate::commands::token::parse_duration_up_to;
+use crate::commands::duration_parsers::parse_duration_up_to;
 use crate::error::CliError;
 use crate::table::format_cell;
 

@@ -33,7 +33,7 @@ pub(super) fn configure(config: &Path, values: &SetupValues) -> Result<(), CliEr
     let dir = config.parent().unwrap_or(Path::new("/"));
     let certificate = install_file(certificate, &dir.join("tls/server.pem"), 0o644)?;
     let key = install_file(key, &dir.join("tls/server.key"), 0o640)?;
-    let text = render_config(&certificate, &key, &values.peer);
+    let text = render_config(&certificate, &key, &values.peer_address);
     write_for_node(config, text.as_bytes(), 0o640).map_err(|source| CliError::File { path: config.to_owned(), source })
 }
 
@@ -114,10 +114,10 @@ mod tests {
         fs::write(&certificate, "c").unwrap();
         fs::write(&key, "k").unwrap();
         let values = SetupValues {
-            name: "iam.example.org".to_owned(),
+            host_name: "iam.example.org".to_owned(),
             realm_id: "example".to_owned(),
             certificate: Some((certificate, key)),
-            peer: "iam1.example.org:7000".to_owned(),
+            peer_address: "iam1.example.org:7000".to_owned(),
             join_token: None,
         };
         let config = here.path().join("woad.toml");

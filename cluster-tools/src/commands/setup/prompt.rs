@@ -19,11 +19,11 @@ const GENERIC_LABELS: [&str; 8] = ["iam", "id", "login", "auth", "sso", "idp", "
 /// The values that setup needs.
 pub(super) struct SetupValues {
     /// The public host name. Empty for a joining node, because the cluster already knows it.
-    pub(super) name: String,
+    pub(super) host_name: String,
     pub(super) realm_id: String,
     /// The paths of the certificate and key. `None` if a configuration already exists.
     pub(super) certificate: Option<(PathBuf, PathBuf)>,
-    pub(super) peer: String,
+    pub(super) peer_address: String,
     pub(super) join_token: Option<Zeroizing<String>>,
 }
 
@@ -95,7 +95,7 @@ impl SetupValues {
         }
         let peer = args.peer.clone().unwrap_or_else(|| format!("{}:{PEER_PORT}", local_host_name()));
         let realm_id = args.realm_id.clone().unwrap_or_else(|| derive_realm_id(&name));
-        Ok(Self { name, realm_id, certificate, peer, join_token })
+        Ok(Self { host_name: name, realm_id, certificate, peer_address: peer, join_token })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::builder::PossibleValuesParser;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use woad_admin_api::Secret;
 use woad_admin_api::identity_source::SourceSettingValues;
@@ -12,6 +12,19 @@ use crate::error::CliError;
 use crate::input;
 
 const UNSET: &str = "unset";
+
+/// The settings whose option has a different name, each with that option. The setting's name is a hidden alias.
+const OPTION_NAMES: [(&str, &str); 9] = [
+    ("base", "base-dn"),
+    ("group_base", "group-base-dn"),
+    ("newcomers", "jit"),
+    ("institutes", "idps"),
+    ("second_factor", "mfa"),
+    ("trust_addresses", "trust-emails"),
+    ("equal_addresses", "equal-emails"),
+    ("secret_ends", "secret-expires"),
+    ("vouches_for", "reauth-interval"),
+];
 
 enum SettingInput {
     Text(String),
@@ -37,17 +50,38 @@ fn help_heading(setting: &SourceSetting) -> &'static str {
     }
 }
 
+/// Returns the name of a setting in the API, given that name or the name of its option.
+fn to_setting_name(name: &str) -> String {
+    let renamed = OPTION_NAMES.iter().find(|(_, option)| *option == name.replace('_', "-"));
+    renamed.map_or(name, |(setting, _)| *setting).replace('-', "_")
+}
+
+/// Parses one of the choices, and accepts `reject` for `refuse`.
+fn choice_parser(choices: &'static [&'static str]) -> impl TypedValueParser<Value = String> {
+    let values = choices.iter().map(|&choice| {
+        let value = PossibleValue::new(choice);
+        if choice == "refuse" { value.alias("reject") } else { value }
+    });
+    PossibleValuesParser::new(values)
+        .map(|choice: String| if choice.eq_ignore_ascii_case("reject") { "refuse".to_owned() } else { choice })
+}
+
 fn build_arg(setting: &'static SourceSetting) -> Arg {
     let long = format!("{}{}", setting.name.replace('_', "-"), if is_file(setting) { "-file" } else { "" });
     let help = setting.help.strip_suffix('.').unwrap_or(setting.help);
     // clap needs names that live as long as the program.
-    let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(help_heading(setting));
+    let long: &'static str = long.leak();
+    let option = Arg::new(setting.name).help_heading(help_heading(setting));
+    let option = match OPTION_NAMES.iter().find(|(name, _)| *name == setting.name) {
+        Some((name, renamed)) => option.long(*renamed).alias(long).help(format!("{help} [setting: {name}]")),
+        None => option.long(long).help(help),
+    };
     match setting.value_type {
         SettingType::Secret | SettingType::Pem | SettingType::Xml => {
             option.value_name("FILE").value_parser(value_parser!(PathBuf))
         }
         SettingType::Switch => option.value_name("BOOL").num_args(0..=1).default_missing_value("true"),
-        SettingType::Choice(choices) => option.value_name("WORD").value_parser(PossibleValuesParser::new(choices)),
+        SettingType::Choice(choices) => option.value_name("WORD").value_parser(choice_parser(choices)),
         SettingType::Words => option.value_name("WORD").action(ArgAction::Append),
         SettingType::Lines => option.value_name("LINE").action(ArgAction::Append),
         SettingType::Text => option.value_name("TEXT"),
@@ -62,7 +96,7 @@ impl Args for SourceSettingArgs {
     fn augment_args(command: Command) -> Command {
         let unset = Arg::new(UNSET).long(UNSET).value_name("SETTING").action(ArgAction::Append);
         command
-            .arg(unset.help("Reset a setting to its default, or remove a secret"))
+            .arg(unset.help("Reset a setting to its default, or remove a secret, by setting or option name"))
             .args(SETTINGS.iter().copied().map(build_arg))
     }
 
@@ -83,7 +117,7 @@ impl FromArgMatches for SourceSettingArgs {
             .get_many::<String>(UNSET)
             .into_iter()
             .flatten()
-            .map(|name| (name.replace('-', "_"), SettingInput::Default));
+            .map(|name| (to_setting_name(name), SettingInput::Default));
         Ok(Self(
             unset
                 .chain(SETTINGS.iter().filter_map(|setting| Some((setting.name.to_owned(), provided(setting)?))))
@@ -106,5 +140,22 @@ impl SourceSettingArgs {
             SettingInput::Default => Ok(None),
         };
         self.0.into_iter().map(|(name, provided)| Ok((name, value(provided)?))).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unset_accepts_setting_and_option_names() {
+        for (setting, option) in OPTION_NAMES {
+            assert!(SETTINGS.iter().any(|known| known.name == setting), "{setting}");
+            assert!(SETTINGS.iter().all(|known| known.name != option.replace('-', "_")), "{option}");
+            for name in [setting, option, setting.replace('_', "-").as_str()] {
+                assert_eq!(to_setting_name(name), setting);
+            }
+        }
+        assert_eq!(to_setting_name("bind-dn"), "bind_dn");
     }
 }

@@ -11,7 +11,7 @@ use clap::Args;
 use ratatui::DefaultTerminal;
 
 use super::OperatorContext;
-use super::token::parse_whole_seconds;
+use super::duration_parsers::parse_whole_seconds;
 use crate::error::CliError;
 use sample::Sample;
 use view::TopView;

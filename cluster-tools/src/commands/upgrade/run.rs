@@ -9,7 +9,7 @@ use woad_admin_api::cluster::{PROGRAMS, RESTART, STATUS};
 use super::nodes::{NodeStatus, find_restart_blocker, parse_nodes};
 use crate::admin::ApiCall;
 use crate::commands::OperatorContext;
-use crate::commands::token::parse_whole_seconds;
+use crate::commands::duration_parsers::parse_whole_seconds;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;

@@ -90,12 +90,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: &ListUsersArgs) -> Res
     let result = pages.fetch_up_to(args.limit).await?;
     let count = result.entries.len();
     let mut output = json!({ "users": result.entries });
-    if let (Some(fields), Some(next)) = (output.as_object_mut(), &result.next) {
+    if let (Some(fields), Some(next)) = (output.as_object_mut(), &result.next_cursor) {
         fields.insert("next".to_owned(), next.as_str().into());
         fields.extend(result.total.map(|total| ("total".to_owned(), Value::from(total))));
     }
     operator.output.print(&output, |response| render_users(response, operator.output.is_wide()))?;
-    if let Some(next) = result.next {
+    if let Some(next) = result.next_cursor {
         let total_suffix = result.total.map(|total| format!(" of {total}")).unwrap_or_default();
         print_note(&format!("{count}{total_suffix} users; for the next page, add --after {next}"));
     }

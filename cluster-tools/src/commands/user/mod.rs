@@ -1,7 +1,7 @@
 //! `woadctl user …` and `woadctl admin …`
 
+mod administrator;
 mod conflict;
-mod credentials;
 mod erasure;
 mod factors;
 mod fields;
@@ -9,6 +9,8 @@ mod held_end_dates;
 mod identity;
 mod list;
 mod move_issuer;
+mod password_setup;
+mod sessions;
 mod view;
 
 use std::path::PathBuf;
@@ -32,7 +34,7 @@ use crate::password;
 use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use conflict::RequestedLogins;
 
-pub(crate) use credentials::{AdminCommand, run_admin};
+pub(crate) use administrator::{AdminCommand, run_admin};
 
 #[derive(Subcommand)]
 pub(crate) enum UserCommand {
@@ -87,13 +89,13 @@ pub(crate) enum UserCommand {
     #[command(subcommand)]
     LinkIdentity(identity::LinkedAccountCommand),
     /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
-    SetPassword(credentials::SetPasswordArgs),
+    SetPassword(password_setup::SetPasswordArgs),
     /// Print a single-use link at which the user can set a password.
-    Link(credentials::CreateLinkArgs),
+    Link(password_setup::CreateLinkArgs),
     /// List a user's second factors, or remove them all if the user has lost them.
     Factors(factors::UserFactorsArgs),
     /// List or terminate a user's sessions.
-    Sessions(credentials::UserSessionsArgs),
+    Sessions(sessions::UserSessionsArgs),
 }
 
 #[derive(Subcommand)]
@@ -230,11 +232,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Erased(args) => return erasure::list(operator, &args).await,
         UserCommand::Readmit(args) => return erasure::readmit(operator, &args).await,
         UserCommand::Data(user) => return erasure::export_data(operator, &user).await,
-        UserCommand::SetPassword(args) => return credentials::set_password(operator, &args).await,
-        UserCommand::Link(args) => return credentials::create_link(operator, &args).await,
+        UserCommand::SetPassword(args) => return password_setup::set_password(operator, &args).await,
+        UserCommand::Link(args) => return password_setup::create_link(operator, &args).await,
         UserCommand::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
         UserCommand::Factors(args) => return factors::run(operator, &args).await,
-        UserCommand::Sessions(args) => return credentials::run_sessions(operator, &args).await,
+        UserCommand::Sessions(args) => return sessions::run_sessions(operator, &args).await,
         UserCommand::Show(user) => user.request(&SHOW, &[]),
         UserCommand::Suspend(user) => user.request(&SUSPEND, &[]),
         UserCommand::Resume(user) => user.request(&RESTORE, &[]),

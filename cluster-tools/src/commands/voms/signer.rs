@@ -97,15 +97,16 @@ pub(super) async fn import_certificate(
     operator
         .call_and_show(call, |vo| {
             let pending = vo.get("other_signer").filter(|signer| signer.get("replaced_ms").is_none());
-            let lsc = pending
-                .map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), string_field(signer, "lsc")));
+            let lsc = pending.map(|signer| {
+                format!("\n{} for the pending certificate:\n{}", lsc_path(vo), string_field(signer, "lsc"))
+            });
             view::render_vo(vo) + &lsc.unwrap_or_default()
         })
         .await
 }
 
 /// Returns the path at which sites keep the `.lsc` file.
-fn file(vo: &Value) -> String {
+fn lsc_path(vo: &Value) -> String {
     format!("/etc/grid-security/vomsdir/{}", string_field(vo, "lsc_path"))
 }
 
@@ -132,5 +133,5 @@ pub(super) async fn print_lsc(operator: &OperatorContext, args: &PrintLscArgs) -
         .get(if args.other { "other_signer" } else { "signer" })
         .ok_or_else(|| missing_certificate_error(&args.vo))?;
     let lsc = string_field(signer, "lsc");
-    operator.output.print(&json!({ "file": file(&vo), "lsc": lsc }), |_| lsc.clone())
+    operator.output.print(&json!({ "file": lsc_path(&vo), "lsc": lsc }), |_| lsc.clone())
 }

@@ -15,7 +15,7 @@ pub(super) enum LoadEvent {
     /// A token request has completed. Its duration is measured from when it was scheduled.
     TokenCompleted { elapsed: Duration, failure: Option<String> },
     /// A token that will not be revoked.
-    TokenKept(String),
+    TokenLeftUnrevoked(String),
     /// A write is sent for the first time.
     WriteSent,
     /// A write is sent again, because its outcome is unknown.
@@ -57,7 +57,7 @@ pub(in crate::demo) struct LoadStats {
     /// Tokens whose revocation was acknowledged.
     pub(in crate::demo) acknowledged: Vec<String>,
     /// Tokens that were not revoked.
-    pub(in crate::demo) kept: Vec<String>,
+    pub(in crate::demo) unrevoked_tokens: Vec<String>,
     pub(in crate::demo) writes_sent: usize,
     pub(in crate::demo) writes_retried: usize,
     pub(in crate::demo) unacknowledged: usize,
@@ -76,7 +76,7 @@ impl LoadStats {
                 self.tokens.latencies.push(elapsed);
                 self.tokens.failures.extend(failure);
             }
-            LoadEvent::TokenKept(token) => self.kept.push(token),
+            LoadEvent::TokenLeftUnrevoked(token) => self.unrevoked_tokens.push(token),
             LoadEvent::WriteSent => self.writes_sent += 1,
             LoadEvent::WriteRetried => self.writes_retried += 1,
             LoadEvent::Acknowledged { token, sent_at, acknowledged_at } => {

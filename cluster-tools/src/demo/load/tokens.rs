@@ -46,7 +46,7 @@ async fn request_and_verify(
         Ok(token) => {
             emit(LoadEvent::TokenCompleted { elapsed, failure: None });
             if number.is_multiple_of(KEEP_EVERY) {
-                emit(LoadEvent::TokenKept(token));
+                emit(LoadEvent::TokenLeftUnrevoked(token));
             } else {
                 // If the queue is full, this token is not needed.
                 let _ = revocation_queue.try_send(token);

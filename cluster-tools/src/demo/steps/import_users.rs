@@ -14,8 +14,8 @@ use crate::demo::reporter::Reporter;
 use crate::demo::scim;
 use crate::demo::user_flows::{REDIRECT_URI, SCOPE};
 use crate::demo::users::{DemoUser, DemoUsers, GROUP_COUNT, USER_COUNT};
-use crate::export::{ExportError, export_realm};
 use crate::import::records::{DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind};
+use crate::user_export::{ExportError, export_realm};
 
 /// The scopes of the administrator's token.
 pub(in crate::demo) const ADMIN_SCOPE: &str =

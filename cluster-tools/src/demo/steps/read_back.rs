@@ -38,19 +38,19 @@ pub(super) async fn run(
         );
         lost += still_active;
         let started = Instant::now();
-        let kept = count_active(node, credentials, &stats.kept).await?;
+        let kept = count_active(node, credentials, &stats.unrevoked_tokens).await?;
         reporter.print_event(
-            &format!("node {}: {kept} of {} unrevoked tokens are active", node.number, stats.kept.len()),
+            &format!("node {}: {kept} of {} unrevoked tokens are active", node.number, stats.unrevoked_tokens.len()),
             started.elapsed(),
         );
-        if kept != stats.kept.len() {
+        if kept != stats.unrevoked_tokens.len() {
             return Err(DemoError::CheckFailed(format!("node {} reports unrevoked tokens as inactive", node.number)));
         }
     }
     if lost > 0 {
         return Err(DemoError::CheckFailed(format!("{lost} acknowledged writes are lost")));
     }
-    if stats.acknowledged.is_empty() || stats.kept.is_empty() {
+    if stats.acknowledged.is_empty() || stats.unrevoked_tokens.is_empty() {
         return Err(DemoError::CheckFailed("there was nothing to read back".to_owned()));
     }
     reporter.print_detail("           lost acknowledged writes: 0");

@@ -68,7 +68,7 @@ struct DumpParser<'a> {
     is_latin1: bool,
     /// Whether the dump sets up its session, which `--compact` omits, and whether that includes the time zone.
     has_preamble: bool,
-    sets_zone: bool,
+    sets_time_zone: bool,
 }
 
 type TokenStream<'a> = Peekable<SqlTokenizer<'a>>;
@@ -203,7 +203,7 @@ impl DumpParser<'_> {
             "use" => self.database = tokens.next().and_then(|name| name.to_identifier()).unwrap_or_default(),
             "set" => match tokens.next().and_then(|variable| variable.to_identifier()).unwrap_or_default().as_str() {
                 "names" => self.is_latin1 = tokens.next().is_some_and(|name| name.is_keyword("latin1")),
-                "time_zone" => self.sets_zone = true,
+                "time_zone" => self.sets_time_zone = true,
                 "@old_sql_mode" => self.has_preamble = true,
                 _ => {}
             },
@@ -255,7 +255,7 @@ pub(super) fn parse(
         database: current_database,
         is_latin1: false,
         has_preamble: false,
-        sets_zone: false,
+        sets_time_zone: false,
     };
     while let Some(statement) = statements.next_statement()? {
         parser.parse_statement(&statement).map_err(|reason| format!("line {}: {reason}", statements.line_number))?;
@@ -263,7 +263,7 @@ pub(super) fn parse(
     if statements.has_header && !statements.has_footer {
         return Err("does not end with \"Dump completed\": it was cut off".to_owned());
     }
-    let timestamp_zone = if parser.has_preamble && !parser.sets_zone { zone.clone() } else { TimeZone::UTC };
+    let timestamp_zone = if parser.has_preamble && !parser.sets_time_zone { zone.clone() } else { TimeZone::UTC };
     Ok(DatabaseDump {
         tables: parser.select_database(database)?,
         zone,

@@ -22,12 +22,12 @@ const ENCRYPTION_COLUMNS: [&str; 2] = ["id_token_encrypted_response_alg", "user_
 
 /// The list-valued settings of clients, indexed by the client's row ID.
 struct ClientLists<'a> {
-    redirects: RowIndex<'a>,
-    logouts: RowIndex<'a>,
+    redirect_uris: RowIndex<'a>,
+    post_logout_redirect_uris: RowIndex<'a>,
     contacts: RowIndex<'a>,
     scopes: RowIndex<'a>,
-    grants: RowIndex<'a>,
-    responses: RowIndex<'a>,
+    grant_types: RowIndex<'a>,
+    response_types: RowIndex<'a>,
 }
 
 /// Returns the host of a URI, which is the sector whose clients share the same pairwise subjects.
@@ -45,21 +45,21 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
         "NONE" => "none",
         _ => return Err("its authentication method is not supported"),
     };
-    let redirects = lists.redirects.column_values(id, "redirect_uri");
+    let redirects = lists.redirect_uris.column_values(id, "redirect_uri");
     let sector = || [row.text("sector_identifier_uri")].iter().chain(&redirects).find_map(|uri| sector_host(uri));
     let sector = (row.text("subject_type") == "PAIRWISE")
         .then(|| sector().ok_or("it uses pairwise subjects, but has no host to use as the sector"));
     let seconds =
         |column| row.number(column).filter(|seconds| *seconds != 0).map(|seconds| seconds.min(MAX_LIFETIME_SECONDS));
     let alg = |column| Some(row.text(column)).filter(|alg| *alg != "none");
-    let mut responses = lists.responses.column_values(id, "response_type");
+    let mut responses = lists.response_types.column_values(id, "response_type");
     responses.retain(|response_type| ["code", "token", "id_token"].contains(response_type));
     Ok(json!({
         "client_name": row.text("client_name"), "client_description": row.text("client_description"),
         "client_uri": row.text("client_uri"), "tos_uri": row.text("tos_uri"), "policy_uri": row.text("policy_uri"),
         "contacts": lists.contacts.column_values(id, "contact"), "redirect_uris": redirects,
-        "post_logout_redirect_uris": lists.logouts.column_values(id, "post_logout_redirect_uri"),
-        "grant_types": lists.grants.column_values(id, "grant_type"), "response_types": responses,
+        "post_logout_redirect_uris": lists.post_logout_redirect_uris.column_values(id, "post_logout_redirect_uri"),
+        "grant_types": lists.grant_types.column_values(id, "grant_type"), "response_types": responses,
         "scope": lists.scopes.column_values(id, "scope").join(" "), "token_endpoint_auth_method": method,
         "jwk": Some(row.text("jwks")).filter(|_| method == "private_key_jwt" && row.text("jwks_uri").is_empty()),
         "jwks_uri": Some(row.text("jwks_uri")).filter(|_| method == "private_key_jwt"),
@@ -168,12 +168,12 @@ fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
 pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     let list = |table| database.dump.index_by(table, "owner_id");
     let lists = ClientLists {
-        redirects: list("client_redirect_uri"),
-        logouts: list("client_post_logout_redirect_uri"),
+        redirect_uris: list("client_redirect_uri"),
+        post_logout_redirect_uris: list("client_post_logout_redirect_uri"),
         contacts: list("client_contact"),
         scopes: list("client_scope"),
-        grants: list("client_grant_type"),
-        responses: list("client_response_type"),
+        grant_types: list("client_grant_type"),
+        response_types: list("client_response_type"),
     };
     // A secret can look like a hash, so only the schema migration shows whether secrets are hashed.
     let are_hashed = database

@@ -19,7 +19,7 @@ const COLUMNS: [(&[&str], SheetColumn); 17] = [
     (&["display_name", "full_name", "name"], SheetColumn::Text("display_name")),
     (&["email", "e_mail", "mail", "email_address"], SheetColumn::Email),
     (&["groups", "group"], SheetColumn::Groups),
-    (&["group_ends"], SheetColumn::GroupEnds),
+    (&["group_ends"], SheetColumn::MembershipEndDate),
     (&["affiliation", "institute"], SheetColumn::Text("affiliation")),
     (&["external_id"], SheetColumn::Text("external_id")),
     (&["password"], SheetColumn::Text("password")),
@@ -53,7 +53,7 @@ enum SheetColumn {
     /// The full names of the groups that the user joins, separated by commas or semicolons.
     Groups,
     /// The user's last day in these groups.
-    GroupEnds,
+    MembershipEndDate,
     /// Whether the user can sign in.
     Active,
 }
@@ -219,7 +219,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
                 fields.insert("emails".to_owned(), items().enumerate().map(email).collect());
             }
             SheetColumn::Groups => groups.extend(items()),
-            SheetColumn::GroupEnds => ends = Some(cell),
+            SheetColumn::MembershipEndDate => ends = Some(cell),
             SheetColumn::Active => {
                 let active = match cell.to_lowercase().as_str() {
                     "true" | "yes" | "1" | "active" => true,

@@ -67,7 +67,7 @@ pub async fn prune(
 ) -> Result<PruneReport, TargetError> {
     target.verify_marker_unchanged().await?;
     let Some(incarnation) = target.load_incarnation(cluster).await? else { return Ok(PruneReport::default()) };
-    let PrunePlan { deletions: removals, segments, kept } =
+    let PrunePlan { deletions: removals, segments_to_delete: segments, kept } =
         plan::build_plan(&incarnation, policy, verified, |backup| {
             backup.manifest.verify(keys).map(drop).map_err(|error| error.to_string())
         });

@@ -8,7 +8,7 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 pub(super) struct PrunePlan<'a> {
     pub(super) deletions: Vec<PlannedDeletion>,
-    pub(super) segments: Vec<&'a LogSegment>,
+    pub(super) segments_to_delete: Vec<&'a LogSegment>,
     pub(super) kept: Vec<PruneEntry>,
 }
 
@@ -30,7 +30,7 @@ pub(super) fn build_plan<'a>(
     verified: Option<&str>,
     verify_manifest: impl Fn(&Backup) -> Result<(), String>,
 ) -> PrunePlan<'a> {
-    let mut plan = PrunePlan { deletions: Vec::new(), segments: Vec::new(), kept: Vec::new() };
+    let mut plan = PrunePlan { deletions: Vec::new(), segments_to_delete: Vec::new(), kept: Vec::new() };
     // The lowest log index among the kept backups. The segments after it are still needed.
     let mut needed_after = None;
     let mut keep_log_after =
@@ -85,7 +85,7 @@ pub(super) fn build_plan<'a>(
         }
     }
     if let Some(index) = needed_after {
-        plan.segments = incarnation.segments.iter().filter(|segment| segment.last_index <= index).collect();
+        plan.segments_to_delete = incarnation.segments.iter().filter(|segment| segment.last_index <= index).collect();
     }
     plan
 }

@@ -107,7 +107,7 @@ fn needed_and_unrecognised_objects_are_kept() {
         let trusted = |backup: &Backup| if backup.manifest.name == forged { Err("forged".into()) } else { Ok(()) };
         let plan = build_plan(incarnation, policy, verified, trusted);
         let removals: Vec<String> = plan.deletions.into_iter().map(|removal| removal.name).collect();
-        let segments: Vec<&str> = plan.segments.into_iter().map(|segment| segment.name.as_str()).collect();
+        let segments: Vec<&str> = plan.segments_to_delete.into_iter().map(|segment| segment.name.as_str()).collect();
         (removals.join(" "), segments.join(" "))
     };
     let of = |removals: &str, segments: &str| (removals.to_owned(), segments.to_owned());

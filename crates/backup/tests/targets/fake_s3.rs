@@ -37,8 +37,8 @@ impl FakeS3 {
     }
 
     /// Sets or clears the injected fault.
-    pub(crate) fn set_fault(&self, fault: Option<InjectedFault>) {
-        *self.fault.lock().unwrap() = fault;
+    pub(crate) fn set_fault(&self, error: Option<InjectedFault>) {
+        *self.fault.lock().unwrap() = error;
     }
 
     fn list(&self, query: &BTreeMap<String, String>) -> String {
@@ -76,8 +76,8 @@ async fn handle_request(
         return error_response(StatusCode::NOT_FOUND, "NoSuchBucket");
     };
     let key = key.trim_start_matches('/').to_owned();
-    let fault = *store.fault.lock().unwrap();
-    if let Some(response) = fault.and_then(|fault| fault(&method, &key, &headers)) {
+    let error = *store.fault.lock().unwrap();
+    if let Some(response) = error.and_then(|error| error(&method, &key, &headers)) {
         return response;
     }
     match method {

@@ -45,7 +45,7 @@ pub(crate) struct PolicyParseError {
 
 impl PolicyRule {
     /// Returns whether the rule applies to the CA that the file is named after. `name` is that CA's name, normalized
-    /// with [`normalize_name`].
+    /// with [`normalise_name`].
     pub(crate) fn applies_to(&self, name: &str) -> bool {
         self.issuer.as_ref().is_none_or(|issuer| issuer == name)
     }
@@ -58,13 +58,13 @@ pub(crate) fn has_single_issuer(rules: &[PolicyRule]) -> bool {
 
 /// Returns whether a CA with these rules may certify `subject`: some rule must permit it, and no rule may deny it.
 pub(crate) fn is_allowed(rules: &[PolicyRule], subject: &CertificateName) -> bool {
-    let subject = normalize_name(&subject.to_slash_format());
+    let subject = normalise_name(&subject.to_slash_format());
     let matching = || rules.iter().filter(|rule| rule.subjects.matches(&subject));
     matching().any(|rule| rule.permits) && matching().all(|rule| rule.permits)
 }
 
 /// Normalizes a slash-format name or pattern for comparison: lower case, single spaces, and current keywords.
-pub(crate) fn normalize_name(name: &str) -> String {
+pub(crate) fn normalise_name(name: &str) -> String {
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     let canonicalize = |part: &str| {
         let known = part.split_once('=').and_then(|(key, value)| {
@@ -78,7 +78,7 @@ pub(crate) fn normalize_name(name: &str) -> String {
 
 /// Unescapes and normalizes a name from a policy file. Such names are copied from OpenSSL, which writes non-ASCII bytes
 /// as `\xC3` and a slash in a value as `\/`.
-fn normalize_escaped_name(name: &str) -> String {
+fn normalise_escaped_name(name: &str) -> String {
     let mut out = Vec::new();
     let mut rest = name.as_bytes();
     while let Some((first, after)) = rest.split_first() {
@@ -93,7 +93,7 @@ fn normalize_escaped_name(name: &str) -> String {
         out.push(byte);
         rest = remaining;
     }
-    normalize_name(&String::from_utf8_lossy(&out))
+    normalise_name(&String::from_utf8_lossy(&out))
 }
 
 fn hex_digit(byte: u8) -> Option<u8> {

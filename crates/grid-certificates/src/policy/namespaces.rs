@@ -6,7 +6,7 @@
 //! ```
 
 use super::pattern::SubjectPattern;
-use super::{MAX_RULES, PolicyParseError, PolicyRule, normalize_escaped_name};
+use super::{MAX_RULES, PolicyParseError, PolicyRule, normalise_escaped_name};
 
 /// A token of the file.
 #[derive(Debug, PartialEq, Eq)]
@@ -45,8 +45,8 @@ pub(crate) fn parse_namespaces(text: &str) -> Result<Vec<PolicyRule>, PolicyPars
         if rules.len() == MAX_RULES {
             return Err(error("too many rules"));
         }
-        let subjects = SubjectPattern::from_namespaces_syntax(&normalize_escaped_name(subject));
-        rules.push(PolicyRule { issuer: issuer.map(normalize_escaped_name), permits, subjects });
+        let subjects = SubjectPattern::from_namespaces_syntax(&normalise_escaped_name(subject));
+        rules.push(PolicyRule { issuer: issuer.map(normalise_escaped_name), permits, subjects });
     }
     Ok(rules)
 }

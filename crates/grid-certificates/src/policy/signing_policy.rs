@@ -7,7 +7,7 @@
 //! ```
 
 use super::pattern::SubjectPattern;
-use super::{MAX_RULES, PolicyParseError, PolicyRule, normalize_escaped_name};
+use super::{MAX_RULES, PolicyParseError, PolicyRule, normalise_escaped_name};
 
 /// Parses a signing policy file.
 pub(crate) fn parse_signing_policy(text: &str) -> Result<Vec<PolicyRule>, PolicyParseError> {
@@ -34,8 +34,8 @@ pub(crate) fn parse_signing_policy(text: &str) -> Result<Vec<PolicyRule>, Policy
                     if rules.len() == MAX_RULES {
                         return Err(error("too many rules"));
                     }
-                    let subjects = SubjectPattern::from_glob(&normalize_escaped_name(&subject));
-                    rules.push(PolicyRule { issuer: Some(normalize_escaped_name(issuer)), permits, subjects });
+                    let subjects = SubjectPattern::from_glob(&normalise_escaped_name(&subject));
+                    rules.push(PolicyRule { issuer: Some(normalise_escaped_name(issuer)), permits, subjects });
                 }
             }
             // The file may also contain other access control entries.

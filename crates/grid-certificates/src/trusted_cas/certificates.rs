@@ -30,7 +30,7 @@ impl CaLoader<'_> {
                     .find(|index| cas.get(*index).is_some_and(|other| other.certificate.key == certificate.key));
                 // A renewed certificate replaces the old one, even if both are installed.
                 if let Some(other) = same.and_then(|index| cas.get_mut(index)) {
-                    other.stems.extend(stems);
+                    other.file_stems.extend(stems);
                     if self.rank(&certificate) > self.rank(&other.certificate) {
                         other.certificate = certificate;
                     }
@@ -38,7 +38,7 @@ impl CaLoader<'_> {
                     indexes.push(cas.len());
                     let stems = stems.collect();
                     let revocation = RevocationState::Missing;
-                    cas.push(TrustedCa { certificate, stems, rules: None, revocation, issuer: None });
+                    cas.push(TrustedCa { certificate, file_stems: stems, rules: None, revocation, issuer_index: None });
                 }
             }
         }
@@ -56,7 +56,7 @@ impl CaLoader<'_> {
 
     fn report_problems(&mut self, ca: &TrustedCa) {
         let Certificate { subject, validity: (from, until), key, .. } = &ca.certificate;
-        let file = ca.stems.first().map(String::as_str).unwrap_or_default();
+        let file = ca.file_stems.first().map(String::as_str).unwrap_or_default();
         self.schedule_reload_after(*from);
         self.schedule_reload_after(*until);
         if *until < self.now {
@@ -65,7 +65,7 @@ impl CaLoader<'_> {
                 format!("the certificate of {subject} expired on {}: its users are rejected", DisplayTime(*until)),
             );
         }
-        if let Some(error) = key.problem() {
+        if let Some(error) = key.unusable_reason() {
             self.add_finding(file, format!("{subject} has a {error}: its users are rejected"));
         }
     }

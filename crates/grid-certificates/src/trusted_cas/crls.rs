@@ -26,16 +26,15 @@ impl<'f> CaLoader<'f> {
             let is_signer = |list: &&Arc<RevocationList>| {
                 certificates().any(|ca| ca.subject == list.issuer && ca.key == list.signer)
             };
-            if let Some(list) = self.previous.lists.get(&stamp).filter(is_signer) {
+            if let Some(list) = self.previous.crls.get(&stamp).filter(is_signer) {
                 self.keep_crl(file, stamp, Arc::clone(list));
                 continue;
             }
-            let previous =
-                self.previous.list_files.get(file).and_then(|stamp| self.previous.lists.get_key_value(stamp));
+            let previous = self.previous.crl_stamps.get(file).and_then(|stamp| self.previous.crls.get_key_value(stamp));
             match (self.read_crl(file, certificates()), previous.filter(|(_, list)| is_signer(list))) {
                 (Ok(list), _) => {
                     // `fetch-crl` can write each list under two names.
-                    let same = self.last_good.lists.values().find(|other| other.is_same(&list)).cloned();
+                    let same = self.last_good.crls.values().find(|other| other.is_same(&list)).cloned();
                     self.keep_crl(file, stamp, same.unwrap_or_else(|| Arc::new(list)));
                 }
                 (Err(error), Some((stamp, list))) => {
@@ -55,8 +54,8 @@ impl<'f> CaLoader<'f> {
     }
 
     fn keep_crl(&mut self, file: &str, stamp: FileStamp, list: Arc<RevocationList>) {
-        self.last_good.lists.insert(stamp, list);
-        self.last_good.list_files.insert(file.to_owned(), stamp);
+        self.last_good.crls.insert(stamp, list);
+        self.last_good.crl_stamps.insert(file.to_owned(), stamp);
     }
 
     fn read_crl<'c>(
@@ -75,8 +74,8 @@ impl<'f> CaLoader<'f> {
     /// Selects the newest list signed with the CA's key, or failing that, with another key of the same subject.
     pub(super) fn select_crl(&mut self, ca: &TrustedCa, unusable: &UnusableCrls<'_>) -> RevocationState {
         let Certificate { subject, key, .. } = &ca.certificate;
-        let file = ca.stems.first().map(String::as_str).unwrap_or_default();
-        let candidates = self.last_good.lists.values().filter(|list| list.issuer == *subject);
+        let file = ca.file_stems.first().map(String::as_str).unwrap_or_default();
+        let candidates = self.last_good.crls.values().filter(|list| list.issuer == *subject);
         if let Some(list) = candidates.max_by_key(|list| (list.signer == *key, list.this_update)).cloned() {
             if let Some(next) = list.next_update {
                 self.schedule_reload_after(next);

@@ -13,9 +13,9 @@ use crate::revocation::RevocationList;
 #[derive(Debug, Default)]
 pub(crate) struct LastGoodFiles {
     /// Revocation lists by the stamp of their file. An unchanged file is not read again.
-    pub(crate) lists: BTreeMap<FileStamp, Arc<RevocationList>>,
+    pub(crate) crls: BTreeMap<FileStamp, Arc<RevocationList>>,
     /// The stamp of each file in `lists`, by file name.
-    pub(super) list_files: BTreeMap<String, FileStamp>,
+    pub(super) crl_stamps: BTreeMap<String, FileStamp>,
     /// Certificates by file name.
     pub(super) certificates: BTreeMap<String, Vec<Certificate>>,
     /// Policy rules by file name.

@@ -55,7 +55,7 @@ impl TrustedCas {
         loader.report_missing_crls(cas.len());
         let issuers: Vec<_> = cas.iter().map(|ca| find_issuer_index(&ca.certificate, &cas, &by_name)).collect();
         for (ca, issuer) in cas.iter_mut().zip(issuers) {
-            ca.issuer = issuer;
+            ca.issuer_index = issuer;
         }
         let CaLoader { mut findings, next_change, last_good, .. } = loader;
         if cas.is_empty() {
@@ -122,6 +122,6 @@ impl CaLoader<'_> {
 impl TrustedCa {
     /// Returns whether one of the CA's certificate files has this stem.
     pub(super) fn has_stem(&self, stem: &str) -> bool {
-        self.stems.iter().any(|candidate| candidate == stem)
+        self.file_stems.iter().any(|candidate| candidate == stem)
     }
 }

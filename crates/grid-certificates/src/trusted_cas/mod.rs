@@ -50,12 +50,12 @@ pub struct TrustedCas {
 pub(crate) struct TrustedCa {
     pub(crate) certificate: Certificate,
     /// The names of the CA's files, without their extensions.
-    stems: Vec<String>,
+    file_stems: Vec<String>,
     /// The rules for the subjects that the CA may certify, if it has a policy file.
     rules: Option<Vec<PolicyRule>>,
     revocation: RevocationState,
     /// The index of the CA's issuer, if that is installed too.
-    issuer: Option<usize>,
+    issuer_index: Option<usize>,
 }
 
 /// The revocation information available for a CA.
@@ -90,7 +90,7 @@ impl TrustedCas {
 
     /// Returns the installed CAs above this one, nearest first.
     pub(crate) fn ancestors<'a>(&'a self, ca: &'a TrustedCa) -> impl Iterator<Item = &'a TrustedCa> {
-        let next = |child: &&'a TrustedCa| child.issuer.and_then(|index| self.cas.get(index));
+        let next = |child: &&'a TrustedCa| child.issuer_index.and_then(|index| self.cas.get(index));
         // Bound the walk, because two CAs that signed each other form a loop.
         std::iter::successors(next(&ca), next).take(self.cas.len())
     }
@@ -126,7 +126,7 @@ impl TrustedCas {
 
 impl TrustedCa {
     /// Returns whether the CA's policy files allow it to certify `subject`.
-    pub(crate) fn may_certify(&self, subject: &CertificateName) -> bool {
+    pub(crate) fn can_certify(&self, subject: &CertificateName) -> bool {
         self.rules.as_ref().is_none_or(|rules| policy::is_allowed(rules, subject))
     }
 }

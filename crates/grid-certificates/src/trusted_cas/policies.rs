@@ -38,7 +38,7 @@ impl<'f> CaLoader<'f> {
         signing_policies: &[PolicyFile<'_>],
     ) -> Option<Vec<PolicyRule>> {
         let subject = &ca.certificate.subject;
-        let name = policy::normalize_name(&subject.to_slash_format());
+        let name = policy::normalise_name(&subject.to_slash_format());
         let mut errors = Vec::new();
         for files in [namespaces, signing_policies] {
             for file in files.iter().filter(|file| file.names.iter().any(|name| ca.has_stem(file_stem(name)))) {

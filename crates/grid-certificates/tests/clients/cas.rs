@@ -18,7 +18,7 @@ fn user_of_an_installed_ca_is_accepted() {
     let validated = TestCaDir::new(&[&ca]).validate(&[&alice]).unwrap();
     assert_eq!((validated.subject.der(), validated.issuer.der()), (&alice.subject[..], &ca.subject[..]));
     assert_eq!((validated.certificate, validated.serial), (alice.der, vec![0, 0xff]));
-    assert_eq!((validated.proxies, validated.limited), (0, false));
+    assert_eq!((validated.proxy_count, validated.limited), (0, false));
     assert_eq!(
         (validated.not_after, validated.chain_not_after),
         (seconds_after_now(93_456_000), seconds_after_now(93_456_000))

@@ -33,11 +33,11 @@ fn proxies_of_proxies_lead_to_their_owner() {
         let limited = count == 4;
         chain.insert(0, chain[0].proxy(&[proxy_cert_info(if limited { LIMITED } else { INHERIT_ALL }, None)]));
         let found = ca_dir.validate(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
-        assert_eq!((found.subject.der(), found.proxies, found.limited), (&alice.subject[..], count, count >= 4));
+        assert_eq!((found.subject.der(), found.proxy_count, found.limited), (&alice.subject[..], count, count >= 4));
     }
     // The certificates after the first may be in any order.
     chain[1..].reverse();
-    assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).unwrap().proxies, 10);
+    assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).unwrap().proxy_count, 10);
     chain[1..].reverse();
     chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
     let message = ca_dir.rejection_message(&chain.iter().collect::<Vec<_>>());
@@ -163,7 +163,7 @@ fn key_identifiers_may_be_missing_or_empty() {
     let empty = extension("2.5.29.35", false, &[0x30, 0]);
     let first = alice.proxy(&[full_proxy_info()]);
     let second = first.proxy(&[full_proxy_info(), empty]);
-    assert_eq!(ca_dir.validate(&[&second, &first, &alice]).unwrap().proxies, 2);
+    assert_eq!(ca_dir.validate(&[&second, &first, &alice]).unwrap().proxy_count, 2);
 }
 
 #[test]

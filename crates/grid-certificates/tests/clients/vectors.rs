@@ -34,7 +34,7 @@ fn proxies_of_rfc_3820_lead_to_their_owner() {
         assert_eq!(alice.subject.to_string(), "/C=IT/O=Test Grid/CN=Alice Example", "{file}");
         assert_eq!(alice.issuer.to_string(), "/C=IT/O=Test Grid/CN=Test Grid CA", "{file}");
         assert_eq!(alice.serial, [0x20, 0x01], "{file}");
-        assert_eq!((alice.proxies, alice.limited), (proxies, limited), "{file}");
+        assert_eq!((alice.proxy_count, alice.limited), (proxies, limited), "{file}");
         assert_eq!(alice.attribute_certificates.len(), attribute_certificates, "{file}");
         // The certificate expires in 2046 and the proxies expire in 2041.
         assert_eq!(alice.chain_not_after.as_secs() < 2_300_000_000, proxies > 0, "{file}");

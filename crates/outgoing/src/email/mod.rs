@@ -1,6 +1,6 @@
 //! Sends email over SMTP through the operator's own mail server.
 //!
-//! An email must not be delivered twice, so sending has two steps. The email is first [offered](SmtpClient::offer): the
+//! An email must not be delivered twice, so sending has two steps. The email is first [offered](SmtpClient::prepare_delivery): the
 //! server says whether it accepts email for the recipient, and nothing is delivered if the connection ends at that
 //! point. Only [`PendingDelivery::deliver`] is irreversible.
 

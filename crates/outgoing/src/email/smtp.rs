@@ -21,7 +21,7 @@ use super::{EmailDeliveryError, OutgoingEmail};
 /// The connect timeout for each of the server's addresses.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the server may take from the start of the connection until it is ready for the message.
-const OFFER_TIMEOUT: Duration = Duration::from_secs(30);
+const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the server may take to accept the message. Many servers scan it first.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long to wait for the connection to close.
@@ -47,7 +47,7 @@ pub struct SmtpSettings {
     /// How the connection is secured.
     pub security: SmtpTlsMode,
     /// The user name and password, or `None` if the server requires no authentication.
-    pub login: Option<(String, Zeroizing<String>)>,
+    pub credentials: Option<(String, Zeroizing<String>)>,
     /// The sender, such as `iam@example.org` or `Example <iam@example.org>`.
     pub from: String,
     /// A PEM file with CAs to trust in addition to the system's.
@@ -63,7 +63,7 @@ pub struct InvalidSenderError;
 pub struct SmtpClient {
     settings: SmtpSettings,
     from: Mailbox,
-    hello: ClientId,
+    ehlo_name: ClientId,
     tls: OnceCell<TlsParameters>,
 }
 
@@ -81,7 +81,7 @@ impl SmtpClient {
     pub fn new(settings: SmtpSettings) -> Result<Self, InvalidSenderError> {
         let from: Mailbox = settings.from.parse().map_err(|_| InvalidSenderError)?;
         let hello = ClientId::Domain(from.email.domain().to_owned());
-        Ok(Self { settings, from, hello, tls: OnceCell::new() })
+        Ok(Self { settings, from, ehlo_name: hello, tls: OnceCell::new() })
     }
 
     /// Asks the server whether it accepts an email. On success, the server is waiting for the message. `on_reached` is
@@ -89,13 +89,13 @@ impl SmtpClient {
     ///
     /// # Errors
     /// See [`EmailDeliveryError`]; never [`EmailDeliveryError::Unconfirmed`].
-    pub async fn offer(
+    pub async fn prepare_delivery(
         &self,
         email: &OutgoingEmail<'_>,
         on_reached: impl FnOnce(),
     ) -> Result<PendingDelivery, EmailDeliveryError> {
-        let (message, deadline) = (email.build_message(&self.from)?, Instant::now() + OFFER_TIMEOUT);
-        let timed_out = || format!("the mail server took longer than {} s", OFFER_TIMEOUT.as_secs());
+        let (message, deadline) = (email.build_message(&self.from)?, Instant::now() + PREPARE_TIMEOUT);
+        let timed_out = || format!("the mail server took longer than {} s", PREPARE_TIMEOUT.as_secs());
         let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
         let mut connection = transaction.map_err(|_| EmailDeliveryError::ServerUnavailable(timed_out()))??;
         on_reached();
@@ -132,7 +132,7 @@ impl SmtpClient {
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, EmailDeliveryError> {
-        let SmtpSettings { host, port, security, login, .. } = &self.settings;
+        let SmtpSettings { host, port, security, credentials: login, .. } = &self.settings;
         let server_error = |error: Error| EmailDeliveryError::ServerUnavailable(describe_error(&error));
         let tls = match security {
             SmtpTlsMode::None => None,
@@ -141,10 +141,10 @@ impl SmtpClient {
         let (implicit_tls, starttls) = if *security == SmtpTlsMode::Tls { (tls, None) } else { (None, tls) };
         let to = (host.as_str(), *port);
         let connection =
-            AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT_TIMEOUT), &self.hello, implicit_tls, None);
+            AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT_TIMEOUT), &self.ehlo_name, implicit_tls, None);
         let mut connection = connection.await.map_err(server_error)?;
         if let Some(tls) = starttls {
-            connection.starttls(tls, &self.hello).await.map_err(server_error)?;
+            connection.starttls(tls, &self.ehlo_name).await.map_err(server_error)?;
         }
         if let Some((user, password)) = login {
             let credentials = Credentials::new(user.clone(), password.as_str().to_owned());

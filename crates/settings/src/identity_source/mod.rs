@@ -91,7 +91,7 @@ pub enum SettingType {
 /// The definition of an identity source setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SourceSetting {
-    /// The setting's name in the API. With hyphens instead of underscores, it is also the `woadctl` option.
+    /// The setting's name in the API. With hyphens instead of underscores, it is usually the `woadctl` option.
     pub name: &'static str,
     /// The kinds of identity source that have this setting.
     pub kinds: &'static [SourceKind],

@@ -8,11 +8,12 @@ use bytes::Bytes;
 use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
-use woad_identity::outbox::{
+use woad_identity::authentication::backchannel_logout;
+use woad_identity::events::outbox::{
     self, DeliveryOutcome, EmailContent, LogoutContent, MessageContent, MessageKey, MessageKind, MessageState,
     OutboxEntryView, WebhookContent,
 };
-use woad_identity::{backchannel, saml_idp};
+use woad_identity::protocols::saml_idp;
 use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
 
 use super::dispatcher::MessageDispatcher;
@@ -44,8 +45,10 @@ impl DeliveryAttempt<'_> {
     /// Sends the message, and returns once its outcome is recorded in the store.
     pub(super) async fn run(self) -> DeliveryOutcome {
         let caller = self.ctx.caller();
-        let confirmed =
-            self.dispatcher.throttled(self.ctx.confirm(|view| outbox::load_entry(view, self.key, &caller))).await;
+        let confirmed = self
+            .dispatcher
+            .throttled(self.ctx.read_and_permit_send(|view| outbox::load_entry(view, self.key, &caller)))
+            .await;
         // The message may have been completed since it was selected, in which case its content is gone.
         let is_waiting = |entry: &OutboxEntryView| matches!(entry.message.row.state(), Ok(MessageState::Waiting));
         let Ok((entry, permit)) = confirmed else {
@@ -81,7 +84,7 @@ impl DeliveryAttempt<'_> {
         let message =
             OutgoingEmail { id: &id, to: &email.to, subject: &email.subject, text: &email.text, html: &email.html };
         let offered = tokio::select! {
-            offered = server.offer(&message, || self.dispatcher.record_smtp_reached(self.key)) => offered,
+            offered = server.prepare_delivery(&message, || self.dispatcher.record_smtp_reached(self.key)) => offered,
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
         };
         match offered {
@@ -113,7 +116,7 @@ impl DeliveryAttempt<'_> {
                 return Ok(envelope.map(|envelope| ("text/xml", envelope)));
             }
             // A JWT contains no characters that need form encoding.
-            let token = backchannel::sign_logout_token(view, &self.key.0, &services.keys, logout, random)?;
+            let token = backchannel_logout::sign_logout_token(view, &self.key.0, &services.keys, logout, random)?;
             Ok(token.map(|token| ("application/x-www-form-urlencoded", format!("logout_token={token}"))))
         });
         match self.dispatcher.throttled(signed).await.map(|result| result.value) {
@@ -145,7 +148,8 @@ impl DeliveryAttempt<'_> {
         if self.dispatcher.stop.is_cancelled() {
             return None;
         }
-        match self.dispatcher.throttled(self.ctx.reserve(|tx| outbox::claim(tx, self.key, &sender))).await {
+        match self.dispatcher.throttled(self.ctx.claim_and_permit_send(|tx| outbox::claim(tx, self.key, &sender))).await
+        {
             Ok(permit) => permit,
             Err(StoreError::OutcomeUnknown { .. }) => {
                 // The transaction may still commit until its deadline.

@@ -9,7 +9,7 @@ use tokio::sync::{Notify, Semaphore};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use woad_identity::outbox::{self, DeliveryOutcome, MessageKey, Queue, SenderProcess};
+use woad_identity::events::outbox::{self, DeliveryOutcome, MessageKey, Queue, SenderProcess};
 use woad_outgoing::{OutgoingClient, RequestPurpose, SmtpClient};
 
 use super::attempt::DeliveryAttempt;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use woad_identity::outbox::{MessageKey, MessageKind, Priority, Queue};
+use woad_identity::events::outbox::{MessageKey, MessageKind, Priority, Queue};
 
 use super::pool::{ConnectionPool, TrafficClass};
 
@@ -30,7 +30,7 @@ struct LaneConnection {
     class: TrafficClass,
     started: Instant,
     /// When the SMTP server accepted the sender.
-    reached: Option<Instant>,
+    smtp_reached_at: Option<Instant>,
 }
 
 /// The delivery state of one destination.
@@ -48,7 +48,8 @@ impl DeliveryLane {
             MessageKind::Mail => MAX_CONCURRENT_EMAILS,
             MessageKind::Webhook => WEBHOOKS_PER_QUEUE,
         };
-        let is_active = |attempt: &&LaneConnection| attempt.reached.is_none_or(|at| at.elapsed() < STALLED_AFTER);
+        let is_active =
+            |attempt: &&LaneConnection| attempt.smtp_reached_at.is_none_or(|at| at.elapsed() < STALLED_AFTER);
         self.attempts.values().filter(is_active).count() < limit && !self.is_backing_off(Instant::now())
     }
 
@@ -114,7 +115,7 @@ impl DeliveryLanes {
         if !self.pool(queue.kind).acquire(&class) {
             return false;
         }
-        let connection = LaneConnection { class, started: Instant::now(), reached: None };
+        let connection = LaneConnection { class, started: Instant::now(), smtp_reached_at: None };
         self.by_queue.entry(key).or_default().attempts.insert(message.clone(), connection);
         true
     }
@@ -124,7 +125,7 @@ impl DeliveryLanes {
         let Some(lane) = self.by_queue.get_mut(&SMTP_LANE) else { return };
         lane.record_success();
         if let Some(connection) = lane.attempts.get_mut(message) {
-            connection.reached = Some(Instant::now());
+            connection.smtp_reached_at = Some(Instant::now());
         }
     }
 
@@ -133,7 +134,7 @@ impl DeliveryLanes {
     pub(super) fn release(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
         let Some((key, mut lane)) = self.by_queue.remove_entry(&lane_key(queue)) else { return false };
         // An SMTP server that is serving other connections is not down, but only limits their number.
-        let is_serving = lane.attempts.values().any(|attempt| attempt.reached.is_some());
+        let is_serving = lane.attempts.values().any(|attempt| attempt.smtp_reached_at.is_some());
         let is_first_failure = reached == Some(false) && lane.failures == 0 && !is_serving;
         if let Some(LaneConnection { class, started, .. }) = lane.attempts.remove(message) {
             self.pool(queue.kind).release(class);

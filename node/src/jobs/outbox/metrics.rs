@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts};
-use woad_identity::outbox::{DeliveryOutcome, MessageKind, OutboxCounts};
+use woad_identity::events::outbox::{DeliveryOutcome, MessageKind, OutboxCounts};
 
 /// The metrics of message delivery.
 #[derive(Clone, Debug)]

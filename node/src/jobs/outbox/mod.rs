@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::timeout;
-use woad_identity::outbox::{self, DueMessages, LimitChange, MessageKey, MessageKind, Priority};
+use woad_identity::events::outbox::{self, DueMessages, LimitChange, MessageKey, MessageKind, Priority};
 
 use super::{Job, JobContext};
 use rotation::QueueRotation;
@@ -71,7 +71,7 @@ impl OutboxJob {
         let (DueMessages { due, expired }, interrupted) = result.await?.value;
         resolve_interrupted(ctx, &interrupted).await?;
         for key in expired {
-            ctx.store().transact(&ctx.request(), |tx| outbox::give_up(tx, &key)).await?;
+            ctx.store().transact(&ctx.request(), |tx| outbox::mark_expired(tx, &key)).await?;
             ctx.record_success();
         }
         self.rotation.offer(due, |message| ctx.dispatcher.try_start(ctx, message));
@@ -94,7 +94,7 @@ async fn update_counts(ctx: &JobContext) -> Result<(), StoreError> {
     ctx.store().transact(&ctx.request(), |tx| outbox::renew_shared_limit(tx, &counted)).await?;
     for change in changes {
         ctx.store().transact(&ctx.request(), |tx| outbox::apply_limit_change(tx, &change)).await?;
-        let LimitChange { queue, rejects } = change;
+        let LimitChange { queue, rejected_priority: rejects } = change;
         // Reminders reach their budget in normal operation, and logouts have none.
         if let Some(rejects) = rejects.filter(|rejects| queue.kind == MessageKind::Mail && *rejects < Priority::Bulk) {
             tracing::warn!(
@@ -148,7 +148,7 @@ mod tests {
 
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Table, Timestamp, TxDecision};
-    use woad_identity::outbox::{EmailContent, MessageContent, MessageContents, MessageState};
+    use woad_identity::events::outbox::{EmailContent, MessageContent, MessageContents, MessageState};
 
     use super::*;
     use crate::leadership::Leadership;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use woad_identity::outbox::Priority;
+use woad_identity::events::outbox::Priority;
 
 /// A class of attempts that share one connection allowance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::StoredRecord;
-use woad_identity::outbox::{Outbox, Queue};
+use woad_identity::events::outbox::{Outbox, Queue};
 
 /// Tracks when each queue was last served.
 #[derive(Default)]
@@ -46,8 +46,8 @@ impl QueueRotation {
 
 #[cfg(test)]
 mod tests {
+    use woad_identity::events::outbox::OutboxMessage;
     use woad_identity::ids::MessageId;
-    use woad_identity::outbox::OutboxMessage;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! The job that delivers events to subscriptions (see [`woad_events`]). Each subscription has its own task, so that a
 //! slow receiver does not delay the others.
 
+mod post_events;
 mod provision;
-mod push;
 mod scim_client;
 mod send;
 
@@ -93,7 +93,7 @@ async fn run_turn(
     reconciliation: &mut ReconciliationState,
 ) -> Result<bool, FenceError> {
     // The local views of this turn are at least as new as this one, and each request is confirmed again.
-    let opened = ctx.confirm(|view| {
+    let opened = ctx.read_and_permit_send(|view| {
         let Some(target) = DeliveryTarget::load(view, key)? else { return Ok(None) };
         Ok(Some((target.read_events(view)?, target, view.now(), view.audit_head(key.0.as_str())?.count)))
     });
@@ -101,7 +101,7 @@ async fn run_turn(
     reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
         SubscriptionKind::Scim => provision::run_turn(ctx, (&target, now), &events, reconciliation).await?,
-        SubscriptionKind::Webhook | SubscriptionKind::Ssf => push::run_turn(ctx, &target, &events).await?,
+        SubscriptionKind::Webhook | SubscriptionKind::Ssf => post_events::run_turn(ctx, &target, &events).await?,
     };
     if attempt.failure.is_some() {
         ctx.record_failure();

@@ -65,7 +65,7 @@ pub(super) async fn send(
         headers,
         body: body.into(),
         max_response_bytes: MAX_RESPONSE_BYTES,
-        trust: TlsOverrides::default(),
+        tls_overrides: TlsOverrides::default(),
     };
     let requester = Requester { purpose: RequestPurpose::Subscriptions, realm: Some(target.realm_id()) };
     ctx.call_if_current(requester, call, |view| target.is_current(view)).await.map_err(|error| match error {

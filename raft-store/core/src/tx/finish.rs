@@ -56,7 +56,7 @@ impl Tx<'_> {
             guards: guards.into_iter().map(|kind| wire::Guard { kind: Some(kind) }).collect(),
             mutations: mutations.into_iter().map(|kind| wire::Mutation { kind: Some(kind) }).collect(),
             audit: self.audit,
-            stamp_ms: 0,
+            timestamp_ms: 0,
             origin: 0,
         };
         if entry.encoded_len() > MAX_ENTRY_BYTES {

@@ -3,11 +3,11 @@
 use raft_store_core::audit::{self, ChainBase, ChainHead, StoredEvent};
 use raft_store_core::{AuditChain, EncodedEvent, Revision, Timestamp, Tx};
 
-use crate::replica::{Replica, with_stamp};
+use crate::replica::{Replica, with_timestamp};
 use crate::tables::{Accounts, REALM, account, key};
 
 /// Recomputes the realm's chain from its events, and appends each event's log index and first body byte to `out`.
-pub(crate) fn assert_chain_holds(replica: &Replica, out: &mut Vec<(u64, u8)>) {
+pub(crate) fn assert_chain_valid(replica: &Replica, out: &mut Vec<(u64, u8)>) {
     let (events, head) =
         replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, usize::MAX)?, view.audit_head(REALM)?)));
     let mut recomputed = ChainHead::EMPTY;
@@ -33,9 +33,9 @@ fn each_chain_counts_its_own_events_and_a_conflicted_attempt_writes_none() {
     };
     let first = replica.build_entry(1, 1_000, 2_000, create);
     let second = replica.build_entry(2, 1_000, 2_000, create);
-    replica.apply_one(&with_stamp(&first, 1_000));
+    replica.apply_one(&with_timestamp(&first, 1_000));
     let before = replica.kv.dump();
-    replica.apply_one(&with_stamp(&second, 1_000));
+    replica.apply_one(&with_timestamp(&second, 1_000));
     let audit = |dump: Vec<(raft_store_core::Keyspace, Vec<u8>, Vec<u8>)>| {
         dump.into_iter().filter(|(_, key, _)| key.first() == Some(&6)).collect::<Vec<_>>()
     };
@@ -104,7 +104,7 @@ fn first_deleted_altered_or_moved_event_is_identified() {
             },
             3,
         ),
-        ("stamp", |events| events[2].stamp = Timestamp(9), 3),
+        ("stamp", |events| events[2].timestamp = Timestamp(9), 3),
         ("index", |events| events[2].index = Revision(99), 99),
         ("head", |events| events[2].head[0] ^= 1, 3),
         ("swapped", |events| events.swap(2, 3), 4),

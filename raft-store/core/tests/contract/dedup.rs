@@ -4,7 +4,7 @@ use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
 use raft_store_core::{Revision, Timestamp, Tx};
 
-use crate::replica::{Replica, attempt, with_stamp};
+use crate::replica::{Replica, attempt, with_timestamp};
 use crate::tables::{Accounts, LastUse, LastUses, NotBefore, account, key};
 
 #[expect(clippy::unnecessary_wraps, reason = "a closure of a transaction")]
@@ -22,10 +22,10 @@ fn create(tx: &mut Tx<'_>) -> Result<(), raft_store_core::AbortError> {
 fn resend_has_no_effect_and_returns_the_first_verdict() {
     let mut replica = Replica::new();
     let blind = replica.build_entry(1, 1_000, 9_000, touch);
-    let first = replica.apply_one(&with_stamp(&blind, 1_000));
-    let again = replica.apply_one(&with_stamp(&blind, 3_000));
+    let first = replica.apply_one(&with_timestamp(&blind, 1_000));
+    let again = replica.apply_one(&with_timestamp(&blind, 3_000));
     assert_eq!(again, AppliedEntry { duplicate: true, ..first });
-    assert_eq!(again.stamp, Timestamp(1_000));
+    assert_eq!(again.timestamp, Timestamp(1_000));
     let marker = replica.with_view(0, |view| raft_store_core::Read::marker::<NotBefore>(view, &1));
     assert_eq!(marker, Some(Revision(1)));
 }
@@ -34,8 +34,8 @@ fn resend_has_no_effect_and_returns_the_first_verdict() {
 fn resend_after_the_deadline_still_returns_the_first_verdict() {
     let mut replica = Replica::new();
     let entry = replica.build_entry(1, 1_000, 1_500, create);
-    replica.apply_one(&with_stamp(&entry, 1_000));
-    assert_eq!(replica.apply_one(&with_stamp(&entry, 60_000)).verdict, ApplyVerdict::Committed);
+    replica.apply_one(&with_timestamp(&entry, 1_000));
+    assert_eq!(replica.apply_one(&with_timestamp(&entry, 60_000)).verdict, ApplyVerdict::Committed);
 }
 
 #[test]
@@ -43,10 +43,10 @@ fn a_conflict_is_remembered_although_the_guards_would_hold_again() {
     let mut replica = Replica::new();
     let late = replica.build_entry(1, 1_000, 9_000, create);
     replica.commit(2, 1_000, create);
-    let lost = replica.apply_one(&with_stamp(&late, 1_000)).verdict;
+    let lost = replica.apply_one(&with_timestamp(&late, 1_000)).verdict;
     assert!(matches!(lost, ApplyVerdict::Conflict(_)));
     replica.commit(3, 1_000, |tx| tx.delete::<Accounts>(&key(1)));
-    let again = replica.apply_one(&with_stamp(&late, 1_000));
+    let again = replica.apply_one(&with_timestamp(&late, 1_000));
     assert_eq!((again.verdict, again.duplicate), (lost, true));
 }
 
@@ -54,7 +54,7 @@ fn a_conflict_is_remembered_although_the_guards_would_hold_again() {
 fn a_resend_within_one_batch_is_recognised() {
     let mut replica = Replica::new();
     let entry = replica.build_entry(1, 1_000, 9_000, touch);
-    let entry = Some(with_stamp(&entry, 1_000));
+    let entry = Some(with_timestamp(&entry, 1_000));
     let applied = replica.apply(&[entry.clone(), None, entry]).unwrap();
     assert!(applied[2].as_ref().is_some_and(|applied| applied.duplicate && applied.index == Revision(1)));
 }
@@ -63,14 +63,14 @@ fn a_resend_within_one_batch_is_recognised() {
 fn attempt_past_its_deadline_stays_late() {
     let mut replica = Replica::new();
     let entry = replica.build_entry(1, 1_000, 1_500, touch);
-    assert_eq!(replica.apply_one(&with_stamp(&entry, 1_501)).verdict, ApplyVerdict::Late);
+    assert_eq!(replica.apply_one(&with_timestamp(&entry, 1_501)).verdict, ApplyVerdict::Late);
     // A new leader may repeat the last timestamp, but time never runs backwards.
-    assert_eq!(replica.apply_one(&with_stamp(&entry, 1_400)).verdict, ApplyVerdict::Late);
+    assert_eq!(replica.apply_one(&with_timestamp(&entry, 1_400)).verdict, ApplyVerdict::Late);
     let other = replica.build_entry(2, 1_000, 1_500, touch);
-    assert_eq!(replica.apply_one(&with_stamp(&other, 1_400)).verdict, ApplyVerdict::Late);
+    assert_eq!(replica.apply_one(&with_timestamp(&other, 1_400)).verdict, ApplyVerdict::Late);
     assert_eq!(replica.position.clock, Timestamp(1_501));
     let just = replica.build_entry(3, 1_000, 1_501, touch);
-    assert_eq!(replica.apply_one(&with_stamp(&just, 1_501)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&just, 1_501)).verdict, ApplyVerdict::Committed);
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     let mut log = Vec::new();
     let mut at = |number: u64, stamp: u64, deadline: u64| {
         let entry = steady.build_entry(number, 0, deadline, write(number));
-        log.push(Some(with_stamp(&entry, stamp)));
+        log.push(Some(with_timestamp(&entry, stamp)));
         steady.apply(&log[log.len() - 1..]).unwrap().remove(0).unwrap()
     };
     for number in 0..count {

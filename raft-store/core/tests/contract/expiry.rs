@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, Timestamp, Tx, wire};
 use raft_store_core::{TableDescriptor, sweep};
 
 use crate::consistency::assert_consistent;
-use crate::replica::{Replica, attempt, with_stamp};
+use crate::replica::{Replica, attempt, with_timestamp};
 use crate::tables::{Account, Accounts, ByEmail, InRealm, NewerAccount, NewerAccounts, REALM, account, key};
 
 fn account_expiring_at(email: &str, at: u64) -> Account {
@@ -46,10 +46,10 @@ fn record_read_as_live_must_be_live_at_commit() {
         let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
         let (observed, entry) = replica.evaluate(2, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
         assert_eq!(observed, 1);
-        assert_eq!(replica.apply_one(&with_stamp(&entry, 2_000)).verdict, ApplyVerdict::TimeGuard);
+        assert_eq!(replica.apply_one(&with_timestamp(&entry, 2_000)).verdict, ApplyVerdict::TimeGuard);
         let (observed, entry) = replica.evaluate(3, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
         assert_eq!(observed, 0, "a view is never older than the last stamp");
-        assert_eq!(replica.apply_one(&with_stamp(&entry, 2_000)).verdict, ApplyVerdict::Committed);
+        assert_eq!(replica.apply_one(&with_timestamp(&entry, 2_000)).verdict, ApplyVerdict::Committed);
     }
 }
 
@@ -59,7 +59,7 @@ fn record_read_as_expired_must_be_expired_at_commit() {
     for (number, stamp, verdict) in [(2, 1_999, ApplyVerdict::TimeGuard), (3, 2_000, ApplyVerdict::Committed)] {
         let (observed, entry) = replica.evaluate(number, 2_500, 9_000, |tx| tx.get::<Accounts>(&key(1))).unwrap();
         assert!(observed.is_none());
-        assert_eq!(replica.apply_one(&with_stamp(&entry, stamp)).verdict, verdict);
+        assert_eq!(replica.apply_one(&with_timestamp(&entry, stamp)).verdict, verdict);
     }
 }
 
@@ -104,7 +104,7 @@ fn sweep_removes_expired_records_completely_and_nothing_else() {
     assert_eq!(sweep::lag_ms(&replica.snapshot(), Timestamp(2_100)).unwrap(), 100);
     let step = sweep(&replica, 11, 2_000).unwrap().unwrap();
     assert_eq!(step.mutations.len(), 1);
-    replica.apply_one(&with_stamp(&step, 2_000));
+    replica.apply_one(&with_timestamp(&step, 2_000));
     assert_consistent(&replica);
     let left = replica.with_view(1_000, |view| view.count(raft_store_core::TableId(900)));
     assert_eq!(left, 1);
@@ -116,11 +116,11 @@ fn sweep_skips_records_that_were_rewritten_or_are_live_at_commit() {
     let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
     let early = sweep(&replica, 10, 2_000).unwrap().unwrap();
     let stale = sweep(&replica, 11, 2_000).unwrap().unwrap();
-    replica.apply_one(&with_stamp(&early, 1_999));
+    replica.apply_one(&with_timestamp(&early, 1_999));
     assert!(replica.with_view(1_999, |view| view.get::<Accounts>(&key(1))).is_some(), "it lives at that stamp");
     replica.commit(2, 1_999, |tx| tx.put::<Accounts>(key(1), account_expiring_at("b", 3_000))).0.unwrap();
     let before = replica.with_view(0, |view| view.get::<Accounts>(&key(1)));
-    replica.apply_one(&with_stamp(&stale, 2_000));
+    replica.apply_one(&with_timestamp(&stale, 2_000));
     assert_eq!(
         replica.with_view(0, |view| view.get::<Accounts>(&key(1))).map(|it| it.revision),
         before.map(|it| it.revision)
@@ -145,7 +145,7 @@ fn sweep_runs_in_bounded_steps() {
         assert!(prost::Message::encoded_len(&step) <= MAX_ENTRY_BYTES && step.mutations.len() <= SWEEP_STEP);
         swept += step.mutations.len();
         steps += 1;
-        replica.apply_one(&with_stamp(&step, 3_000));
+        replica.apply_one(&with_timestamp(&step, 3_000));
     }
     assert_eq!(swept, 256);
     assert!(steps > 1, "keys of 9 kB do not fit into one entry");

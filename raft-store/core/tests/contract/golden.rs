@@ -12,7 +12,7 @@ use raft_store_core::wire::{
 };
 use raft_store_core::{ClusterLevel, IndexId, Key, Keyspace, MarkerId, Revision, SetId, TableId, Timestamp, Tx, kv};
 
-use crate::replica::{Replica, with_stamp};
+use crate::replica::{Replica, with_timestamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};
 
 const GOLDEN: &str = include_str!("golden.txt");
@@ -43,8 +43,8 @@ fn entry() -> TxEntry {
         mutation::Kind::Level(2),
         mutation::Kind::AuditPrune(AuditPrune {
             chain: "r".to_owned(),
-            from: 1,
-            through: 256,
+            first_number: 1,
+            last_number: 256,
             checkpoint: b"signed".to_vec(),
         }),
         mutation::Kind::AuditErase(AuditErase { chain: "r".to_owned(), number: 300 }),
@@ -56,7 +56,7 @@ fn entry() -> TxEntry {
         guards: guards.map(|kind| Guard { kind: Some(kind) }).to_vec(),
         mutations: mutations.map(|kind| Mutation { kind: Some(kind) }).to_vec(),
         audit: vec![AuditEvent { chain: "r".to_owned(), body: b"event".to_vec() }],
-        stamp_ms: 1_700_000_000_001,
+        timestamp_ms: 1_700_000_000_001,
         origin: 3,
     }
 }
@@ -99,8 +99,12 @@ fn entries() {
 
 #[test]
 fn outcomes() {
-    let record =
-        OutcomeRecord { attempt: vec![7; 16], stamp_ms: 1_700_000_000_001, verdict: 2, conflict: vec![1, 3, 132] };
+    let record = OutcomeRecord {
+        attempt: vec![7; 16],
+        timestamp_ms: 1_700_000_000_001,
+        verdict: 2,
+        conflict_key: vec![1, 3, 132],
+    };
     assert_golden("outcome", &record.encode_to_vec());
 }
 
@@ -114,10 +118,10 @@ fn verdicts_as_apply_writes_them() {
     let reader = replica.build_entry(4, 1_100, 9_000, |tx| raft_store_core::Read::get::<Accounts>(tx, &key(1)));
     let other_level = TxEntry { level: 9, ..reader.clone() };
     let verdicts = [
-        replica.apply_one(&with_stamp(&stale, 1_000)).verdict,
-        replica.apply_one(&with_stamp(&late, 1_600)).verdict,
-        replica.apply_one(&with_stamp(&TxEntry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
-        replica.apply_one(&with_stamp(&reader, 1_600)).verdict,
+        replica.apply_one(&with_timestamp(&stale, 1_000)).verdict,
+        replica.apply_one(&with_timestamp(&late, 1_600)).verdict,
+        replica.apply_one(&with_timestamp(&TxEntry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
+        replica.apply_one(&with_timestamp(&reader, 1_600)).verdict,
     ];
     assert!(matches!(
         verdicts,
@@ -154,7 +158,7 @@ fn values() {
     let event = audit::StoredEvent {
         number: 2,
         index: Revision(258),
-        stamp: Timestamp(4),
+        timestamp: Timestamp(4),
         body_digest: audit::body_digest(b"event"),
         head: head.digest,
         body: b"event".to_vec(),

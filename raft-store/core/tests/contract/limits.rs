@@ -7,7 +7,7 @@ use raft_store_core::memory::MemoryKv;
 use raft_store_core::wire::{self, guard, mutation};
 use raft_store_core::{Batch, ClusterLevel, Kv, MarkerId, Read, Revision, Tx};
 
-use crate::replica::{Replica, with_stamp};
+use crate::replica::{Replica, with_timestamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};
 
 struct WideMarker;
@@ -74,7 +74,7 @@ fn entry_from_another_cluster_level_has_no_effect() {
         Ok(())
     });
     assert_eq!(replica.position.level, ClusterLevel(1));
-    assert_eq!(replica.apply_one(&with_stamp(&older, 1_000)).verdict, ApplyVerdict::LevelChanged);
+    assert_eq!(replica.apply_one(&with_timestamp(&older, 1_000)).verdict, ApplyVerdict::LevelChanged);
     assert_eq!(replica.commit(3, 1_000, touch).1.verdict, ApplyVerdict::Committed);
     replica.commit(4, 1_000, |tx| {
         tx.raise_level(ClusterLevel(0));
@@ -94,7 +94,7 @@ fn level_raised_within_a_batch_applies_to_its_next_entry() {
         tx.touch::<NotBefore>(&1);
         Ok(())
     });
-    let applied = replica.apply(&[Some(with_stamp(&raise, 1_000)), Some(with_stamp(&older, 1_000))]).unwrap();
+    let applied = replica.apply(&[Some(with_timestamp(&raise, 1_000)), Some(with_timestamp(&older, 1_000))]).unwrap();
     assert_eq!(applied[1].as_ref().map(|it| &it.verdict), Some(&ApplyVerdict::LevelChanged));
 }
 
@@ -161,7 +161,7 @@ fn leader_detects_conflicts_early_and_leaves_time_guards_to_apply() {
     assert_eq!(find_early_conflict(&replica.snapshot(), &stale).unwrap(), None);
     replica.commit(2, 1_000, create).0.unwrap();
     let key_of = find_early_conflict(&replica.snapshot(), &stale).unwrap();
-    assert_eq!(replica.apply_one(&with_stamp(&stale, 1_000)).verdict, ApplyVerdict::Conflict(key_of.unwrap()));
+    assert_eq!(replica.apply_one(&with_timestamp(&stale, 1_000)).verdict, ApplyVerdict::Conflict(key_of.unwrap()));
     let read = replica.build_entry(3, 1_500, 9_000, |tx| tx.get::<Accounts>(&key(1)));
     assert_eq!(find_early_conflict(&replica.snapshot(), &read).unwrap(), None);
 }

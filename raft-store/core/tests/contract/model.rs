@@ -14,14 +14,14 @@ pub(crate) struct Model {
     pub(crate) markers: BTreeMap<u8, u64>,
     pub(crate) events: Vec<(u64, u8)>,
     now: u64,
-    stamp: u64,
+    timestamp: u64,
 }
 
 impl Model {
     /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `stamp`.
     pub(crate) fn commit(&mut self, script: &Script, now: u64, stamp: u64, index: u64) -> Vec<Observation> {
         self.now = now;
-        self.stamp = stamp;
+        self.timestamp = stamp;
         let observations = run_script(self, script).unwrap();
         let accounts = self.accounts.values_mut().map(|(_, revision)| revision);
         let uses = self.uses.values_mut().map(|(_, revision)| revision);
@@ -44,13 +44,13 @@ impl Model {
 
     /// Returns the records that a reader sees at `now`.
     pub(crate) fn visible_rows(&self, now: u64) -> Vec<AccountRow> {
-        Self { stamp: now, ..self.clone() }.live_rows().collect()
+        Self { timestamp: now, ..self.clone() }.live_rows().collect()
     }
 
     /// Returns the live records. Expiry is checked at the commit timestamp for other transactions' records, and at the
     /// evaluation time for this transaction's own.
     fn live_rows(&self) -> impl Iterator<Item = AccountRow> + '_ {
-        let at = |revision| if revision == u64::MAX { self.now } else { self.stamp };
+        let at = |revision| if revision == u64::MAX { self.now } else { self.timestamp };
         let live = self
             .accounts
             .iter()

@@ -4,8 +4,8 @@
 use proptest::prelude::*;
 use prost::Message;
 use raft_store_core::apply::decode;
-use raft_store_core::check::validate_entry;
 use raft_store_core::limits::MAX_ENTRY_BYTES;
+use raft_store_core::validate_entry::validate_entry;
 use raft_store_core::wire::{
     AuditErase, AuditEvent, AuditPrune, DeleteIf, Guard, IndexPut, KeyRevision, Mutation, Put, TxEntry, guard, mutation,
 };
@@ -57,7 +57,12 @@ fn mutations() -> impl Strategy<Value = Option<mutation::Kind>> {
         (0..4_u32).prop_map(|level| Some(mutation::Kind::Level(level))),
         (chains(), 0..4_u64, prop_oneof![0..6_u64, Just(u64::MAX)], bytes()).prop_map(
             |(chain, from, through, checkpoint)| {
-                Some(mutation::Kind::AuditPrune(AuditPrune { chain, from, through, checkpoint }))
+                Some(mutation::Kind::AuditPrune(AuditPrune {
+                    chain,
+                    first_number: from,
+                    last_number: through,
+                    checkpoint,
+                }))
             }
         ),
         (chains(), any::<u64>())
@@ -83,7 +88,7 @@ fn entries() -> impl Strategy<Value = TxEntry> {
             guards,
             mutations,
             audit: audit.into_iter().map(|(chain, body)| AuditEvent { chain, body }).collect(),
-            stamp_ms,
+            timestamp_ms: stamp_ms,
             origin: 1,
         })
 }

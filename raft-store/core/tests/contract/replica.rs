@@ -104,7 +104,7 @@ impl Replica {
         f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
     ) -> (A, AppliedEntry) {
         let (result, mut entry) = self.evaluate(number, now, now + 5_000, f).unwrap();
-        entry.stamp_ms = now;
+        entry.timestamp_ms = now;
         let applied = self.apply_one(&entry);
         (result, applied)
     }
@@ -116,6 +116,6 @@ pub(crate) fn attempt(number: u64) -> AttemptId {
     AttemptId(id)
 }
 
-pub(crate) fn with_stamp(entry: &wire::TxEntry, stamp: u64) -> wire::TxEntry {
-    wire::TxEntry { stamp_ms: stamp, ..entry.clone() }
+pub(crate) fn with_timestamp(entry: &wire::TxEntry, stamp: u64) -> wire::TxEntry {
+    wire::TxEntry { timestamp_ms: stamp, ..entry.clone() }
 }

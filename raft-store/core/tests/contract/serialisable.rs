@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::{AbortError, Read, Tx};
 
-use crate::replica::{Replica, with_stamp};
+use crate::replica::{Replica, with_timestamp};
 use crate::script::{AccountDraft, Command};
 use crate::simulation::{SimulatedCluster, SimulationStep, steps};
 use crate::tables::{Account, Accounts, ByEmail, InGroup, REALM, account, key};
@@ -96,8 +96,8 @@ fn assert_no_phantom(count: fn(&mut Tx<'_>) -> Result<usize, AbortError>) {
     };
     let one = replica.build_entry(1, 1_000, 2_000, first_of_group(1));
     let two = replica.build_entry(2, 1_000, 2_000, first_of_group(2));
-    assert_eq!(replica.apply_one(&with_stamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
-    assert!(matches!(replica.apply_one(&with_stamp(&two, 1_000)).verdict, ApplyVerdict::Conflict(_)));
+    assert_eq!(replica.apply_one(&with_timestamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
+    assert!(matches!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Conflict(_)));
     assert!(!replica.commit(3, 1_000, first_of_group(2)).0);
 }
 
@@ -115,7 +115,7 @@ fn moving_a_member_in_or_out_changes_the_set() {
         let scanned = replica.build_entry(number, 1_000, 2_000, count);
         assert!(replica.commit(number + 1, 1_000, |tx| Ok(change(tx))).0);
         assert!(
-            matches!(replica.apply_one(&with_stamp(&scanned, 1_000)).verdict, ApplyVerdict::Conflict(_)),
+            matches!(replica.apply_one(&with_timestamp(&scanned, 1_000)).verdict, ApplyVerdict::Conflict(_)),
             "{number}"
         );
     }
@@ -128,7 +128,7 @@ fn a_miss_in_a_unique_index_is_guarded() {
     let (found, missed) = replica.evaluate(1, 1_000, 2_000, find).unwrap();
     assert_eq!(found.map(|it| it.key), None);
     replica.commit(2, 1_000, |tx| tx.insert::<Accounts>(key(1), account("a"))).0.unwrap();
-    assert!(matches!(replica.apply_one(&with_stamp(&missed, 1_000)).verdict, ApplyVerdict::Conflict(_)));
+    assert!(matches!(replica.apply_one(&with_timestamp(&missed, 1_000)).verdict, ApplyVerdict::Conflict(_)));
 }
 
 #[test]
@@ -137,6 +137,6 @@ fn writers_of_one_set_do_not_conflict() {
     let create = |number: u8| move |tx: &mut Tx<'_>| tx.insert::<Accounts>(key(number), Account::default());
     let one = replica.build_entry(1, 1_000, 2_000, create(1));
     let two = replica.build_entry(2, 1_000, 2_000, create(2));
-    assert_eq!(replica.apply_one(&with_stamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
-    assert_eq!(replica.apply_one(&with_stamp(&two, 1_000)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Committed);
 }

@@ -8,10 +8,10 @@ use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::{AttemptId, Read, Timestamp, wire};
 use raft_store_core::{TableDescriptor, sweep};
 
-use crate::audit::assert_chain_holds;
+use crate::audit::assert_chain_valid;
 use crate::consistency::assert_consistent;
 use crate::model::Model;
-use crate::replica::{Replica, attempt, with_stamp};
+use crate::replica::{Replica, attempt, with_timestamp};
 use crate::script::{Observation, Script, ScriptTarget, row, run_script, script};
 use crate::tables::{Accounts, InRealm, REALM};
 
@@ -145,7 +145,7 @@ impl SimulatedCluster {
     pub(crate) fn deliver(&mut self, choice: usize) {
         // The clocks of successive leaders differ slightly. Cluster time must still never run backwards.
         let stamp = self.clock - self.log.len() as u64 % 4;
-        let entry = with_stamp(&self.evaluated[choice].entry, stamp);
+        let entry = with_timestamp(&self.evaluated[choice].entry, stamp);
         self.append(Some(entry));
         let index = self.log.len() as u64;
         let applied = self.verdicts.last().cloned().flatten().unwrap();
@@ -161,7 +161,7 @@ impl SimulatedCluster {
                 self.commits += 1;
                 assert_eq!(
                     *observed,
-                    self.model.commit(script, *now, applied.stamp.0, index),
+                    self.model.commit(script, *now, applied.timestamp.0, index),
                     "entry {index}: {script:?}"
                 );
             }
@@ -198,7 +198,7 @@ impl SimulatedCluster {
         assert_eq!(single_batch.kv.dump(), self.leader.kv.dump());
         self.assert_same_outcomes(&Replica::open(single_batch.kv));
         let mut events = Vec::new();
-        assert_chain_holds(&self.leader, &mut events);
+        assert_chain_valid(&self.leader, &mut events);
         (self.model, events)
     }
 

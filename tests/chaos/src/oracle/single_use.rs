@@ -12,21 +12,21 @@ use crate::verdict::Violation;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CredentialKind {
     /// An authorization code.
-    Code,
+    AuthorizationCode,
     /// A service's assertion.
-    Assertion,
+    ClientAssertion,
     /// A code from an authenticator app, or a recovery code.
-    Factor,
+    MfaCode,
     /// A proof that a client holds a key.
-    Proof,
+    DpopProof,
     /// The request URI of a pushed authorization request.
-    Pushed,
+    PushedRequestUri,
     /// A public client's refresh token.
-    Strict,
+    PublicRefreshToken,
     /// A confidential client's refresh token.
-    Graceful,
+    ConfidentialRefreshToken,
     /// A device code that its user has approved.
-    Device,
+    DeviceCode,
 }
 
 /// The outcome of presenting a credential.
@@ -69,44 +69,44 @@ impl CredentialHistory {
                 .collect();
         let times = self.attempts.len();
         match self.kind {
-            CredentialKind::Code if granted.len() > 1 => Some(Violation::new(
+            CredentialKind::AuthorizationCode if granted.len() > 1 => Some(Violation::new(
                 "I7",
                 format!("a code presented {times} times was redeemed {} times", granted.len()),
             )),
-            CredentialKind::Strict if granted.len() > 1 => Some(Violation::new(
+            CredentialKind::PublicRefreshToken if granted.len() > 1 => Some(Violation::new(
                 "I6",
                 format!("a refresh token presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::Graceful if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
+            CredentialKind::ConfidentialRefreshToken if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I6", format!("a refresh token presented {times} times has several successors")))
             }
-            CredentialKind::Assertion if granted.len() > 1 => Some(Violation::new(
+            CredentialKind::ClientAssertion if granted.len() > 1 => Some(Violation::new(
                 "I7",
                 format!("an assertion presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::Factor if granted.len() > 1 => Some(Violation::new(
+            CredentialKind::MfaCode if granted.len() > 1 => Some(Violation::new(
                 "I7",
                 format!("a second-factor code presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::Proof if granted.len() > 1 => Some(Violation::new(
+            CredentialKind::DpopProof if granted.len() > 1 => Some(Violation::new(
                 "I7",
                 format!("a proof presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::Pushed if granted.len() > 1 => {
+            CredentialKind::PushedRequestUri if granted.len() > 1 => {
                 Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", granted.len())))
             }
-            CredentialKind::Device if granted.iter().collect::<BTreeSet<_>>().len() > 1 => Some(Violation::new(
+            CredentialKind::DeviceCode if granted.iter().collect::<BTreeSet<_>>().len() > 1 => Some(Violation::new(
                 "I8",
                 format!("a device code presented {times} times produced several refresh tokens"),
             )),
-            CredentialKind::Code
-            | CredentialKind::Assertion
-            | CredentialKind::Factor
-            | CredentialKind::Proof
-            | CredentialKind::Pushed
-            | CredentialKind::Strict
-            | CredentialKind::Graceful
-            | CredentialKind::Device => None,
+            CredentialKind::AuthorizationCode
+            | CredentialKind::ClientAssertion
+            | CredentialKind::MfaCode
+            | CredentialKind::DpopProof
+            | CredentialKind::PushedRequestUri
+            | CredentialKind::PublicRefreshToken
+            | CredentialKind::ConfidentialRefreshToken
+            | CredentialKind::DeviceCode => None,
         }
     }
 }
@@ -125,17 +125,20 @@ mod tests {
     fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
         let (one, two) = (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
         assert_eq!(
-            check(CredentialKind::Code, &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]),
+            check(
+                CredentialKind::AuthorizationCode,
+                &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]
+            ),
             None
         );
-        assert_eq!(check(CredentialKind::Code, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::Assertion, &[one.clone(), RedemptionOutcome::Rejected]), None);
-        assert_eq!(check(CredentialKind::Assertion, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::Factor, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::Strict, &[one.clone(), one.clone()]), Some("I6"));
-        assert_eq!(check(CredentialKind::Graceful, &[one.clone(), one.clone()]), None);
-        assert_eq!(check(CredentialKind::Device, &[one.clone(), one.clone(), RedemptionOutcome::Rejected]), None);
-        assert_eq!(check(CredentialKind::Device, &[one.clone(), two.clone()]), Some("I8"));
-        assert_eq!(check(CredentialKind::Graceful, &[one, two]), Some("I6"));
+        assert_eq!(check(CredentialKind::AuthorizationCode, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::ClientAssertion, &[one.clone(), RedemptionOutcome::Rejected]), None);
+        assert_eq!(check(CredentialKind::ClientAssertion, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::MfaCode, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::PublicRefreshToken, &[one.clone(), one.clone()]), Some("I6"));
+        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[one.clone(), one.clone()]), None);
+        assert_eq!(check(CredentialKind::DeviceCode, &[one.clone(), one.clone(), RedemptionOutcome::Rejected]), None);
+        assert_eq!(check(CredentialKind::DeviceCode, &[one.clone(), two.clone()]), Some("I8"));
+        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[one, two]), Some("I6"));
     }
 }

@@ -125,7 +125,7 @@ async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()>
     for index in &indices {
         ctx.fixture.disk(*index)?.free()?;
     }
-    ctx.fault_ended = Some(Instant::now());
+    ctx.fault_ended_at = Some(Instant::now());
     // A node may still be exiting, and none becomes ready before a majority runs.
     let are_ready = async || {
         let mut are_ready = true;

@@ -166,7 +166,7 @@ async fn packet_loss(ctx: &mut ScenarioRun) -> Result<()> {
         let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
         ctx.run_for(Duration::from_secs(5)).await;
         ctx.record_dropped_packets()?;
-        let writes = ctx.recorder().lock().acknowledged.iter().filter(|position| **position > start).count();
+        let writes = ctx.recorder().lock().acknowledged_at.iter().filter(|position| **position > start).count();
         let new_terms = ctx.fixture.monitor.highest_term() - term;
         ctx.add_note(format!("{percent} %: {writes} writes in 5 s, {new_terms} new terms"));
         if writes == 0 {

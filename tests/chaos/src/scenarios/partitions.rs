@@ -65,7 +65,8 @@ impl ScenarioRun {
         // too.
         let newer = {
             let records = self.recorder().lock();
-            let codes = records.presentations.iter().filter(|(_, entry)| entry.kind == CredentialKind::Code);
+            let codes =
+                records.presentations.iter().filter(|(_, entry)| entry.kind == CredentialKind::AuthorizationCode);
             let mut since =
                 codes.filter(|(_, entry)| entry.attempts.iter().all(|(interval, _)| interval.start > partitioned_at));
             since.next().map(|(code, _)| code.clone())

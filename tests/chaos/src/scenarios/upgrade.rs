@@ -7,7 +7,7 @@ use woad_tests::{LeaderOrder, eventually, run_rolling_upgrade};
 
 use super::membership::RetryingClients;
 use crate::cli::Profile;
-use crate::fixture::{ClusterSetup, released_program};
+use crate::fixture::{ClusterSetup, released_binary};
 use crate::scenario::Scenario;
 use crate::scenario_run::ScenarioRun;
 use crate::verdict::OrViolation as _;
@@ -24,7 +24,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
 }];
 
 async fn rolling_upgrade(ctx: &mut ScenarioRun) -> Result<()> {
-    let old = released_program().context("the last release's binary is missing")?;
+    let old = released_binary().context("the last release's binary is missing")?;
     let clients = RetryingClients::start(ctx);
     let rounds = [(None, LeaderOrder::First), (Some(old.as_path()), LeaderOrder::Last), (None, LeaderOrder::Last)];
     for (program, leader_order) in rounds {

@@ -78,7 +78,7 @@ impl Testbed {
     ///
     /// # Errors
     /// When a disk cannot be created.
-    pub(crate) fn create_sites(
+    pub(crate) fn create_node_specs(
         &self,
         nodes: usize,
         environment: &[(String, String)],

@@ -12,8 +12,10 @@ use crate::oracle::single_use::{CredentialKind, RedemptionOutcome};
 impl Worker {
     /// Requests two tokens with the same `DPoP` proof.
     pub(super) async fn present_dpop_proof_twice(&self, number: usize) {
-        let Ok(proof) =
-            self.participants.service.sign_dpop_proof(&format!("{}-{number}", self.participants.run_number))
+        let Ok(proof) = self
+            .participants
+            .private_key_jwt_client
+            .sign_dpop_proof(&format!("{}-{number}", self.participants.run_number))
         else {
             return;
         };
@@ -30,7 +32,7 @@ impl Worker {
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Succeeded | WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Proof, proof, interval, &outcome);
+            self.record_presentation(CredentialKind::DpopProof, proof, interval, &outcome);
         });
         tokio::join!(one, two);
     }
@@ -57,7 +59,7 @@ impl Worker {
                 Ok(response) if response.status == 400 => RedemptionOutcome::Rejected,
                 _ => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Pushed, url, interval, &outcome);
+            self.record_presentation(CredentialKind::PushedRequestUri, url, interval, &outcome);
         });
         tokio::join!(one, two);
         Ok(())

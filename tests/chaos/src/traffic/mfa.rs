@@ -53,7 +53,7 @@ impl Worker {
             Ok(response) if [403, 429].contains(&response.status) => RedemptionOutcome::Rejected,
             _ => RedemptionOutcome::Unknown,
         };
-        self.record_presentation(CredentialKind::Factor, code, interval, &outcome);
+        self.record_presentation(CredentialKind::MfaCode, code, interval, &outcome);
         match outcome {
             RedemptionOutcome::Granted(_) => return Some(browser),
             RedemptionOutcome::Rejected => *pending_login = Some((browser, form)),

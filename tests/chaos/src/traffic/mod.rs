@@ -51,7 +51,7 @@ pub(crate) struct Participants {
     /// A confidential client, whose refresh tokens may be presented again within a grace period.
     pub(crate) confidential_client: TestApplication,
     /// A client that authenticates with a key instead of a secret.
-    pub(crate) service: PrivateKeyJwtClient,
+    pub(crate) private_key_jwt_client: PrivateKeyJwtClient,
     /// The signed-in users, each with a browser.
     pub(crate) users: Vec<(TestUser, Browser)>,
     /// The user who has a second factor, or `None` if the cluster does not support second factors yet.
@@ -149,7 +149,7 @@ impl Traffic {
 
     /// Returns the number of writes acknowledged so far.
     pub(crate) fn acknowledged_writes(&self) -> usize {
-        self.recorder.lock().acknowledged.len()
+        self.recorder.lock().acknowledged_at.len()
     }
 
     /// Stops the workload and waits for requests in flight.

@@ -31,15 +31,15 @@ pub(crate) struct WorkloadRecords {
     /// The number of finished operations.
     pub(crate) operations: usize,
     /// The number of finished operations whose outcome is unknown.
-    pub(crate) unknown: usize,
+    pub(crate) unknown_outcomes: usize,
     /// The time at which each write was acknowledged.
-    pub(crate) acknowledged: Vec<Instant>,
+    pub(crate) acknowledged_at: Vec<Instant>,
     /// The same times by node, for checks that depend on which node was asked.
     pub(crate) acknowledged_by_node: BTreeMap<usize, Vec<Instant>>,
     /// Token requests by a client.
     pub(crate) token_requests: Vec<RequestRecord>,
     /// Requests for the signing keys.
-    pub(crate) key_requests: Vec<RequestRecord>,
+    pub(crate) jwks_requests: Vec<RequestRecord>,
     /// Tokens and their revocations.
     pub(crate) token_histories: Vec<TokenHistory>,
     /// Presentations of single-use credentials, such as codes and refresh tokens.
@@ -75,10 +75,10 @@ impl Recorder {
         records.operations += 1;
         match outcome {
             WriteOutcome::Succeeded => {
-                records.acknowledged.push(interval.end);
+                records.acknowledged_at.push(interval.end);
                 records.acknowledged_by_node.entry(node).or_default().push(interval.end);
             }
-            WriteOutcome::Unknown => records.unknown += 1,
+            WriteOutcome::Unknown => records.unknown_outcomes += 1,
             WriteOutcome::Rejected => {}
         }
         outcome
@@ -88,7 +88,7 @@ impl Recorder {
     pub(crate) fn record_read(&self, response: &anyhow::Result<HttpResponse>) {
         let mut records = self.lock();
         records.operations += 1;
-        records.unknown += usize::from(WriteOutcome::from_response(response) == WriteOutcome::Unknown);
+        records.unknown_outcomes += usize::from(WriteOutcome::from_response(response) == WriteOutcome::Unknown);
     }
 }
 

@@ -21,7 +21,7 @@ const CONTENDED_EVERY: usize = 4;
 fn classify_response(response: &Result<HttpResponse>) -> RedemptionOutcome {
     match (WriteOutcome::from_response(response), response) {
         (WriteOutcome::Succeeded, Ok(response)) => match TokenSet::from_response(response.clone()) {
-            Ok(tokens) => RedemptionOutcome::Granted(tokens.refresh),
+            Ok(tokens) => RedemptionOutcome::Granted(tokens.refresh_token),
             Err(_) => RedemptionOutcome::Unknown,
         },
         (WriteOutcome::Rejected, _) => RedemptionOutcome::Rejected,
@@ -50,7 +50,8 @@ impl Worker {
         mut browser: Browser,
         is_strict: bool,
     ) {
-        let kind = if is_strict { CredentialKind::Strict } else { CredentialKind::Graceful };
+        let kind =
+            if is_strict { CredentialKind::PublicRefreshToken } else { CredentialKind::ConfidentialRefreshToken };
         let mut token: Option<String> = None;
         for number in usize::from(!is_strict).. {
             if !self.sleep_unless_stopped(PAUSE).await {
@@ -84,8 +85,8 @@ impl Worker {
         let target = self.node(node)?;
         let (interval, response) = timed(app.redeem_code(&target.https, &code)).await;
         self.recorder.record_write(target.index, interval, &response);
-        self.record_presentation(CredentialKind::Code, &code, interval, &classify_response(&response));
-        Ok(TokenSet::from_response(response?)?.refresh)
+        self.record_presentation(CredentialKind::AuthorizationCode, &code, interval, &classify_response(&response));
+        Ok(TokenSet::from_response(response?)?.refresh_token)
     }
 
     async fn refresh(
@@ -105,7 +106,7 @@ impl Worker {
 
     /// Presents a client assertion at two nodes at once.
     async fn present_assertion_twice(&self, number: usize) {
-        let service = &self.participants.service;
+        let service = &self.participants.private_key_jwt_client;
         let Ok(assertion) = service.sign_assertion(&format!("{}-{number}", self.participants.run_number)) else {
             return;
         };
@@ -118,7 +119,7 @@ impl Worker {
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Assertion, assertion, interval, &outcome);
+            self.record_presentation(CredentialKind::ClientAssertion, assertion, interval, &outcome);
         });
         let [one, two] = requests;
         tokio::join!(one, two);
@@ -140,7 +141,7 @@ impl Worker {
             let (interval, response) = timed(app.poll_device_token(&target.https, codes)).await;
             self.recorder.record_write(target.index, interval, &response);
             self.record_presentation(
-                CredentialKind::Device,
+                CredentialKind::DeviceCode,
                 &codes.device_code,
                 interval,
                 &classify_response(&response),
@@ -171,7 +172,12 @@ impl Worker {
                 let Ok(target) = this.node(node) else { return };
                 let (interval, response) = timed(application.redeem_code(&target.https, code)).await;
                 this.recorder.record_write(target.index, interval, &response);
-                this.record_presentation(CredentialKind::Code, code, interval, &classify_response(&response));
+                this.record_presentation(
+                    CredentialKind::AuthorizationCode,
+                    code,
+                    interval,
+                    &classify_response(&response),
+                );
             });
             let [one, two] = requests;
             tokio::join!(one, two);

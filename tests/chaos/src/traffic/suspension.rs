@@ -65,9 +65,9 @@ impl Worker {
         let Ok(target) = self.node(node) else { return };
         let (client, application) = (&self.participants.client, &self.participants.confidential_client);
         let (userinfo, introspection, refresh) = tokio::join!(
-            timed(target.https.get_with_bearer("/userinfo", &tokens.access)),
-            timed(target.https.introspect(client, &tokens.access)),
-            timed(application.refresh(&target.https, &tokens.refresh)),
+            timed(target.https.get_with_bearer("/userinfo", &tokens.access_token)),
+            timed(target.https.introspect(client, &tokens.access_token)),
+            timed(application.refresh(&target.https, &tokens.refresh_token)),
         );
         let attempts = [
             ("userinfo", userinfo.0, userinfo.1.is_ok_and(|response| response.status == 200)),

@@ -27,7 +27,7 @@ impl Worker {
             let (interval, response) = timed(target.https.get("/jwk")).await;
             self.recorder.record_read(&response);
             let status = response.map(|response| response.status).unwrap_or_default();
-            self.recorder.lock().key_requests.push(RequestRecord { node, interval, status });
+            self.recorder.lock().jwks_requests.push(RequestRecord { node, interval, status });
         }
     }
 }

@@ -36,7 +36,7 @@ fn build_chain(script: &mut InputScript<'_>) -> (Vec<(u64, Vec<u8>)>, ChainHead)
         let body = script.next_bytes(12).to_vec();
         let digest_of_body = body_digest(&body);
         head = head.extend(index, event_digest(stamp, digest_of_body));
-        let event = StoredEvent { number: head.count, index, stamp, body_digest: digest_of_body, head: head.digest, body };
+        let event = StoredEvent { number: head.count, index, timestamp: stamp, body_digest: digest_of_body, head: head.digest, body };
         events.push((event.number, event.to_value()));
     }
     (events, head)
@@ -102,7 +102,7 @@ fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool
         let record = verifier::ChainRecord {
             number: event.number,
             index: event.index.0,
-            at_ms: event.stamp.0,
+            at_ms: event.timestamp.0,
             body_digest: HEXLOWER.encode(&event.body_digest),
             head: HEXLOWER.encode(&event.head),
             // A body that is not UTF-8 cannot be displayed, so such a chain is not compared here.

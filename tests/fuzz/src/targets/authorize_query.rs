@@ -1,7 +1,7 @@
 //! Fuzzes the query string of an authorization request.
 
 use woad_http::form::parse_pairs;
-use woad_identity::authorize::AuthorizationRequest;
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
 
 use crate::Target;
 

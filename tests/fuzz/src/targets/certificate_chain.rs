@@ -64,5 +64,5 @@ pub fn target(data: &[u8]) {
     let subject = identity.subject.der();
     let is_issued = ISSUED_CERTIFICATES.iter().any(|pem| parse_pem_certificates(pem)[0].windows(subject.len()).any(|part| part == subject));
     assert!(is_issued, "let in: {}", identity.subject);
-    assert!(identity.proxies <= MAX_PROXIES && identity.chain_not_after <= identity.not_after && identity.chain_not_after >= NOW);
+    assert!(identity.proxy_count <= MAX_PROXIES && identity.chain_not_after <= identity.not_after && identity.chain_not_after >= NOW);
 }

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_identity::ClientId;
-use woad_identity::client::{Assertion, KeySet};
+use woad_identity::clients::client::{Assertion, KeySet};
 
 use crate::Target;
 

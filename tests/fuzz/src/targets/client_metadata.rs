@@ -2,10 +2,10 @@
 
 use raft_store_core::TxDecision;
 use serde_json::Value;
-use woad_identity::client::registration::{self, NewCredentials, ClientMetadata};
-use woad_identity::client::{self, Client, ClientPatch, ClientSecret, NewClient};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::scope::system::ScopePrivilege;
+use woad_identity::clients::client::registration::{self, NewCredentials, ClientMetadata};
+use woad_identity::clients::client::{self, Client, ClientPatch, ClientSecret, NewClient};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::tokens::scope::system::ScopePrivilege;
 use woad_identity::{Caller, ClientId};
 
 use crate::Target;

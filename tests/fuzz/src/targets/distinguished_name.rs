@@ -1,6 +1,6 @@
 //! Fuzzes X.509 distinguished names in their string form (RFC 2253).
 
-use woad_identity::user::DistinguishedName;
+use woad_identity::users::user::DistinguishedName;
 
 use crate::Target;
 

@@ -1,7 +1,7 @@
 //! Fuzzes proposals from other nodes: every replica must apply an entry that the leader accepts, with the same effect.
 
 use prost::Message;
-use raft_store_core::check::validate_entry;
+use raft_store_core::validate_entry::validate_entry;
 use raft_store_core::wire::{KeyRevision, AuditEvent, DeleteIf, TxEntry, Guard, IndexPut, Mutation, Put, guard, mutation};
 use raft_store_core::{IndexId, MarkerId, SetId, TableId, layout};
 
@@ -22,7 +22,7 @@ fn build_entry(attempt: u8, guards: Vec<guard::Kind>, mutations: Vec<mutation::K
         level: 1,
         guards: guards.into_iter().map(|kind| Guard { kind: Some(kind) }).collect(),
         mutations: mutations.into_iter().map(|kind| Mutation { kind: Some(kind) }).collect(),
-        stamp_ms: 5000,
+        timestamp_ms: 5000,
         origin: 1,
         ..TxEntry::default()
     }

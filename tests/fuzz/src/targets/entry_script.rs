@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::apply::AppliedEntry;
-use raft_store_core::check::validate_entry;
+use raft_store_core::validate_entry::validate_entry;
 use raft_store_core::kv::ReadKv;
 use raft_store_core::layout::{self, KeyKind, RowValue};
 use raft_store_core::{TableDescriptor, sweep};
@@ -99,7 +99,7 @@ fn arbitrary_entry(script: &mut InputScript<'_>, at: u64, now: &mut u64) -> TxEn
         guards,
         mutations,
         audit,
-        stamp_ms: *now,
+        timestamp_ms: *now,
         origin: 1,
     }
 }
@@ -124,7 +124,7 @@ fn check_sweep_terminates(replica: &mut Replica) {
         let level = replica.position.level.0;
         let step = sweep::build_next_entry(&replica.kv.snapshot(), &[table], level, now, attempt, now.plus_ms(1000));
         let Some(mut entry) = step.expect("the sweep finds its way") else { return };
-        entry.stamp_ms = now.0;
+        entry.timestamp_ms = now.0;
         validate_entry(&entry, |table| table == TABLE).expect("a sweep's entry passes");
         replica.apply(&[entry]).unwrap();
         check_expiry_index(&replica.kv.snapshot());
@@ -169,10 +169,10 @@ fn check_applied_once(results: &[AppliedEntry]) {
     for applied in results {
         if applied.duplicate {
             let first = first_results.get(&applied.attempt.0).expect("a duplicate has a first");
-            assert_eq!((&applied.verdict, applied.index, applied.stamp), (&first.verdict, first.index, first.stamp));
+            assert_eq!((&applied.verdict, applied.index, applied.timestamp), (&first.verdict, first.index, first.timestamp));
         } else {
-            assert!(applied.stamp >= clock, "stamps never fall");
-            clock = applied.stamp;
+            assert!(applied.timestamp >= clock, "stamps never fall");
+            clock = applied.timestamp;
             first_results.insert(applied.attempt.0, applied);
         }
     }

@@ -1,6 +1,6 @@
 //! Fuzzes the parsers of the `Host` header and of issuer URLs.
 
-use woad_identity::realm::{HostName, Issuer};
+use woad_identity::realms::realm::{HostName, Issuer};
 
 use crate::Target;
 

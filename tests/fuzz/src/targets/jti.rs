@@ -1,6 +1,6 @@
 //! Fuzzes the IDs that appear in tokens and URLs, each of which must have only one text form.
 
-use woad_identity::token::Jti;
+use woad_identity::tokens::token::Jti;
 use woad_identity::{ClientId, GroupId, Kid, RealmId, UserId};
 
 use crate::Target;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
-use woad_identity::token::{verify, verify_id_token};
+use woad_identity::tokens::token::{verify, verify_id_token};
 
 use crate::Target;
 use crate::fixture::{REJECTED_TOKENS, VALID_TOKENS, shared_fixture};

@@ -2,7 +2,7 @@
 //! accepted token.
 
 use serde_json::Value;
-use woad_identity::token::verify;
+use woad_identity::tokens::token::verify;
 
 use crate::Target;
 use crate::fixture::{VALID_TOKENS, signer, shared_fixture};

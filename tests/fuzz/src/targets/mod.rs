@@ -1,6 +1,6 @@
 //! The fuzz targets, one per file.
 
-macro_rules! declare {
+macro_rules! declare_targets {
     ($($name:ident),*) => {
         $(pub mod $name;)*
 
@@ -9,7 +9,7 @@ macro_rules! declare {
     };
 }
 
-crate::for_each_target!(declare);
+crate::for_each_target!(declare_targets);
 
 /// Returns the target with the given name.
 #[must_use]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use woad_identity::password::PasswordHash;
+use woad_identity::authentication::password::PasswordHash;
 
 use crate::Target;
 

@@ -1,6 +1,6 @@
 //! Fuzzes path scopes (WLCG profile): no path outside a held path is ever granted, however it is spelled.
 
-use woad_identity::scope::{HeldScopes, Scope, ScopeList};
+use woad_identity::tokens::scope::{HeldScopes, Scope, ScopeList};
 
 use crate::Target;
 

@@ -1,7 +1,7 @@
 //! Fuzzes scope policies: which scopes a policy matches, and how long matching takes.
 
 use woad_identity::fuzz::{MatchingPolicy, PolicyRule, policy_matches};
-use woad_identity::scope::{HeldScopes, Scope, ScopeList, canonicalise};
+use woad_identity::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 
 use super::path_scope::percent_decode;
 use crate::Target;

@@ -26,7 +26,7 @@ struct NewerRow {
     #[prost(uint64, tag = "2")]
     count: u64,
     #[prost(message, repeated, tag = "3")]
-    known: Vec<NestedMessage>,
+    shared_messages: Vec<NestedMessage>,
     #[prost(string, repeated, tag = "4")]
     texts: Vec<String>,
     #[prost(message, optional, tag = "5")]
@@ -48,7 +48,7 @@ struct OlderRow {
     #[prost(uint64, tag = "2")]
     count: u64,
     #[prost(message, repeated, tag = "3")]
-    known: Vec<NestedMessage>,
+    shared_messages: Vec<NestedMessage>,
 }
 
 struct Rows;
@@ -67,7 +67,7 @@ fn seeds() -> Vec<Vec<u8>> {
     let newer = NewerRow {
         name: "a".into(),
         count: 7,
-        known: vec![part(1), NestedMessage::default()],
+        shared_messages: vec![part(1), NestedMessage::default()],
         texts: vec!["t".into(), String::new()],
         part: Some(part(2)),
         fixed: 9,

@@ -35,7 +35,7 @@ pub fn target(data: &[u8]) {
         true
     });
     if let Some(Ok(service_provider)) = crate::as_utf8(data).map(SamlSp::parse) {
-        assert!(!service_provider.entity_id.is_empty() && !service_provider.consumers.is_empty());
+        assert!(!service_provider.entity_id.is_empty() && !service_provider.acs_urls.is_empty());
     }
     let Ok(received) = ReceivedMessage::from_post(&BASE64_STANDARD.encode(data), "") else { return };
     if SamlSp::parse(SP_METADATA).unwrap().verify_authn_request(&received, "https://us.example/", NOW).is_ok() {

@@ -1,6 +1,6 @@
 //! Fuzzes scope lists.
 
-use woad_identity::scope::{HeldScopes, MAX_SCOPE_LEN, MAX_SCOPES, ScopeList, canonicalise, check_requested};
+use woad_identity::tokens::scope::{HeldScopes, MAX_SCOPE_LEN, MAX_SCOPES, ScopeList, canonicalise, check_requested};
 
 use crate::Target;
 

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::opaque::TokenHash;
-use woad_identity::{csrf, refresh};
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::authentication::csrf;
+use woad_identity::protocols::oauth::refresh;
 
 use crate::Target;
 use crate::fixture::shared_fixture;

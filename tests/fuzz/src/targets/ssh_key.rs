@@ -1,6 +1,6 @@
 //! Fuzzes the SSH public keys that users paste.
 
-use woad_identity::user::SshPublicKey;
+use woad_identity::users::user::SshPublicKey;
 
 use crate::Target;
 

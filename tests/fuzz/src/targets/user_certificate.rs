@@ -1,7 +1,7 @@
 //! Fuzzes user certificates in PEM format.
 
 use base64::Engine;
-use woad_identity::user::{CertificateIdentity, DistinguishedName};
+use woad_identity::users::user::{CertificateIdentity, DistinguishedName};
 
 use crate::Target;
 

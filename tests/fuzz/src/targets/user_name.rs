@@ -1,8 +1,8 @@
 //! Fuzzes user names and group names (PRECIS).
 
-use woad_identity::group::GroupName;
+use woad_identity::users::group::GroupName;
 use woad_identity::text::fold;
-use woad_identity::user::UserName;
+use woad_identity::users::user::UserName;
 
 use crate::Target;
 

@@ -35,7 +35,7 @@ pub fn target(data: &[u8]) {
     assert_eq!(parse_chunks(data.chunks(7)), result, "pieces make no difference");
     match result {
         Ok(VomsRequest::Attributes(attribute_request)) => {
-            let lists = [&attribute_request.requested.fqans, &attribute_request.requested.order, &attribute_request.targets];
+            let lists = [&attribute_request.fqans.fqans, &attribute_request.fqans.order, &attribute_request.targets];
             assert!(lists.iter().all(|list| list.len() <= woad_voms::limits::MAX_LIST_ITEMS), "{attribute_request:?}");
         }
         Ok(VomsRequest::Members(_)) => {}

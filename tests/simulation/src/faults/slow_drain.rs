@@ -26,7 +26,7 @@ pub(super) struct SlowDrain {
     sockets: Vec<SocketId>,
     links: Vec<(usize, usize)>,
     /// Ticks between two responses on a connection. Less than the keep-alive interval, so that connections stay open.
-    gap: u64,
+    gap_ticks: u64,
     start_tick: u64,
     /// The leader's last log index, and the tick at which it was first seen.
     last_entry: (u64, u64),
@@ -50,8 +50,9 @@ impl FaultInjector {
             .shape(&sockets, TrafficShaping { gap: Duration::from_millis(gap), ..TrafficShaping::default() });
         let mut state = simulation.shared.borrow_mut();
         state.trace_line(&format!("responses to n{} arrive every {gap} ms", leader + 1));
-        state.clients.read_only.insert(leader as u64 + 1);
-        self.slow_drain = Some(SlowDrain { leader, sockets, links, gap, start_tick: tick, last_entry: (0, tick) });
+        state.clients.read_only_nodes.insert(leader as u64 + 1);
+        self.slow_drain =
+            Some(SlowDrain { leader, sockets, links, gap_ticks: gap, start_tick: tick, last_entry: (0, tick) });
     }
 
     /// Cuts the leader off once the backlog is long enough and holds the response to its last entry.
@@ -62,11 +63,11 @@ impl FaultInjector {
             drain.last_entry = (index, tick);
         }
         let backlog = simulation.connections.longest_backlog(&drain.sockets) as u64;
-        let is_ready = backlog * drain.gap >= DRAIN_TICKS && tick - drain.last_entry.1 >= QUIET_TICKS;
+        let is_ready = backlog * drain.gap_ticks >= DRAIN_TICKS && tick - drain.last_entry.1 >= QUIET_TICKS;
         if !is_ready && tick - drain.start_tick < BUILD_UP_TICKS {
             return;
         }
-        let until = tick + backlog * drain.gap + simulation.rng.random_range(100..600);
+        let until = tick + backlog * drain.gap_ticks + simulation.rng.random_range(100..600);
         // Only a backlog that outlasts an election counts as this fault.
         let kind = if is_ready { "slow-drain" } else { "leader-cut" };
         simulation
@@ -83,8 +84,12 @@ impl FaultInjector {
     pub(super) fn schedule_slow_drain_end(&mut self, until: u64) {
         if let Some(SlowDrain { leader, sockets, links, .. }) = self.slow_drain.take() {
             self.scheduled.extend(
-                [ScheduledAction::Repair(links), ScheduledAction::Shaping(sockets), ScheduledAction::ReadOnly(leader)]
-                    .map(|scheduled_action| (until, scheduled_action)),
+                [
+                    ScheduledAction::RepairLinks(links),
+                    ScheduledAction::ResetShaping(sockets),
+                    ScheduledAction::AllowWrites(leader),
+                ]
+                .map(|scheduled_action| (until, scheduled_action)),
             );
         }
     }

@@ -29,7 +29,7 @@ const EXTRA_REPLICATION_TICKS: u64 = 150;
 /// Returns the last log index of a host, or 0 if its member is not open.
 pub(super) fn last_log_index(simulation: &SimulatedCluster, at: usize) -> u64 {
     let node = simulation.shared.borrow().hosts[at].node.clone();
-    node.and_then(|node| node.raft_status().last).map_or(0, |last| last.index)
+    node.and_then(|node| node.raft_status().last_log).map_or(0, |last| last.index)
 }
 
 impl FaultInjector {
@@ -63,13 +63,16 @@ impl FaultInjector {
         for other in others {
             simulation.sim.partition_oneway(format!("n{}", other + 1).as_str(), format!("n{}", leader + 1).as_str());
         }
-        self.scheduled.push((tick + REPLICATION_TIMEOUT_TICKS, ScheduledAction::Strand(stranded)));
+        self.scheduled.push((tick + REPLICATION_TIMEOUT_TICKS, ScheduledAction::StrandLeader(stranded)));
     }
 
     /// Brings the cut forward to shortly after the other nodes have received an entry without the leader's knowledge.
     pub(super) fn advance_stranded_leaders(&mut self, simulation: &SimulatedCluster, tick: u64) {
         for (at, undo) in &mut self.scheduled {
-            if let ScheduledAction::Strand(StrandedLeader { leader, follower, initial_last_index: before, .. }) = undo {
+            if let ScheduledAction::StrandLeader(StrandedLeader {
+                leader, follower, initial_last_index: before, ..
+            }) = undo
+            {
                 let others = (0..HOSTS).filter(|at| at != leader && at != follower);
                 if others.map(|other| last_log_index(simulation, other)).any(|last| last > *before) {
                     *at = (*at).min(tick + EXTRA_REPLICATION_TICKS);
@@ -97,7 +100,7 @@ impl FaultInjector {
             for (a, b) in &links {
                 simulation.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
             }
-            self.scheduled.push((tick + after, ScheduledAction::Repair(links)));
+            self.scheduled.push((tick + after, ScheduledAction::RepairLinks(links)));
         }
     }
 }

@@ -37,8 +37,8 @@ pub(super) async fn sign_in_to_dashboard(
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     let endpoint = fixture.follower()?;
     let tokens = dashboard.sign_in(&mut browser, endpoint, user, DASHBOARD_SCOPES).await?;
-    fixture.cluster.register_secret(&tokens.access);
-    Ok((ApiClient { endpoint: endpoint.clone(), token: tokens.access }, browser))
+    fixture.cluster.register_secret(&tokens.access_token);
+    Ok((ApiClient { endpoint: endpoint.clone(), token: tokens.access_token }, browser))
 }
 
 async fn create_administrator(fixture: &Fixture) -> Result<TestUser> {

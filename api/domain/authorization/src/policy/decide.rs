@@ -4,11 +4,11 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, View};
 use serde::Serialize;
 use serde_json::{Map, Value};
-use woad_identity::app_role::{CatalogueCache, RoleName};
-use woad_identity::client::Clients;
-use woad_identity::policy_set::PolicySets;
-use woad_identity::token::VerifiedToken;
-use woad_identity::{UserId, access, domain};
+use woad_identity::clients::cedar_policies::PolicySets;
+use woad_identity::clients::client::Clients;
+use woad_identity::tokens::token::VerifiedToken;
+use woad_identity::users::app_role::{CatalogueCache, RoleName};
+use woad_identity::{UserId, access, unchecked};
 
 use super::engine::{PolicyEngine, PreparedRequest};
 use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
@@ -148,10 +148,11 @@ impl DecisionClient {
                 managers: Vec::new(),
             }));
         }
-        let Some(group) = domain::group::find_by_full_name(read, realm, &name)? else { return Ok(None) };
+        let Some(group) = unchecked::group::find_by_full_name(read, realm, &name)? else { return Ok(None) };
         let mut managers = Vec::new();
-        for manager in domain::group::list_managers(read, realm, group.key.1)?.into_iter().take(MAX_LISTED_MANAGERS) {
-            managers.push(domain::client::pairwise_subject(read, &self.0, manager.key.2)?.to_string());
+        for manager in unchecked::group::list_managers(read, realm, group.key.1)?.into_iter().take(MAX_LISTED_MANAGERS)
+        {
+            managers.push(unchecked::client::pairwise_subject(read, &self.0, manager.key.2)?.to_string());
         }
         let granted_by = if managers.is_empty() { "administrators" } else { "managers" };
         Ok(Some(SuggestedGrant { role: None, group: Some(name), granted_by, managers }))
@@ -217,8 +218,8 @@ impl DecisionClient {
         let Ok(prepared) = self.prepare(view, engine, request.parts())? else {
             return Ok((Vec::new(), None));
         };
-        let after = after.map(|subject| domain::client::resolve_subject(view, &self.0, subject)).transpose()?;
-        let (users, mut found) = (domain::user::list(view, &self.key().0, after, USERS_PER_STEP)?, Vec::new());
+        let after = after.map(|subject| unchecked::client::resolve_subject(view, &self.0, subject)).transpose()?;
+        let (users, mut found) = (unchecked::user::list(view, &self.key().0, after, USERS_PER_STEP)?, Vec::new());
         for (index, user) in users.iter().enumerate() {
             found.extend(
                 PolicySubject::load_if_active(view, &self.0, user)?
@@ -228,7 +229,7 @@ impl DecisionClient {
                     .map(|subject| subject.id),
             );
             if found.len() >= limit || index + 1 == USERS_PER_STEP {
-                return Ok((found, Some(domain::client::pairwise_subject(view, &self.0, user.key.1)?)));
+                return Ok((found, Some(unchecked::client::pairwise_subject(view, &self.0, user.key.1)?)));
             }
         }
         Ok((found, None))

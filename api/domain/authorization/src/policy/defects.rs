@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
-use woad_identity::app_role::CatalogueCache;
-use woad_identity::client::Clients;
-use woad_identity::policy_set::{POLICY_EXTENSION, entity_literals, find_exact_group};
-use woad_identity::{Caller, RealmId, domain};
+use woad_identity::clients::cedar_policies::{POLICY_EXTENSION, entity_literals, find_exact_group};
+use woad_identity::clients::client::Clients;
+use woad_identity::users::app_role::CatalogueCache;
+use woad_identity::{Caller, RealmId, unchecked};
 
 use super::files::PolicySetFiles;
 use super::named_users::{UserMatch, find_user};
@@ -49,8 +49,8 @@ fn canonical_id(
     let (view, (realm, application)) = (read.unguarded(), &client.key);
     match kind {
         "Group" if find_exact_group(view, realm, id)?.is_some() => Ok(Some(id.to_owned())),
-        "Group" => domain::references::resolve_group(view, realm, id)?
-            .map_or(Ok(None), |group| domain::group::full_name(view, realm, group)),
+        "Group" => unchecked::references::resolve_group(view, realm, id)?
+            .map_or(Ok(None), |group| unchecked::group::full_name(view, realm, group)),
         "Role" => {
             let name = id.strip_prefix(&format!("{application}/")).unwrap_or(id);
             Ok(CatalogueCache::new(read, realm)
@@ -60,7 +60,9 @@ fn canonical_id(
                 .then(|| name.to_owned()))
         }
         _ => match find_user(view, client, id)? {
-            UserMatch::Found(user) => Ok(Some(domain::client::pairwise_subject(view, client, user.key.1)?.to_string())),
+            UserMatch::Found(user) => {
+                Ok(Some(unchecked::client::pairwise_subject(view, client, user.key.1)?.to_string()))
+            }
             UserMatch::Unknown | UserMatch::Ambiguous => Ok(None),
         },
     }

@@ -7,13 +7,13 @@ use cedar_policy::{
     RestrictedExpression, ValidationMode, ValidationWarning, Validator,
 };
 use serde_json::{Map, Value};
-use woad_identity::policy_set::{POLICY_EXTENSION, entity_literals};
+use woad_identity::clients::cedar_policies::{POLICY_EXTENSION, entity_literals};
 
 use super::defects::PolicyDefect;
 use super::diagnostics::format_diagnostic;
+use super::entity_lookups::EntityLookups;
 use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::index::{MAX_MENTIONED, PolicyBucket, PolicyIndex, scope_actions, scope_resource};
-use super::lookups::EntityLookups;
 use super::named_users::NamedUsers;
 use super::schema::{PolicySchema, SchemaAction};
 use super::subject::PolicySubject;

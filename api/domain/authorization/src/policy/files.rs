@@ -10,16 +10,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use woad_identity::access::Permission;
-use woad_identity::policy_set::{
+use woad_identity::clients::cedar_policies::{
     self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICY_EXTENSION, PolicyFile, PolicyFiles, PolicySet,
     PolicySets, PolicyVersion, PolicyVersions,
 };
-use woad_identity::{Caller, ClientId, RealmId, domain};
+use woad_identity::{Caller, ClientId, RealmId, unchecked};
 
-use super::cases::{self, CASES_EXTENSION};
 use super::defects::{REALM_TYPES, find_unknown_entities};
 use super::engine::{PolicyEngine, SCHEMA_EXTENSION};
 use super::evaluation::EvaluationRequest;
+use super::test_cases::{self, CASES_EXTENSION};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
 
@@ -94,7 +94,7 @@ impl PolicySetFiles {
         let Some(stored_version) = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))? else {
             return Ok(None);
         };
-        let bindings = policy_set::load_bindings(read, &stored_version)?;
+        let bindings = cedar_policies::load_bindings(read, &stored_version)?;
         let mut all = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
         for name in all.written.keys() {
             let text =
@@ -226,7 +226,7 @@ impl PolicyChange {
                 return Err(defect.clone().into());
             }
         }
-        let test_requests = cases::run(&after.files, &engine)?;
+        let test_requests = test_cases::run(&after.files, &engine)?;
         Ok(ValidatedPolicyChange { before, after, engine, test_requests })
     }
 }
@@ -268,7 +268,7 @@ pub fn save(
         return Ok(old);
     }
     validated.validate_entities(tx, realm, client.as_str())?;
-    policy_set::guard_against_group_changes(tx, realm)?;
+    cedar_policies::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
     let (version, mut files) = (old + 1, after.written.clone());
     // None of these can fail with `DuplicateKeyError`: the tables have no unique index.
@@ -280,11 +280,11 @@ pub fn save(
         files.insert(name.clone(), version);
     }
     let (policies, tests) = (validated.engine.policy_count() as u64, validated.test_requests.len() as u64);
-    let stored_version = PolicyVersion { files, at_ms: tx.now().0, policies, tests, bindings };
+    let stored_version = PolicyVersion { files, saved_at_ms: tx.now().0, policies, tests, bindings };
     let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), stored_version)?;
     let _ = tx.put::<PolicySets>((realm.clone(), client.clone()), PolicySet { version })?;
     tx.delete::<PolicyVersions>(&(realm.clone(), client.clone(), version.saturating_sub(KEPT_VERSIONS)))?;
-    domain::record_event(
+    unchecked::record_event(
         tx,
         &write_access,
         "policy_set.save",
@@ -330,7 +330,7 @@ pub fn list_versions(
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
     let views = all.into_iter().rev().map(|stored_version| {
-        let PolicyVersion { files, at_ms, policies, tests, .. } = stored_version.row;
+        let PolicyVersion { files, saved_at_ms: at_ms, policies, tests, .. } = stored_version.row;
         PolicyVersionView {
             version: stored_version.key.2,
             saved_ms: at_ms,

@@ -4,19 +4,19 @@
 //! node compiles the active version into an [`PolicyEngine`]. Users, groups and roles come from the replicated state;
 //! resources come with the request.
 
-mod cases;
 mod decide;
 mod defects;
-mod denials;
+mod denying_groups;
 mod diagnostics;
 mod engine;
+mod entity_lookups;
 mod evaluation;
 mod files;
 mod index;
-mod lookups;
 mod named_users;
 mod schema;
 mod subject;
+mod test_cases;
 mod value;
 
 #[cfg(test)]
@@ -27,7 +27,7 @@ mod tests;
 pub use decide::{AccessDenial, DecisionClient, SuggestedGrant};
 pub(crate) use defects::list_ineffective_policies;
 pub use defects::list_stored_defects;
-pub use denials::MembershipPolicies;
+pub use denying_groups::MembershipPolicies;
 pub use engine::PolicyEngine;
 pub use evaluation::{DenialReason, EvaluationRequest, PolicyResource};
 pub use files::{

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
-use woad_identity::client::Clients;
-use woad_identity::user::Users;
-use woad_identity::{UserId, domain};
+use woad_identity::clients::client::Clients;
+use woad_identity::users::user::Users;
+use woad_identity::{UserId, unchecked};
 
 use super::engine::{MAX_PARENTS, PARENTS, PolicyEngine};
 use super::evaluation::PolicyResource;
@@ -25,9 +25,9 @@ pub(super) enum UserMatch {
 pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
     let realm = &client.key.0;
     let by_name =
-        if client.row.pairwise_sector.is_empty() { domain::user::find_by_name(read, realm, id)? } else { None };
+        if client.row.pairwise_sector.is_empty() { unchecked::user::find_by_name(read, realm, id)? } else { None };
     let by_subject = match UserId::parse(id) {
-        Ok(subject) => domain::user::get(read, realm, domain::client::resolve_subject(read, client, subject)?)?,
+        Ok(subject) => unchecked::user::get(read, realm, unchecked::client::resolve_subject(read, client, subject)?)?,
         Err(_) => return Ok(by_name.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found)),
     };
     Ok(match (by_subject, by_name) {
@@ -48,7 +48,7 @@ fn resolve_entity_id(
     Ok(if engine.user_literals.contains(id) {
         id.to_owned()
     } else {
-        domain::client::pairwise_subject(read, client, user.key.1)?.to_string()
+        unchecked::client::pairwise_subject(read, client, user.key.1)?.to_string()
     })
 }
 

@@ -2,10 +2,10 @@
 
 use raft_store_core::Read as _;
 use serde_json::{Value, json};
-use woad_identity::group::{self, GroupPatch, NewGroup};
-use woad_identity::policy_set::{PolicyFile, PolicyFiles, PolicyVersions};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{Provenance, Users};
+use woad_identity::clients::cedar_policies::{PolicyFile, PolicyFiles, PolicyVersions};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::group::{self, GroupPatch, NewGroup};
+use woad_identity::users::user::{Provenance, Users};
 use woad_identity::{Caller, ClientId, GroupId};
 
 use super::tests::{PERMIT_ALL, build_change, build_request};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::Deserialize;
-use woad_identity::app_role::CatalogueCache;
-use woad_identity::client::Clients;
-use woad_identity::domain;
-use woad_identity::user::{Provenance, Users};
+use woad_identity::clients::client::Clients;
+use woad_identity::unchecked;
+use woad_identity::users::app_role::CatalogueCache;
+use woad_identity::users::user::{Provenance, Users};
 
 /// A stored user, or a fictional user in a test case.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -30,7 +30,7 @@ impl PolicySubject {
         client: &StoredRecord<Clients>,
         user: &StoredRecord<Users>,
     ) -> Result<Option<Self>, AbortError> {
-        domain::user::can_act(read, user)?.then(|| Self::load(read, client, user)).transpose()
+        unchecked::user::can_act(read, user)?.then(|| Self::load(read, client, user)).transpose()
     }
 
     /// Loads a user's attributes, groups and roles, regardless of their status.
@@ -55,9 +55,9 @@ impl PolicySubject {
         let held = CatalogueCache::new(read, realm)
             .effective_roles(*id, &|application| application == client.key.1.as_str())?;
         Ok(Self {
-            id: domain::client::pairwise_subject(read, client, *id)?.to_string(),
+            id: unchecked::client::pairwise_subject(read, client, *id)?.to_string(),
             attributes,
-            groups: domain::group::effective_groups(read, realm, *id)?
+            groups: unchecked::group::effective_groups(read, realm, *id)?
                 .into_iter()
                 .map(|group| group.full_name)
                 .collect(),

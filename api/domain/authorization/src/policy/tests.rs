@@ -2,9 +2,10 @@
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use woad_identity::role::RoleHolder::User;
-use woad_identity::user::{self, Attribute, Provenance};
-use woad_identity::{Caller, ClientId, UserId, domain, realm};
+use woad_identity::realms::realm;
+use woad_identity::users::admin_role::RoleHolder::User;
+use woad_identity::users::user::{self, Attribute, Provenance};
+use woad_identity::{Caller, ClientId, UserId, unchecked};
 
 use super::*;
 use crate::report::PolicySimulation;
@@ -51,7 +52,7 @@ impl Fixture {
     ) -> T {
         let evaluated = self.memory.with_view(|view| {
             let client = DecisionClient::new_for_test(
-                domain::client::get(view, &vo(), &ClientId::parse("wiki").unwrap())?.unwrap(),
+                unchecked::client::get(view, &vo(), &ClientId::parse("wiki").unwrap())?.unwrap(),
             );
             evaluate(view, &client, &client.load_policy_files(view)?.unwrap().1.compile().unwrap())
         });
@@ -114,7 +115,7 @@ fn request_that_no_policy_covers_is_denied() {
 fn denial_suggests_grants_and_roles_of_other_applications_are_ignored() {
     let fixture = Fixture::new();
     let group = fixture.create_group(1, "cms", None);
-    fixture.run_operation(|tx| woad_identity::group::add_manager(tx, &vo(), group, BEN, &root()));
+    fixture.run_operation(|tx| woad_identity::users::group::add_manager(tx, &vo(), group, BEN, &root()));
     fixture.define_role("wiki/editor", &[]);
     fixture.define_role("batch/editor", &[]);
     fixture.grant_role("batch/editor", User(MIRA));
@@ -231,7 +232,7 @@ fn a_group_restricts_its_members_if_leaving_it_could_turn_a_denial_into_a_permit
     fixture.join(MIRA, guests);
     fixture.define_role("wiki/muted", &[]);
     fixture.define_role("visitor", &["wiki/muted"]);
-    fixture.grant_role("visitor", woad_identity::role::RoleHolder::Group(guests));
+    fixture.grant_role("visitor", woad_identity::users::admin_role::RoleHolder::Group(guests));
     for (effect, scope, condition, is_free) in [
         ("permit", "in GUESTS", "", true),
         ("forbid", "in GUESTS", "", false),

@@ -2,11 +2,12 @@
 //! or about an access.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
-use woad_identity::app_role::CatalogueCache;
-use woad_identity::realm::Realms;
-use woad_identity::scope::ScopeList;
-use woad_identity::user::Users;
-use woad_identity::{GroupId, RealmId, domain, token};
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token;
+use woad_identity::users::app_role::CatalogueCache;
+use woad_identity::users::user::Users;
+use woad_identity::{GroupId, RealmId, unchecked};
 
 use super::access_filter::{AccessEntry, AccessFilter, COLUMNS};
 use super::parameters::ReportParameters;
@@ -22,9 +23,9 @@ fn build_rows(
 ) -> Result<Vec<ReportRow>, AbortError> {
     let (id, mut all) = (user.key.1, Vec::new());
     let name =
-        |group: Option<GroupId>| group.map_or(Ok(None), |group| domain::group::full_name(view, &realm.key, group));
+        |group: Option<GroupId>| group.map_or(Ok(None), |group| unchecked::group::full_name(view, &realm.key, group));
     if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
-        let groups = domain::group::effective_groups(view, &realm.key, id)?
+        let groups = unchecked::group::effective_groups(view, &realm.key, id)?
             .into_iter()
             .filter(|group| filter.matches_group(group.id));
         all.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
@@ -43,7 +44,7 @@ fn build_rows(
     }
     let scopes: ScopeList = match filter {
         AccessFilter::User(_) => {
-            for held in domain::role::list_for_user(view, &realm.key, &user)? {
+            for held in unchecked::role::list_for_user(view, &realm.key, &user)? {
                 let role = name(held.role.group())?
                     .map_or_else(|| held.role.name().to_owned(), |group| format!("manager:{group}"));
                 all.push(AccessEntry {
@@ -56,7 +57,7 @@ fn build_rows(
         AccessFilter::Scope(scope) => [scope.clone()].into_iter().collect(),
         _ => ScopeList::default(),
     };
-    let (user_name, active) = (user.row.user_name.clone(), domain::user::can_act(view, &user)?);
+    let (user_name, active) = (user.row.user_name.clone(), unchecked::user::can_act(view, &user)?);
     if !scopes.is_empty() {
         for (scope, by) in token::list_permitted_scopes(view, realm, user, &scopes)? {
             all.push(AccessEntry {
@@ -88,15 +89,15 @@ pub(super) fn start(
         move |view: &View<'_>, realm: &StoredRecord<Realms>, user| build_rows(view, realm, user, &step_filter);
     let step = match filter {
         AccessFilter::User(id) => scan_listed_users(
-            move |view, realm, _, _| Ok(domain::user::get(view, realm, id)?.into_iter().collect()),
+            move |view, realm, _, _| Ok(unchecked::user::get(view, realm, id)?.into_iter().collect()),
             to_rows,
         ),
         AccessFilter::Group(group) => scan_listed_users(
             move |view, realm, after, limit| {
-                let members = domain::group::list_members(view, realm, group, after, limit)?;
+                let members = unchecked::group::list_members(view, realm, group, after, limit)?;
                 members
                     .iter()
-                    .filter_map(|membership| domain::user::get(view, realm, membership.key.1).transpose())
+                    .filter_map(|membership| unchecked::user::get(view, realm, membership.key.1).transpose())
                     .collect()
             },
             to_rows,

@@ -2,8 +2,8 @@
 
 use raft_store_core::Read;
 use serde_json::Value;
-use woad_identity::app_role::RoleName;
-use woad_identity::scope::Scope;
+use woad_identity::tokens::scope::Scope;
+use woad_identity::users::app_role::RoleName;
 use woad_identity::{GroupId, RealmId, UserId};
 
 use super::parameters::ReportParameters;

@@ -4,12 +4,13 @@
 use raft_store_core::{AbortError, View};
 use serde_json::Value;
 use woad_identity::access::Permission;
-use woad_identity::policy::{PolicyFields, PolicyId, ScopePolicyDraft};
-use woad_identity::scope::Scope;
-use woad_identity::step::OperationError;
-use woad_identity::token::ScopePolicySimulation;
-use woad_identity::user::Users;
-use woad_identity::{Caller, RealmId, domain, realm};
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::Scope;
+use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, ScopePolicyDraft};
+use woad_identity::tokens::token::ScopePolicySimulation;
+use woad_identity::transaction_step::OperationError;
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, RealmId, unchecked};
 
 use super::table::{ReportColumns, ReportRow, RunningReport, scan_users, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
@@ -43,7 +44,7 @@ pub fn simulate_scope_policy(
         draft,
     )?;
     let step = scan_users(move |view, realm, user| {
-        if !domain::user::can_act(view, &user)? {
+        if !unchecked::user::can_act(view, &user)? {
             return Ok(Vec::new());
         }
         let changes = simulation.simulate(view, realm, user.clone())?;
@@ -92,7 +93,7 @@ impl PolicySimulation {
     pub fn start(self, realm: &RealmId, client: &str, after: Option<&str>, caller: &Caller) -> RunningReport {
         let id = woad_identity::ClientId::parse(client.trim()).ok();
         let step = scan_users(move |view, realm, user| {
-            let client = id.as_ref().map(|id| domain::client::get(view, &realm.key, id)).transpose()?;
+            let client = id.as_ref().map(|id| unchecked::client::get(view, &realm.key, id)).transpose()?;
             let Some(client) = client.flatten() else { return Ok(Vec::new()) };
             let Some(subject) = PolicySubject::load_if_active(view, &client, &user)? else { return Ok(Vec::new()) };
             let (mut gains, mut loses) = (Vec::new(), Vec::new());

@@ -4,18 +4,19 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{Read as _, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::app_role::{CatalogueCache, RoleAssignments};
-use woad_identity::review::ReviewItems;
-use woad_identity::role::RoleHolder;
-use woad_identity::subscription::{ProvisionedUsers, Subscriptions};
-use woad_identity::{Caller, RealmId, SourceId, UserId, domain, identity_source, organisation};
+use woad_identity::events::subscription::{ProvisionedUsers, Subscriptions};
+use woad_identity::users::access_review::ReviewItems;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments};
+use woad_identity::users::{identity_source, organisation};
+use woad_identity::{Caller, RealmId, SourceId, UserId, unchecked};
 
 use super::parameters::ReportParameters;
 use super::table::{ReportColumns, ReportStep, scan_listed_users, scan_records, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::time::format_timestamp;
 use crate::{find, review, role};
-use woad_identity::subscription::ledger_key;
+use woad_identity::events::subscription::provisioning_key;
 
 /// Starts the report of role assignments, including those that start later.
 pub(super) fn start_assignments(
@@ -73,7 +74,7 @@ pub(super) fn start_review(
         Ok(vec![
             holder_cells
                 .into_iter()
-                .chain([item.row.decision.into(), by.flatten().into(), format_timestamp(item.row.at_ms)])
+                .chain([item.row.decision.into(), by.flatten().into(), format_timestamp(item.row.decided_at_ms)])
                 .collect(),
         ])
     });
@@ -95,18 +96,19 @@ pub(super) fn start_rejected_users(
     let subscription = view
         .get::<Subscriptions>(&(realm.clone(), id.to_owned()))?
         .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?;
-    let step = scan_records::<ProvisionedUsers>((realm.clone(), ledger_key(&subscription)), |view, realm, sent| {
-        if sent.row.rejection.is_empty() {
-            return Ok(Vec::new());
-        }
-        let name = find::holder_name(view, &realm.key, RoleHolder::User(sent.key.2))?;
-        Ok(vec![vec![sent.key.2.to_string().into(), name.into(), sent.row.rejection.into()]])
-    });
+    let step =
+        scan_records::<ProvisionedUsers>((realm.clone(), provisioning_key(&subscription)), |view, realm, sent| {
+            if sent.row.rejection.is_empty() {
+                return Ok(Vec::new());
+            }
+            let name = find::holder_name(view, &realm.key, RoleHolder::User(sent.key.2))?;
+            Ok(vec![vec![sent.key.2.to_string().into(), name.into(), sent.row.rejection.into()]])
+        });
     Ok((&["user_id", "user_name", "answer"], step))
 }
 
 /// Starts the report of the users who can sign in only through an organisation's identity source.
-pub(super) fn start_stranded(
+pub(super) fn start_source_only_users(
     view: &View<'_>,
     realm: &RealmId,
     parameters: &ReportParameters,
@@ -118,11 +120,11 @@ pub(super) fn start_stranded(
     .ok();
     let step = scan_listed_users(
         move |view, realm, after, limit| {
-            source.as_ref().map_or(Ok(Vec::new()), |id| domain::user::list_by_source(view, realm, id, after, limit))
+            source.as_ref().map_or(Ok(Vec::new()), |id| unchecked::user::list_by_source(view, realm, id, after, limit))
         },
         |view, realm, user| {
             let id = user.key.1;
-            let has_password = domain::user::has_password(view, &realm.key, id)?
+            let has_password = unchecked::user::has_password(view, &realm.key, id)?
                 && identity_source::password_source(view, &user)?.is_none();
             let has_passkey = !access::authorize_read(view, &realm.key, &Caller::system(), Permission::ReadRealm)?
                 .factors(id)?

@@ -9,9 +9,9 @@ mod dry_run;
 mod lists;
 mod parameters;
 mod past_access;
+mod security_findings;
 mod table;
 mod usage;
-mod weaknesses;
 
 #[cfg(test)]
 mod tests;
@@ -22,8 +22,8 @@ use woad_identity::{Caller, RealmId};
 
 pub use dry_run::{PolicySimulation, simulate_scope_policy};
 pub use parameters::ReportParameters;
+pub use security_findings::WEAKNESSES;
 pub use table::{ReportTable, RunningReport};
-pub use weaknesses::WEAKNESSES;
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
@@ -71,8 +71,8 @@ pub fn start(
         "unused-clients" => usage::start_unused_clients(view, realm, parameters)?,
         "review" => lists::start_review(view, realm, parameters, caller)?,
         "refused-people" => lists::start_rejected_users(view, realm, parameters)?,
-        "stranded" => lists::start_stranded(view, realm, parameters)?,
-        _ => weaknesses::start(realm),
+        "stranded" => lists::start_source_only_users(view, realm, parameters)?,
+        _ => security_findings::start(realm),
     };
     Ok(RunningReport::new((realm, caller, permission), columns, step, parameters.get("after")))
 }

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use memchr::memmem;
 use raft_store_core::{AbortError, AuditChain, View};
 use serde_json::Value;
-use woad_identity::app_role::RoleName;
-use woad_identity::audit::{self, AuditEventBody};
-use woad_identity::group::{MAX_DEPTH, MembershipPeriod};
-use woad_identity::role::RoleHolder;
+use woad_identity::events::audit::{self, AuditEventBody};
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::RoleName;
+use woad_identity::users::group::{MAX_DEPTH, MembershipPeriod};
 use woad_identity::{GroupId, RealmId, UserId};
 
 use super::access_filter::{AccessEntry, AccessFilter};
@@ -204,7 +204,7 @@ impl ReplayedState {
             (*replayed, table.missing) = (pruned, Some(PRUNED));
         }
         let mut events = view.audit_events(realm.as_str(), *replayed + 1, EVENTS_PER_STEP)?;
-        events.retain(|event| event.stamp.0 <= until);
+        events.retain(|event| event.timestamp.0 <= until);
         audit::fill_redacted_bodies(view, &AuditChain::Realm(realm.to_string()), &mut events)?;
         for event in &events {
             *replayed = event.number;
@@ -213,7 +213,7 @@ impl ReplayedState {
                 continue;
             }
             match serde_json::from_slice(&event.body) {
-                Ok(body) => drop(self.apply_event(&body, event.stamp.0)),
+                Ok(body) => drop(self.apply_event(&body, event.timestamp.0)),
                 Err(_) => table.missing = table.missing.or(Some(ERASED)),
             }
         }

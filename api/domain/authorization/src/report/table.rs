@@ -7,9 +7,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use woad_identity::access::{self, Permission};
-use woad_identity::realm::{self, Realms};
-use woad_identity::user::Users;
-use woad_identity::{Caller, RealmId, UserId, domain};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, RealmId, UserId, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 
@@ -98,7 +98,7 @@ pub(super) fn scan_users(
     + Send
     + 'static,
 ) -> ReportStep {
-    scan_listed_users(domain::user::list, to_rows)
+    scan_listed_users(unchecked::user::list, to_rows)
 }
 
 /// Returns a step that iterates over the users that `list` returns after an ID.

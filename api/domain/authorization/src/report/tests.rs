@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use proptest::prelude::*;
-use woad_identity::group::{self, MembershipPeriod};
-use woad_identity::policy::{self, PolicyFields, PolicyRule};
-use woad_identity::role::RoleHolder::{Group, User};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{self, Attribute, Provenance};
-use woad_identity::{realm, stats};
+use woad_identity::events::stats;
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope_policy::{self, PolicyFields, PolicyRule};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::admin_role::RoleHolder::{Group, User};
+use woad_identity::users::group::{self, MembershipPeriod};
+use woad_identity::users::user::{self, Attribute, Provenance};
 
 use super::*;
 use crate::role;
@@ -89,12 +90,12 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
         )
     };
     assert_eq!(cells(&tried(&deny), &["gains", "loses"]), [r#"[] ["compute.create"]"#; 65]);
-    fixture.run_operation(|tx| policy::create(tx, &vo(), &deny, &root()));
+    fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &deny, &root()));
     assert_eq!(
         cells(&tried(&permit), &["user_name", "gains"]),
         [r#"p3 ["compute.create"]"#, r#"p59 ["compute.create"]"#]
     );
-    fixture.run_operation(|tx| policy::create(tx, &vo(), &permit, &root()));
+    fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &permit, &root()));
     assert_eq!(cells(&fixture.report("access", &[("scope", "compute.create")]), &["user_name"]), ["p3", "p59"]);
 }
 
@@ -126,11 +127,11 @@ fn the_weak_report_lists_open_parents_exempt_clients_and_local_passwords_across_
     fixture.assign_to_oidc_source(members[0], &[]);
     fixture.assign_to_oidc_source(MIRA, &[]);
     let wiki = "wiki".parse().unwrap();
-    fixture.run_operation(|tx| woad_identity::client::registration::add_owner(tx, &vo(), &wiki, BEN, &root()));
+    fixture.run_operation(|tx| woad_identity::clients::client::registration::add_owner(tx, &vo(), &wiki, BEN, &root()));
     for path in ["storage.read:/secret", "storage.modify:/"] {
-        let (matching, scopes) = (policy::MatchingPolicy::Path, Some(vec![path.to_owned()]));
+        let (matching, scopes) = (scope_policy::MatchingPolicy::Path, Some(vec![path.to_owned()]));
         let denial = PolicyFields { rule: PolicyRule::Deny, matching, scopes, ..PolicyFields::permit_all() };
-        fixture.run_operation(|tx| policy::create(tx, &vo(), &denial, &root()));
+        fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &denial, &root()));
     }
     let (mut rows, mut after) = (Vec::new(), None::<String>);
     loop {
@@ -155,7 +156,10 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
             "client_name": id, "grant_types": ["authorization_code"], "redirect_uris": [uri], "pairwise_sector": "shop.example",
         });
         let (id, fields) = (id.parse().unwrap(), serde_json::from_value(fields).unwrap());
-        fixture.insert_client("vo", &woad_identity::client::NewClient { id, fields, dynamically_registered: true });
+        fixture.insert_client(
+            "vo",
+            &woad_identity::clients::client::NewClient { id, fields, dynamically_registered: true },
+        );
     }
     let mut rows = cells(&fixture.report("weak", &[]), &["client_id", "code"]);
     rows.retain(|row| row.ends_with("sector"));

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{DAY_MS, Read as _, View};
-use woad_identity::client::{self, Clients};
-use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::stats::{self, ClientStats, DailyStats};
-use woad_identity::{ClientId, domain};
+use woad_identity::clients::client::{self, Clients};
+use woad_identity::events::stats::{self, ClientStats, DailyStats};
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::{ClientId, unchecked};
 
 use super::parameters::ReportParameters;
 use super::table::{ReportColumns, ReportStep, scan_records, scan_users, user_cells};
@@ -107,11 +107,11 @@ pub(super) fn start_unused_accounts(
     let since = unused_since(view, parameters)?;
     let step = scan_users(move |view, realm, user| {
         let uses = [
-            domain::user::last_login(view, &realm.key, user.key.1)?,
+            unchecked::user::last_login(view, &realm.key, user.key.1)?,
             last_use::get(view, &realm.key, TimestampKey::Used(user.key.1))?,
         ];
         let used = uses.into_iter().flatten().max().map_or(0, |at| at.0);
-        let is_unused = used.max(user.row.created_ms) < since && domain::user::is_active(&user.row, view.now());
+        let is_unused = used.max(user.row.created_ms) < since && unchecked::user::is_active(&user.row, view.now());
         Ok(is_unused
             .then(|| [user_cells(&user), vec![format_timestamp(user.row.created_ms), format_timestamp(used)]].concat())
             .into_iter()

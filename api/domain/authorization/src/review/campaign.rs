@@ -5,8 +5,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::review::{AccessReview, AccessReviews};
-use woad_identity::{Caller, GroupId, RealmId, domain, text};
+use woad_identity::users::access_review::{AccessReview, AccessReviews};
+use woad_identity::{Caller, GroupId, RealmId, text, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
@@ -81,13 +81,13 @@ pub fn create(
         revokes_unanswered: withdraws_unanswered,
         created_ms: now,
         ends_ms,
-        kept_until_ms: ends_ms + RETENTION_MS,
+        retained_until_ms: ends_ms + RETENTION_MS,
         ..AccessReview::default()
     };
     // A concurrent transaction that takes the same ID conflicts with this one, which is then evaluated again.
     let _ = tx.insert::<AccessReviews>((realm.clone(), review_id), row)?;
     let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": withdraws_unanswered });
-    domain::record_event(tx, &write_access, "review.create", &review_id.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "review.create", &review_id.to_string(), changes)?;
     Ok(review_id)
 }
 
@@ -156,21 +156,21 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
         }
         let state = match row.opened_ms {
             _ if row.cancelled => "cancelled",
-            _ if row.held != 0 => "held",
+            _ if row.held_item_count != 0 => "held",
             _ if row.ends_ms <= view.now().0 && row.revokes_unanswered && row.closed_ms == 0 => "closing",
             _ if row.ends_ms <= view.now().0 => "closed",
             0 => "collecting",
             _ => "open",
         };
         let group = reviewed_group(&row)
-            .map(|id| domain::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
+            .map(|id| unchecked::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
         all.push(AccessReviewView {
             id: key.1,
             answers: state == "open"
                 && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
             can_control: can_control && state != "closed" && state != "cancelled",
-            held: row.held,
-            held_users: if row.held == 0 { 0 } else { row.held_users },
+            held: row.held_item_count,
+            held_users: if row.held_item_count == 0 { 0 } else { row.held_user_count },
             restored: row.restored,
             group: group.transpose()?,
             name: row.name,

@@ -3,11 +3,11 @@
 use raft_store_core::{Read as _, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::group::{self, MembershipError};
-use woad_identity::review::{AccessReview, ReviewItem, ReviewItems};
-use woad_identity::role::RoleHolder;
-use woad_identity::step::OperationError;
-use woad_identity::{Caller, RealmId, domain};
+use woad_identity::transaction_step::OperationError;
+use woad_identity::users::access_review::{AccessReview, ReviewItem, ReviewItems};
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::group::{self, MembershipError};
+use woad_identity::{Caller, RealmId, unchecked};
 
 use super::campaign::{load_for_reader, reviewed_group};
 use crate::error::{AuthorizationError, AuthorizationResult};
@@ -48,15 +48,15 @@ pub(super) fn record_decision(
     let (realm, review_id, holder, role) = &item.key;
     let holder_key = if matches!(holder, RoleHolder::User(_)) { "user" } else { "group_id" };
     let changes = json!({ holder_key: holder.to_string(), "role": role, "answer": decision });
-    domain::record_event(
+    unchecked::record_event(
         tx,
-        &domain::unchecked_access(realm, caller),
+        &unchecked::unchecked_access(realm, caller),
         "review.answer",
         &review_id.to_string(),
         changes,
     )?;
     let reviewer = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
-    let row = ReviewItem { decision: decision.to_owned(), decided_by: reviewer, at_ms: tx.now().0, ..item.row };
+    let row = ReviewItem { decision: decision.to_owned(), decided_by: reviewer, decided_at_ms: tx.now().0, ..item.row };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ReviewItems>(item.key, row)?;
     Ok(())

@@ -2,11 +2,12 @@
 
 use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleName};
-use woad_identity::review::{AccessReview, AccessReviews, ReviewItem, ReviewItems};
-use woad_identity::role::RoleHolder;
-use woad_identity::step::OperationError;
-use woad_identity::{Caller, RealmId, domain, realm};
+use woad_identity::realms::realm;
+use woad_identity::transaction_step::OperationError;
+use woad_identity::users::access_review::{AccessReview, AccessReviews, ReviewItem, ReviewItems};
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
+use woad_identity::{Caller, RealmId, unchecked};
 
 use super::campaign::{RETENTION_MS, reviewed_group};
 use super::decision::{WITHDRAWN, record_decision, revoke_access};
@@ -54,7 +55,7 @@ pub fn find_due(view: &View<'_>) -> Result<DueReviews, AbortError> {
     let mut found = DueReviews::default();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for StoredRecord { key, row, .. } in view.scan::<AccessReviews>(&realm.key, None, usize::MAX)? {
-            if row.held != 0 {
+            if row.held_item_count != 0 {
                 found.held += 1;
             } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0))
             {
@@ -74,7 +75,7 @@ fn read_accesses(
     let realm = &review.key.0;
     if let Some(group) = reviewed_group(&review.row) {
         let after = if let Some((RoleHolder::User(user), _)) = after { Some(*user) } else { None };
-        let members = domain::group::list_members(view, realm, group, after, RECORDS_PER_STEP)?;
+        let members = unchecked::group::list_members(view, realm, group, after, RECORDS_PER_STEP)?;
         let found: Vec<ItemCursor> =
             members.iter().map(|membership| (RoleHolder::User(membership.key.1), String::new())).collect();
         let next = found.last().filter(|_| found.len() == RECORDS_PER_STEP).cloned();
@@ -102,7 +103,7 @@ fn collect_items(
     let (found, next) = read_accesses(EvaluatedTx::new(tx).before(), &review, after)?;
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     for (holder, role) in found {
-        let item = ReviewItem { kept_until_ms: review.row.kept_until_ms, ..ReviewItem::default() };
+        let item = ReviewItem { retained_until_ms: review.row.retained_until_ms, ..ReviewItem::default() };
         let _ = tx.put::<ReviewItems>((review.key.0.clone(), review.key.1, holder, role), item)?;
     }
     if next.is_none() {
@@ -127,10 +128,10 @@ fn item_cursor(item: &StoredRecord<ReviewItems>) -> ItemCursor {
 
 /// Keeps these items at least until the given time.
 fn retain_items(tx: &mut Tx<'_>, page: &[StoredRecord<ReviewItems>], kept_until_ms: u64) -> Result<(), AbortError> {
-    for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
+    for item in page.iter().filter(|item| item.row.retained_until_ms < kept_until_ms) {
         if let Some(StoredRecord { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-            let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
+            let _ = tx.put::<ReviewItems>(key, ReviewItem { retained_until_ms: kept_until_ms, ..row })?;
         }
     }
     Ok(())
@@ -139,7 +140,7 @@ fn retain_items(tx: &mut Tx<'_>, page: &[StoredRecord<ReviewItems>], kept_until_
 /// Returns whether a review was cancelled after the end from which its retention time was computed, because it was
 /// extended or held.
 const fn expires_early(review: &AccessReview) -> bool {
-    review.cancelled && review.kept_until_ms < review.closed_ms + RETENTION_MS
+    review.cancelled && review.retained_until_ms < review.closed_ms + RETENTION_MS
 }
 
 /// Renews the retention time of the next items of a cancelled review and, after the last item, that of the review
@@ -155,7 +156,7 @@ fn renew_retention(
         return Ok(Some(ReviewPhase::Retain(item_cursor(last))));
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<AccessReviews>(review.key, AccessReview { kept_until_ms, ..review.row })?;
+    let _ = tx.put::<AccessReviews>(review.key, AccessReview { retained_until_ms: kept_until_ms, ..review.row })?;
     Ok(None)
 }
 
@@ -198,11 +199,22 @@ fn count_members(
     }
     let changes =
         json!({ "unanswered": held, "users": held_users, "items": unanswered.items.total, "restored": row.restored });
-    domain::record_event(tx, &domain::unchecked_access(&key.0, caller), "review.hold", &key.1.to_string(), changes)?;
+    unchecked::record_event(
+        tx,
+        &unchecked::unchecked_access(&key.0, caller),
+        "review.hold",
+        &key.1.to_string(),
+        changes,
+    )?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(
         key,
-        AccessReview { held, held_users, kept_until_ms: row.ends_ms + RETENTION_MS, ..row },
+        AccessReview {
+            held_item_count: held,
+            held_user_count: held_users,
+            retained_until_ms: row.ends_ms + RETENTION_MS,
+            ..row
+        },
     )?;
     Ok(None)
 }
@@ -238,10 +250,11 @@ fn close(
     let ((realm, review_id), closed_ms) = (review.key.clone(), tx.now().0);
     let kept_until_ms = review.row.ends_ms + RETENTION_MS;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<AccessReviews>(review.key, AccessReview { closed_ms, kept_until_ms, ..review.row })?;
-    domain::record_event(
+    let _ = tx
+        .put::<AccessReviews>(review.key, AccessReview { closed_ms, retained_until_ms: kept_until_ms, ..review.row })?;
+    unchecked::record_event(
         tx,
-        &domain::unchecked_access(&realm, caller),
+        &unchecked::unchecked_access(&realm, caller),
         "review.close",
         &review_id.to_string(),
         Value::Null,
@@ -257,7 +270,8 @@ pub fn run_step(
     before: Option<&ReviewProgress>,
     caller: &Caller,
 ) -> Result<TxDecision<Option<ReviewProgress>>, AbortError> {
-    let has_work = |review: &AccessReview| expires_early(review) || (review.closed_ms == 0 && review.held == 0);
+    let has_work =
+        |review: &AccessReview| expires_early(review) || (review.closed_ms == 0 && review.held_item_count == 0);
     let Some(review) = tx.get::<AccessReviews>(key)?.filter(|review| has_work(&review.row)) else {
         return Ok(TxDecision::NoWrite(None));
     };

@@ -7,8 +7,8 @@
 //! the list with its answers.
 
 mod campaign;
-mod control;
 mod decision;
+mod extend_cancel_approve;
 mod job;
 mod unanswered;
 
@@ -17,6 +17,6 @@ mod tests;
 
 pub(crate) use campaign::load_for_reader;
 pub use campaign::{AccessReviewView, CreateAccessReviewRequest, create, list};
-pub use control::{approve, cancel, extend};
 pub use decision::submit_decision;
+pub use extend_cancel_approve::{approve, cancel, extend};
 pub use job::{DueReviews, ReviewProgress, find_due, run_step};

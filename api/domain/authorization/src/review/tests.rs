@@ -6,9 +6,10 @@ use RoleHolder::User;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Batch, ClusterLevel, DAY_MS, Kv as _, Timestamp, Tx, View};
-use woad_identity::review::{AccessReviews, ReviewItems};
-use woad_identity::role::RoleHolder;
-use woad_identity::{Caller, UserId, domain, group};
+use woad_identity::users::access_review::{AccessReviews, ReviewItems};
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::group;
+use woad_identity::{Caller, UserId, unchecked};
 
 use super::*;
 use crate::testing::{ADA, BEN, DENIED, Fixture, MIRA, assert_rejected, cells, gid, hour, root, vo};
@@ -61,7 +62,7 @@ impl Fixture {
     }
 
     fn member_count(&self) -> usize {
-        self.memory.with_view(|view| domain::group::list_members(view, &vo(), gid(1), None, 100)).unwrap().len()
+        self.memory.with_view(|view| unchecked::group::list_members(view, &vo(), gid(1), None, 100)).unwrap().len()
     }
 
     fn submit_decision(&self, (user, role): (UserId, &str), keep: bool, caller: &Caller) -> Result<(), String> {
@@ -129,7 +130,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_eq!((fixture.review_state(), fixture.member_count()), (("closed", 0), 1));
     assert_rejected(extend_to(hour(3)), "review-closed");
     let items = fixture.memory.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 99)).unwrap();
-    assert!(items.len() == 11 && items.iter().all(|item| item.row.kept_until_ms == hour(2 + 400 * 24)));
+    assert!(items.len() == 11 && items.iter().all(|item| item.row.retained_until_ms == hour(2 + 400 * 24)));
 }
 
 #[test]
@@ -252,7 +253,7 @@ fn no_new_field_is_written_before_the_upgrade_is_finalised() {
     let mut tx = Tx::new(View::open(&state, &PlainSealer, Timestamp(hour(1))).unwrap());
     let cancelled = cancel(&mut tx, &vo(), 1, &root());
     assert!(
-        matches!(cancelled, Err(woad_identity::step::OperationError::Rejected(reason)) if reason.code == "upgrade-not-finalised")
+        matches!(cancelled, Err(woad_identity::transaction_step::OperationError::Rejected(reason)) if reason.code == "upgrade-not-finalised")
     );
     assert!(run_step(&mut tx, &(vo(), 1), None, &root()).unwrap().into_inner().is_some(), "it goes on to withdraw");
     assert!(!tx.has_written());

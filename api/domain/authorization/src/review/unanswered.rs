@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_enrolment::lifecycle::ExpiryTally;
-use woad_identity::review::ReviewItems;
-use woad_identity::role::RoleHolder;
-use woad_identity::{GroupId, RealmId, UserId, domain};
+use woad_identity::users::access_review::ReviewItems;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::{GroupId, RealmId, UserId, unchecked};
 
 /// A count in progress. It processes all items in key order, and then reads the members of the groups among them.
 #[derive(Clone, Debug, Default)]
@@ -39,7 +39,7 @@ impl UnansweredCount {
     /// Reads up to `limit` more members of one group. Returns whether the count is complete.
     pub(super) fn read_members(&mut self, view: &View<'_>, realm: &RealmId, limit: usize) -> Result<bool, AbortError> {
         let Some(group) = self.groups.first() else { return Ok(true) };
-        let page = domain::group::list_members(view, realm, *group, self.last_member, limit)?;
+        let page = unchecked::group::list_members(view, realm, *group, self.last_member, limit)?;
         self.group_members += page.len();
         self.users.extend(page.iter().map(|membership| membership.key.1));
         self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.key.1);
@@ -63,7 +63,7 @@ impl UnansweredCount {
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::review::ReviewItem;
+    use woad_identity::users::access_review::ReviewItem;
 
     use super::*;
     use crate::testing::vo;

@@ -7,12 +7,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
 use woad_identity::access::{self, Permission, WriteAccess};
-use woad_identity::app_role::{
+use woad_identity::users::admin_role::{AnyRole, RoleHolder};
+use woad_identity::users::app_role::{
     AssignmentKey, CatalogueCache, RoleAssignment, RoleAssignments, RoleName, RoleProposal, RoleProposals,
 };
-use woad_identity::group::MembershipPeriod;
-use woad_identity::role::{AnyRole, RoleHolder};
-use woad_identity::{Caller, RealmId, UserId, domain};
+use woad_identity::users::group::MembershipPeriod;
+use woad_identity::{Caller, RealmId, UserId, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
@@ -58,7 +58,7 @@ fn validate_assignment(
         )
         .into_result();
     }
-    let mut others = domain::app_role::list_assignments(tx, realm, *holder)?;
+    let mut others = unchecked::app_role::list_assignments(tx, realm, *holder)?;
     others.retain(|other| other.key.2 != *role);
     let applications: BTreeSet<&str> =
         others.iter().map(|other| other.key.2.application()).chain([role.application()]).collect();
@@ -92,7 +92,7 @@ fn store_assignment(
         RoleHolder::User(_) => "user.grant_app_role",
         RoleHolder::Group(_) => "group.grant_app_role",
     };
-    domain::record_event(tx, write_access, event_name, &key.1.to_string(), changes)?;
+    unchecked::record_event(tx, write_access, event_name, &key.1.to_string(), changes)?;
     tx.delete::<RoleProposals>(&key)?;
     let since_ms = tx.now().0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -148,7 +148,7 @@ pub fn grant(
         },
     )?;
     let changes = json!({ "role": role.to_string(), "starts_ms": validity.starts_ms, "ends_ms": validity.ends_ms });
-    domain::record_event(tx, &write_access, "app_role.propose", &holder.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "app_role.propose", &holder.to_string(), changes)?;
     Ok(GrantOutcome::Proposed)
 }
 
@@ -190,7 +190,7 @@ pub fn reject(
     if !tx.delete::<RoleProposals>(&(realm.clone(), holder, role.clone()))? {
         return AuthorizationError::ProposalNotFound.into_result();
     }
-    Ok(domain::record_event(
+    Ok(unchecked::record_event(
         tx,
         &write_access,
         "app_role.turn_down",
@@ -215,5 +215,11 @@ pub fn revoke(
         RoleHolder::User(_) => "user.withdraw_app_role",
         RoleHolder::Group(_) => "group.withdraw_app_role",
     };
-    Ok(domain::record_event(tx, &write_access, event_name, &holder.to_string(), json!({ "role": role.to_string() }))?)
+    Ok(unchecked::record_event(
+        tx,
+        &write_access,
+        event_name,
+        &holder.to_string(),
+        json!({ "role": role.to_string() }),
+    )?)
 }

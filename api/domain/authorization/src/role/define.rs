@@ -7,11 +7,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use woad_identity::access::Permission;
-use woad_identity::app_role::{
+use woad_identity::references::ReferenceTarget;
+use woad_identity::users::app_role::{
     AssignmentsOfGroups, CatalogueCache, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
 };
-use woad_identity::references::ReferenceTarget;
-use woad_identity::{Caller, RealmId, domain, text};
+use woad_identity::{Caller, RealmId, text, unchecked};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
@@ -183,7 +183,7 @@ pub fn define(
         .into_result();
     }
     store_catalogue(tx, realm, role.application(), catalogue)?;
-    Ok(domain::record_event(tx, &write_access, "app_role.define", &role.to_string(), changes)?)
+    Ok(unchecked::record_event(tx, &write_access, "app_role.define", &role.to_string(), changes)?)
 }
 
 /// Deletes a role. From the commit on, its holders have neither this role nor a later one with the same name;
@@ -195,9 +195,9 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, caller: &Caller
     if old.needs_approval {
         require_operator(tx, realm, caller)?;
     }
-    if let Some(referrers) = domain::references::list_blockers(tx, realm, &ReferenceTarget::Role(role.clone()))? {
+    if let Some(referrers) = unchecked::references::list_blockers(tx, realm, &ReferenceTarget::Role(role.clone()))? {
         return AuthorizationError::RoleInUse(referrers).into_result();
     }
     store_catalogue(tx, realm, role.application(), catalogue)?;
-    Ok(domain::record_event(tx, &write_access, "app_role.delete", &role.to_string(), Value::Null)?)
+    Ok(unchecked::record_event(tx, &write_access, "app_role.delete", &role.to_string(), Value::Null)?)
 }

@@ -2,8 +2,8 @@
 
 use raft_store_core::View;
 use woad_identity::access::Permission;
-use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleName};
-use woad_identity::role::RoleHolder;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
 use woad_identity::{Caller, RealmId};
 
 use crate::error::AuthorizationResult;

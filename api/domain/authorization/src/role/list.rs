@@ -4,8 +4,8 @@ use raft_store_core::{Read, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::Permission;
-use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleCatalogues, RoleName, RoleProposals};
-use woad_identity::role::RoleHolder;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleCatalogues, RoleName, RoleProposals};
 use woad_identity::{Caller, RealmId, UserId};
 
 use super::define::RoleSettings;

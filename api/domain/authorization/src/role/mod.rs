@@ -17,7 +17,7 @@ pub use define::{RoleSettings, define, delete};
 pub use group_assignments::find_with_groups;
 pub use holders::list_direct_holders;
 pub use list::{ApplicationRoleView, RoleProposalView, is_assigned, list, list_proposals};
-pub use woad_identity::app_role::RoleName;
+pub use woad_identity::users::app_role::RoleName;
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, MembershipPeriod};
-use woad_identity::link::{self, LinkKind};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::role::RoleHolder::{Group, User};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{self, Email, Provenance, UserPatch};
-use woad_identity::{factor, password, realm};
+use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::authentication::{factor, password};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::admin_role::RoleHolder::{Group, User};
+use woad_identity::users::group::{self, MembershipPeriod};
+use woad_identity::users::user::{self, Email, Provenance, UserPatch};
 use woad_test_realm::cheap_password_hash;
 
 use super::*;
@@ -119,8 +120,9 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
             fixture.run(|tx| password::set(tx, &vo(), user, &hash, &helen).into_result()),
             fixture.run(|tx| password::remove(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| factor::reset(tx, &vo(), user, &helen).into_result()),
-            fixture
-                .run(|tx| link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)),
+            fixture.run(|tx| {
+                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)
+            }),
             fixture.run(|tx| user::delete(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| {
                 let realm = realm::get(tx, &vo())?.unwrap();
@@ -178,8 +180,9 @@ fn an_administrator_cannot_extend_their_own_application_role() {
 fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
     let fixture = Fixture::new();
     fixture.define_role_as("wiki/admin", &[], true, &root()).unwrap();
-    let delete =
-        |by| fixture.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result());
+    let delete = |by| {
+        fixture.run(|tx| woad_identity::clients::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result())
+    };
     assert_rejected(delete(fixture.caller("ada")), DENIED);
     delete(root()).unwrap();
 }

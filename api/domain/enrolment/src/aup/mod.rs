@@ -1,4 +1,4 @@
-//! Emails about the realm's [acceptable use policy](woad_identity::aup) (AUP): that it must be signed, or that a
+//! Emails about the realm's [acceptable use policy](woad_identity::lifecycle::aup) (AUP): that it must be signed, or that a
 //! signature expires soon or has expired. Realms without an email language send none.
 
 mod notice;
@@ -14,9 +14,9 @@ pub use signature_request::request_signature;
 
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::json;
-use woad_identity::outbox::{OutboxError, Priority};
-use woad_identity::realm::Realms;
-use woad_identity::user::Users;
+use woad_identity::events::outbox::{OutboxError, Priority};
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::user::Users;
 
 use crate::dates::format_last_full_day;
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
@@ -39,10 +39,10 @@ fn send_notice(
     };
     let link = email::absolute_url(&realm.row, PAGE_PATH);
     let (kind, values) = match notice {
-        AupNotice::SignatureRequired { by_ms } => {
+        AupNotice::SignatureRequired { deadline_ms: by_ms } => {
             (EmailKind::AupSignatureRequired, json!({ "by": by_ms.map(format_last_full_day), "link": link }))
         }
-        AupNotice::SignatureExpiry { at_ms } => {
+        AupNotice::SignatureExpiry { expires_at_ms: at_ms } => {
             (EmailKind::AupSignatureExpiring, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
         }
     };

@@ -4,11 +4,11 @@
 //! run. Progress is stored in the same transaction as the emails, so no user is notified twice, even if the node fails.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
-use woad_identity::aup::{self, AcceptableUsePolicy, AupReminders, ReminderProgress};
-use woad_identity::domain::user;
-use woad_identity::outbox::{OutboxError, Priority};
-use woad_identity::realm::{self, Realms};
-use woad_identity::user::User;
+use woad_identity::events::outbox::{OutboxError, Priority};
+use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, AupReminders, ReminderProgress};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::unchecked::user;
+use woad_identity::users::user::User;
 use woad_identity::{RealmId, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
@@ -46,7 +46,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminder
     let Some(aup) = aup::get(view, realm)?.filter(|_| sends_email) else { return Ok(None) };
     let previous_progress = view.get::<AupReminders>(realm)?.map(|stored| stored.row);
     let Some(run) = current_run(&aup, previous_progress.as_ref(), view.now().0) else { return Ok(None) };
-    let mut after = <[u8; 16]>::try_from(run.after.as_slice()).ok().map(UserId);
+    let mut after = <[u8; 16]>::try_from(run.last_user.as_slice()).ok().map(UserId);
     let (mut users, mut scanned) = (Vec::new(), 0);
     while scanned < MAX_SCANNED && users.len() < MAX_NOTIFIED {
         let page = user::list(view, realm, after, PAGE_SIZE)?;
@@ -75,16 +75,16 @@ fn current_run(
     now: u64,
 ) -> Option<ReminderProgress> {
     let through_ms = match previous_progress {
-        Some(running) if running.to_ms != 0 => return Some(running.clone()),
-        Some(finished) => finished.through_ms,
-        None => aup.terms.since_ms.saturating_sub(1),
+        Some(running) if running.run_until_ms != 0 => return Some(running.clone()),
+        Some(finished) => finished.sent_until_ms,
+        None => aup.terms.effective_at_ms.saturating_sub(1),
     };
     // If signatures never expire, no reminder is due after the deadline for signing.
     if aup.terms.validity_days == 0 && through_ms >= aup.terms.grace_until_ms {
         return None;
     }
-    let is_run_due = now >= through_ms.saturating_add(RUN_INTERVAL_MS) || aup.terms.since_ms > through_ms;
-    is_run_due.then_some(ReminderProgress { through_ms, to_ms: now, after: Vec::new() })
+    let is_run_due = now >= through_ms.saturating_add(RUN_INTERVAL_MS) || aup.terms.effective_at_ms > through_ms;
+    is_run_due.then_some(ReminderProgress { sent_until_ms: through_ms, run_until_ms: now, last_user: Vec::new() })
 }
 
 fn find_due_notice(
@@ -94,7 +94,7 @@ fn find_due_notice(
     run: &ReminderProgress,
 ) -> Option<AupNotice> {
     let is_reachable = user::is_active(user, read.now()) && user.primary_email().is_some();
-    AupNotice::find_due(aup, user, run.through_ms, run.to_ms).filter(|_| is_reachable)
+    AupNotice::find_due(aup, user, run.sent_until_ms, run.run_until_ms).filter(|_| is_reachable)
 }
 
 /// Notifies the users in a batch and returns how many were notified. `random` is used for the emails' IDs.
@@ -129,8 +129,8 @@ pub fn send_reminders(
         last = Some(*id);
     }
     let row = match batch.after {
-        Some(after) => ReminderProgress { after: after.0.to_vec(), ..batch.run.clone() },
-        None => ReminderProgress { through_ms: batch.run.to_ms, ..ReminderProgress::default() },
+        Some(after) => ReminderProgress { last_user: after.0.to_vec(), ..batch.run.clone() },
+        None => ReminderProgress { sent_until_ms: batch.run.run_until_ms, ..ReminderProgress::default() },
     };
     save_progress(tx, &realm, row)?;
     Ok(TxDecision::Commit(Ok(notified)))
@@ -144,7 +144,7 @@ fn save_partial_progress(
     last: Option<UserId>,
 ) -> TxResult<usize, OutboxError> {
     let Some(last) = last else { return Ok(TxDecision::NoWrite(Err(OutboxError::Full))) };
-    save_progress(tx, realm, ReminderProgress { after: last.0.to_vec(), ..batch.run.clone() })?;
+    save_progress(tx, realm, ReminderProgress { last_user: last.0.to_vec(), ..batch.run.clone() })?;
     Ok(TxDecision::Commit(Err(OutboxError::Full)))
 }
 

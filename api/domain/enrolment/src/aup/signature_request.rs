@@ -1,10 +1,10 @@
 //! Asks one user to sign the AUP again.
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
-use woad_identity::aup::{self, SignAupError};
-use woad_identity::outbox::Priority;
-use woad_identity::realm::Realms;
-use woad_identity::user::Users;
+use woad_identity::events::outbox::Priority;
+use woad_identity::lifecycle::aup::{self, SignAupError};
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::user::Users;
 use woad_identity::{Caller, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
@@ -26,7 +26,7 @@ pub fn request_signature(
         && !user.row.service_account
     {
         let _goes_on_without =
-            send_notice(tx, realm, user, AupNotice::SignatureRequired { by_ms: None }, Priority::Urgent, random)?;
+            send_notice(tx, realm, user, AupNotice::SignatureRequired { deadline_ms: None }, Priority::Urgent, random)?;
     }
     Ok(result)
 }

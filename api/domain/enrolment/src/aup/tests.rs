@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use raft_store_core::DAY;
 use raft_store_core::Read as _;
-use woad_identity::aup::{self, AupPatch};
-use woad_identity::outbox::{self, MessageKind, MessageState};
-use woad_identity::realm::{RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Provenance, UserPatch};
-use woad_identity::{Caller, UserId, realm};
+use woad_identity::events::outbox::{self, MessageKind, MessageState};
+use woad_identity::lifecycle::aup::{self, AupPatch};
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Provenance, UserPatch};
+use woad_identity::{Caller, UserId};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
@@ -156,7 +157,7 @@ fn batch_is_processed_only_once() {
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [1; 10])), 2);
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [2; 10])), 0);
     let done = fixture.memory.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();
-    assert_eq!(done.row.through_ms, NOW_MS);
+    assert_eq!(done.row.sent_until_ms, NOW_MS);
 }
 
 #[test]
@@ -165,19 +166,22 @@ fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
     let row = aup::AupDocument::default();
     let day = 86_400_000;
     let notified = |terms: aup::AupTerms, signed, from, to| {
-        AupNotice::find_due(&aup::AcceptableUsePolicy { row: row.clone(), terms }, &user(signed), from, to)
+        AupNotice::find_due(&aup::AcceptableUsePolicy { document: row.clone(), terms }, &user(signed), from, to)
     };
-    let touched = aup::AupTerms { since_ms: day, grace_until_ms: day, void_before_ms: 0, validity_days: 0 };
-    assert_eq!(notified(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { by_ms: None }));
+    let touched = aup::AupTerms { effective_at_ms: day, grace_until_ms: day, invalid_before_ms: 0, validity_days: 0 };
+    assert_eq!(notified(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { deadline_ms: None }));
     assert_eq!(notified(touched, 10, day + 9, 9 * day), None);
     assert_eq!(notified(touched, day, day - 1, 9 * day), None, "signed for good");
     let new = aup::AupTerms { grace_until_ms: 15 * day, ..touched };
-    assert_eq!(notified(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { by_ms: Some(15 * day) }));
-    assert_eq!(notified(new, 10, 13 * day, 14 * day), Some(AupNotice::SignatureRequired { by_ms: Some(15 * day) }));
+    assert_eq!(notified(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) }));
+    assert_eq!(
+        notified(new, 10, 13 * day, 14 * day),
+        Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) })
+    );
     let ending = aup::AupTerms { validity_days: 10, ..touched };
     assert_eq!(
         notified(ending, 2 * day, 10 * day, 11 * day),
-        Some(AupNotice::SignatureExpiry { at_ms: Some(12 * day) })
+        Some(AupNotice::SignatureExpiry { expires_at_ms: Some(12 * day) })
     );
-    assert_eq!(notified(ending, 2 * day, 11 * day, 12 * day), Some(AupNotice::SignatureExpiry { at_ms: None }));
+    assert_eq!(notified(ending, 2 * day, 11 * day, 12 * day), Some(AupNotice::SignatureExpiry { expires_at_ms: None }));
 }

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
-use woad_identity::email_template;
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::email_template;
+use woad_identity::realms::realm::Realms;
 
 use super::kind::EmailKind;
 use super::template::{RenderedEmail, render};

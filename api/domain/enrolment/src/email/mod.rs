@@ -1,6 +1,6 @@
 //! Emails to users: their templates, the choice of language, and a realm's custom templates.
 //!
-//! [`send()`] writes an email to the [outbox](woad_identity::outbox) in the transaction that causes it. Each kind of
+//! [`send()`] writes an email to the [outbox](woad_identity::events::outbox) in the transaction that causes it. Each kind of
 //! email is an [`EmailKind`]: a line in `kind.rs`, and a text for each language in `email-templates/`. A realm can
 //! [replace](overrides) each text.
 
@@ -21,4 +21,4 @@ pub use send::{EmailRecipient, EmailRequest, absolute_url, full_name, send};
 
 pub(crate) use send::send_with_priority;
 pub use template::{MAX_SOURCE_BYTES, RenderedEmail, TemplateError};
-pub use woad_identity::email_rate_limit::try_acquire as try_acquire_email_quota;
+pub use woad_identity::lifecycle::email_rate_limit::try_acquire as try_acquire_email_quota;

@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::email_template::{self, EmailTemplate, EmailTemplates};
-use woad_identity::realm::Realms;
-use woad_identity::{ClassifiedError, ErrorClass, RealmId, TxResult, domain};
+use woad_identity::lifecycle::email_template::{self, EmailTemplate, EmailTemplates};
+use woad_identity::realms::realm::Realms;
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, TxResult, unchecked};
 
 use super::kind::EmailKind;
 use super::send::complete_variables;
@@ -174,7 +174,7 @@ pub fn set(
     let row = EmailTemplate { source, changed_ms: tx.now().0 };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EmailTemplates>((realm.key.clone(), kind.name().to_owned(), language.clone()), row)?;
-    domain::record_event(tx, &write_access, "letter.set", kind.name(), json!({ "language": language }))?;
+    unchecked::record_event(tx, &write_access, "letter.set", kind.name(), json!({ "language": language }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -194,6 +194,6 @@ pub fn reset(
         return Ok(TxDecision::NoWrite(Err(EmailTemplateError::NotFound)));
     }
     tx.delete::<EmailTemplates>(&(realm.clone(), kind.name().to_owned(), language.clone()))?;
-    domain::record_event(tx, &write_access, "letter.reset", kind.name(), json!({ "language": language }))?;
+    unchecked::record_event(tx, &write_access, "letter.reset", kind.name(), json!({ "language": language }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,6 +1,6 @@
 //! The priority of each kind of email.
 
-use woad_identity::outbox::Priority;
+use woad_identity::events::outbox::Priority;
 
 use super::kind::EmailKind;
 

@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value};
+use woad_identity::events::outbox::{self, EmailContent, MessageContent, NewMessage, OutboxError, Priority};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, EmailContent, MessageContent, NewMessage, OutboxError, Priority};
-use woad_identity::realm::{Realm, Realms};
+use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::text::{mailbox, to_single_line};
-use woad_identity::user::User;
+use woad_identity::users::user::User;
 
 use super::kind::EmailKind;
 use super::localise;
@@ -98,7 +98,7 @@ pub(crate) fn send_with_priority(
 /// Returns the absolute URL of a page, for links: `address(&realm.row, "/account")`.
 #[must_use]
 pub fn absolute_url(realm: &Realm, path: &str) -> String {
-    woad_identity::discovery::endpoint_url(&realm.issuer, path)
+    woad_identity::tokens::discovery::endpoint_url(&realm.issuer, path)
 }
 
 /// Returns the realm's display name, or its ID if it has none.

@@ -2,9 +2,9 @@
 
 use raft_store_core::TxDecision;
 use serde_json::json;
-use woad_identity::outbox::{self, EmailContent, MessageContent};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{Email, User};
+use woad_identity::events::outbox::{self, EmailContent, MessageContent};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{Email, User};
 use woad_identity::{Caller, TxResult};
 use woad_test_realm::{TestRealm, vo};
 

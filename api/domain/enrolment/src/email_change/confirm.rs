@@ -3,11 +3,12 @@
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::email_cursor;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{fold, mailbox};
-use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
-use woad_identity::{ClassifiedError, ErrorClass, TxResult, domain, email_cursor};
+use woad_identity::users::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult, unchecked};
 
 use super::link::validate_link;
 use super::{cursor_name, is_available};
@@ -21,7 +22,7 @@ pub enum ConfirmEmailChangeError {
     InvalidLink,
     /// Another account has the address.
     #[error("another account has this address")]
-    AddressTaken,
+    EmailTaken,
     /// The user's email addresses cannot be updated for another reason.
     #[error(transparent)]
     Update(UpdateUserError),
@@ -34,7 +35,7 @@ impl ClassifiedError for ConfirmEmailChangeError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::InvalidLink => (ErrorClass::NotFound, "no-such-link"),
-            Self::AddressTaken => (ErrorClass::AlreadyExists, "email-taken"),
+            Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
             Self::Update(error) => error.kind(),
             Self::EmailUnavailable => (ErrorClass::Unavailable, "no-mail"),
         }
@@ -72,19 +73,19 @@ pub fn confirm(
         return reject(ConfirmEmailChangeError::InvalidLink);
     };
     access::authorize(tx, &realm.key, caller, Permission::ManageSessions(change.user_id))?;
-    let Some(before) = domain::user::get(tx, &realm.key, change.user_id)? else {
+    let Some(before) = unchecked::user::get(tx, &realm.key, change.user_id)? else {
         return reject(ConfirmEmailChangeError::InvalidLink);
     };
-    let patch = UserPatch { emails: Some(replace_primary(&before.row, &change.address)), ..UserPatch::default() };
+    let patch = UserPatch { emails: Some(replace_primary(&before.row, &change.new_email)), ..UserPatch::default() };
     // The user has verified the address. This is the only way in which they can change it.
-    let (provenance, entrusted) = (Provenance::SelfService, domain::elevated_caller(caller));
+    let (provenance, entrusted) = (Provenance::SelfService, unchecked::elevated_caller(caller));
     let changed = match user::update(tx, realm, change.user_id, &patch, None, provenance, &entrusted)?.into_inner() {
         Ok(changed) => changed,
-        Err(UpdateUserError::EmailTaken) => return reject(ConfirmEmailChangeError::AddressTaken),
+        Err(UpdateUserError::EmailTaken) => return reject(ConfirmEmailChangeError::EmailTaken),
         Err(error) => return reject(ConfirmEmailChangeError::Update(error)),
     };
     email_cursor::clear(tx, &realm.key, &cursor_name(change.user_id))?;
-    if notify_old_address(tx, realm, &before, &change.address, random)? == Err(OutboxError::Full) {
+    if notify_old_address(tx, realm, &before, &change.new_email, random)? == Err(OutboxError::Full) {
         return reject(ConfirmEmailChangeError::EmailUnavailable);
     }
     Ok(TxDecision::Commit(Ok(changed)))

@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, Revision};
-use woad_identity::continuation::{self, ContinuationKind};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::lifecycle::email_cursor;
 use woad_identity::restore::incarnation_of;
-use woad_identity::user::UserNotBefore;
-use woad_identity::{RealmId, UserId, email_cursor};
+use woad_identity::users::user::UserNotBefore;
+use woad_identity::{RealmId, UserId};
 
 use super::cursor_name;
 
@@ -19,13 +20,13 @@ pub struct PendingEmailChange {
     /// The user who requested the change.
     pub user_id: UserId,
     /// The new address, as the user typed it.
-    pub address: String,
+    pub new_email: String,
 }
 
 impl PendingEmailChange {
     /// Seals the change into a link secret. `revision` is the revision at which it was requested.
-    pub(super) fn seal(&self, read: &impl Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
-        let payload = [&self.user_id.0[..], &revision.0.to_be_bytes(), self.address.as_bytes()].concat();
+    pub(super) fn sign(&self, read: &impl Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
+        let payload = [&self.user_id.0[..], &revision.0.to_be_bytes(), self.new_email.as_bytes()].concat();
         continuation::sign(read, realm, ContinuationKind::EmailChange, &payload)
     }
 
@@ -33,7 +34,7 @@ impl PendingEmailChange {
         let (user_id, rest) = payload.split_first_chunk::<16>()?;
         let (revision, address) = rest.split_first_chunk::<8>()?;
         let address = std::str::from_utf8(address).ok()?.to_owned();
-        Some((Self { user_id: UserId(*user_id), address }, Revision(u64::from_be_bytes(*revision))))
+        Some((Self { user_id: UserId(*user_id), new_email: address }, Revision(u64::from_be_bytes(*revision))))
     }
 }
 
@@ -53,7 +54,7 @@ pub fn validate_link(
         return Ok(None);
     };
     let Some((change, revision)) = PendingEmailChange::from_payload(&opened.payload) else { return Ok(None) };
-    let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|mark| mark.through);
+    let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|mark| mark.position);
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
     let is_valid = newest == Some(revision.0)
         && not_before.is_none_or(|at| revision >= at)

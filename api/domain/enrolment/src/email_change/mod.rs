@@ -20,7 +20,7 @@ pub use link::{LINK_LIFETIME, PendingEmailChange, validate_link};
 pub use request::{RequestEmailChangeError, request_change};
 
 use woad_identity::UserId;
-use woad_identity::realm::{EditableField, Realm};
+use woad_identity::realms::realm::{EditableField, Realm};
 
 use crate::forgotten_password;
 

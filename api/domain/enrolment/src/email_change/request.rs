@@ -3,11 +3,12 @@
 use raft_store_core::{AbortError, PermissionDenial, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::email_cursor;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{mailbox, trim};
-use woad_identity::user::is_email;
-use woad_identity::{ClassifiedError, ErrorClass, TxResult, domain, email_cursor};
+use woad_identity::users::user::is_email;
+use woad_identity::{ClassifiedError, ErrorClass, TxResult, unchecked};
 
 use super::link::{LINK_LIFETIME, PendingEmailChange};
 use super::{cursor_name, is_available};
@@ -21,7 +22,7 @@ pub enum RequestEmailChangeError {
     NotAllowed,
     /// The text is not an email address.
     #[error("this is not an email address")]
-    InvalidAddress,
+    InvalidEmail,
     /// The user already has this address, and it is verified.
     #[error("the user already has this email address")]
     Unchanged,
@@ -37,7 +38,7 @@ impl ClassifiedError for RequestEmailChangeError {
     fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::NotAllowed => (ErrorClass::Conflict, "address-fixed"),
-            Self::InvalidAddress => (ErrorClass::Invalid, "invalid-address"),
+            Self::InvalidEmail => (ErrorClass::Invalid, "invalid-address"),
             Self::Unchanged => (ErrorClass::Unprocessable, "same-address"),
             Self::RateLimited => (ErrorClass::Unavailable, "too-many-mails"),
             Self::EmailUnavailable => (ErrorClass::Unavailable, "no-mail"),
@@ -61,12 +62,12 @@ pub fn request_change(
     let user_id =
         caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
-    let Some(stored) = domain::user::get(tx, &realm.key, user_id)?.filter(|_| is_available(&realm.row)) else {
+    let Some(stored) = unchecked::user::get(tx, &realm.key, user_id)?.filter(|_| is_available(&realm.row)) else {
         return reject(RequestEmailChangeError::NotAllowed);
     };
     let address = trim(address);
     if !is_email(address) {
-        return reject(RequestEmailChangeError::InvalidAddress);
+        return reject(RequestEmailChangeError::InvalidEmail);
     }
     let is_same = |current: &str| mailbox::is_same(current, address);
     if stored.row.primary_email().is_some_and(|current| current.verified && is_same(&current.value)) {
@@ -79,7 +80,7 @@ pub fn request_change(
         }
     }
     let revision = tx.revision();
-    let secret = PendingEmailChange { user_id, address: address.to_owned() }.seal(tx, &realm.key, revision)?;
+    let secret = PendingEmailChange { user_id, new_email: address.to_owned() }.sign(tx, &realm.key, revision)?;
     email_cursor::set(tx, &realm.key, &cursor_name(user_id), revision.0, Some(LINK_LIFETIME))?;
     let language = EmailRecipient::from_user(&stored.row).map(|recipient| recipient.language).unwrap_or_default();
     let email_request = EmailRequest {
@@ -95,7 +96,7 @@ pub fn request_change(
     };
     match send(tx, realm, &email_request, random)? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
-        Err(OutboxError::InvalidEmailAddress) => reject(RequestEmailChangeError::InvalidAddress),
+        Err(OutboxError::InvalidEmailAddress) => reject(RequestEmailChangeError::InvalidEmail),
         Err(_) => reject(RequestEmailChangeError::EmailUnavailable),
     }
 }

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use woad_identity::access::Caller;
-use woad_identity::password;
-use woad_identity::realm::SettingsPatch;
-use woad_identity::user::Email;
+use woad_identity::authentication::password;
+use woad_identity::realms::realm::SettingsPatch;
+use woad_identity::users::user::Email;
 use woad_test_realm::{cheap_password_hash, vo};
 
 use super::*;
@@ -63,7 +63,7 @@ fn only_the_mailbox_owner_learns_that_an_address_is_taken() {
     assert_eq!(fixture.request_email_change(MIRA, "pat@example.org"), Ok(()));
     assert_eq!(
         fixture.confirm_email_change(MIRA, &fixture.latest_link_secret()),
-        Err(ConfirmEmailChangeError::AddressTaken)
+        Err(ConfirmEmailChangeError::EmailTaken)
     );
     assert_eq!(fixture.emails(MIRA)[0].value, "mira@example.org");
 }
@@ -99,7 +99,7 @@ fn requests_are_rate_limited_per_user() {
 #[test]
 fn realm_settings_control_whether_users_can_change_their_address() {
     let fixture = Fixture::new();
-    assert_eq!(fixture.request_email_change(MIRA, "mira"), Err(RequestEmailChangeError::InvalidAddress));
+    assert_eq!(fixture.request_email_change(MIRA, "mira"), Err(RequestEmailChangeError::InvalidEmail));
     for (fields, language) in [("name", "en"), ("", ""), ("none", "en")] {
         let (editable_fields, mail_language) = (Some(fields.into()), Some(language.into()));
         fixture.update_settings(SettingsPatch { editable_fields, mail_language, ..SettingsPatch::default() });

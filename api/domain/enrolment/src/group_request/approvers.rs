@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
-use woad_identity::domain::{group, user};
-use woad_identity::group::MembersOfGroup;
-use woad_identity::group_request::GroupRequest;
-use woad_identity::role::{ManagerGrantsOfGroup, RoleHolder};
-use woad_identity::user::Users;
+use woad_identity::lifecycle::group_request::GroupRequest;
+use woad_identity::unchecked::{group, user};
+use woad_identity::users::admin_role::{ManagerGrantsOfGroup, RoleHolder};
+use woad_identity::users::group::MembersOfGroup;
+use woad_identity::users::user::Users;
 use woad_identity::{GroupId, RealmId, UserId};
 
 use super::join_path::{JoinPath, find_join_path};

@@ -3,10 +3,10 @@
 use raft_store_core::{AbortError, PermissionDenial, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::domain;
-use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{InvalidTextError, normalise_multiline};
+use woad_identity::unchecked;
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
@@ -134,6 +134,6 @@ fn store(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
     let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
-    domain::record_event(tx, write_access, "group_request.create", &group.to_string(), changes)?;
+    unchecked::record_event(tx, write_access, "group_request.create", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(expect_written(tx.get::<GroupRequests>(&key)?)?)))
 }

@@ -5,12 +5,12 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission, WriteAccess};
-use woad_identity::domain::{self, group as groups, user};
-use woad_identity::group::{self, MembershipError, MembershipPeriod};
-use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{InvalidTextError, normalise_multiline};
-use woad_identity::user::Provenance;
+use woad_identity::unchecked::{self, group as groups, user};
+use woad_identity::users::group::{self, MembershipError, MembershipPeriod};
+use woad_identity::users::user::Provenance;
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
@@ -146,7 +146,7 @@ pub fn decide(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
     let changes = json!({ "user": user.to_string(), "request": id.to_string() });
-    domain::record_event(tx, &write_access, event, &group.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, event, &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(expect_written(tx.get::<GroupRequests>(&key)?)?)))
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read};
-use woad_identity::domain::group;
+use woad_identity::unchecked::group;
 use woad_identity::{GroupId, RealmId, UserId};
 
 /// A user's path into a group.

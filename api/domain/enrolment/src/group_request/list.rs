@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, View};
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::domain::{group, user};
-use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
-use woad_identity::user::Users;
+use woad_identity::unchecked::{group, user};
+use woad_identity::users::user::Users;
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, UserId};
 
 use super::join_path::{JoinPath, find_join_path};

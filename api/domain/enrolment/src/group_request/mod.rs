@@ -30,8 +30,8 @@ pub use remind::{REMINDER_AGE, list_due, send_reminders};
 pub use withdraw::withdraw;
 
 use raft_store_core::{AbortError, Read, Table as _, TxDecision};
-use woad_identity::group_request::GroupRequests;
-use woad_identity::user::User;
+use woad_identity::lifecycle::group_request::GroupRequests;
+use woad_identity::users::user::User;
 use woad_identity::{ClassifiedError, ErrorClass, TxResult};
 
 use crate::email;

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
-use woad_identity::domain::{group, user};
-use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
-use woad_identity::realm::Realms;
-use woad_identity::{RequestId, outbox};
+use woad_identity::RequestId;
+use woad_identity::events::outbox;
+use woad_identity::lifecycle::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{group, user};
 
 use super::approvers::list_approvers;
 use super::display_name;

@@ -4,10 +4,10 @@ use std::ops::Deref;
 
 use raft_store_core::StoredRecord;
 use woad_identity::access::Caller;
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
-use woad_identity::realm::{self, RealmPatch, Realms, SettingsPatch};
-use woad_identity::session;
-use woad_identity::user::{self, Authority, Provenance};
+use woad_identity::authentication::session;
+use woad_identity::realms::realm::{self, RealmPatch, Realms, SettingsPatch};
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::{self, Authority, Provenance};
 use woad_identity::{GroupId, UserId};
 use woad_test_realm::{TestRealm, cheap_password_hash, vo};
 

@@ -2,9 +2,10 @@
 
 use raft_store_core::{DAY, PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
-use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
-use woad_identity::{GroupId, RequestId, UserId, group};
+use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
+use woad_identity::lifecycle::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
+use woad_identity::users::group;
+use woad_identity::{GroupId, RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
@@ -130,7 +131,7 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
     assert_eq!((fixture.pending_for(PETRA), fixture.pending_for(MAX)), (vec![], vec![id]));
     let approvers_of = |id| -> Vec<UserId> {
         let of = |view: &raft_store_core::View<'_>| {
-            let row = woad_identity::group_request::get(view, &vo(), id)?.unwrap().row;
+            let row = woad_identity::lifecycle::group_request::get(view, &vo(), id)?.unwrap().row;
             list_approvers(view, &vo(), &row)
         };
         fixture.memory.with_view(of).unwrap().into_iter().map(|user| user.key.1).collect()
@@ -209,7 +210,10 @@ fn approvers_are_notified_immediately_if_the_realm_sends_email() {
     for (fixture, notified) in [(Fixture::new(), 1), (Fixture::without_email(), 0)] {
         fixture.request_membership(MIRA, CMS).unwrap();
         let realm = fixture.realm_row();
-        assert_eq!(fixture.memory.with_view(|view| crate::digest::list_due(view, &realm)).unwrap().len(), notified);
+        assert_eq!(
+            fixture.memory.with_view(|view| crate::approver_digest::list_due(view, &realm)).unwrap().len(),
+            notified
+        );
     }
 }
 

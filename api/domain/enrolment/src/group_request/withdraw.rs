@@ -3,8 +3,8 @@
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::group_request::{self, GroupRequestState, GroupRequests};
-use woad_identity::{RealmId, RequestId, TxResult, domain};
+use woad_identity::lifecycle::group_request::{self, GroupRequestState, GroupRequests};
+use woad_identity::{RealmId, RequestId, TxResult, unchecked};
 
 use super::decide::authorize_decision;
 use super::join_path::find_join_path;
@@ -34,6 +34,6 @@ pub fn withdraw(
     };
     tx.delete::<GroupRequests>(&found.key)?;
     let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
-    domain::record_event(tx, &write_access, "group_request.withdraw", &group.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "group_request.withdraw", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -7,12 +7,12 @@ use raft_store_core::{Read as _, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::TxResult;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::domain::{self, user};
-use woad_identity::invitation::{self, Invitation, Invitations};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::mailbox;
-use woad_identity::user::User;
+use woad_identity::unchecked::{self, user};
+use woad_identity::users::user::User;
 
 use super::fulfil::fulfil;
 use super::notifications::request_approval;
@@ -62,7 +62,7 @@ pub fn accept(
     let is_invited = has_email(&user.row, &found.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, Some(id))? {
         fulfil(tx, &found, id, caller)?;
-        domain::record_event(tx, &write_access, "invitation.accept", &invitation_id, changes)?;
+        unchecked::record_event(tx, &write_access, "invitation.accept", &invitation_id, changes)?;
         return Ok(TxDecision::Commit(Ok(AcceptOutcome::Joined)));
     }
     match found.row.claimant()? {
@@ -78,12 +78,12 @@ pub fn accept(
     let row = Invitation {
         claimant: id.0.to_vec(),
         claimed_ms: now.0,
-        ends_ms: approval_deadline(now).0,
+        expires_ms: approval_deadline(now).0,
         ..found.row.clone()
     };
     // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key.clone(), row)?;
     request_approval(tx, realm, &found, id, random)?;
-    domain::record_event(tx, &write_access, "invitation.claim", &invitation_id, changes)?;
+    unchecked::record_event(tx, &write_access, "invitation.claim", &invitation_id, changes)?;
     Ok(TxDecision::Commit(Ok(AcceptOutcome::ApprovalRequested)))
 }

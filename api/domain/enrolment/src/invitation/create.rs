@@ -3,11 +3,11 @@
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller};
-use woad_identity::domain::{self, group};
-use woad_identity::invitation::{self, Invitation, Invitations};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{to_single_line, trim};
+use woad_identity::unchecked::{self, group};
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, TxResult};
 
 use super::InvitationNotFoundError;
@@ -109,7 +109,7 @@ pub fn create(
         Err(error) => return reject(error.into()),
     };
     let group_ids: Vec<String> = groups.iter().map(ToString::to_string).collect();
-    domain::record_event(tx, &write_access, "invitation.create", &id.to_string(), json!({ "groups": group_ids }))?;
+    unchecked::record_event(tx, &write_access, "invitation.create", &id.to_string(), json!({ "groups": group_ids }))?;
     Ok(TxDecision::Commit(Ok(stored)))
 }
 
@@ -130,6 +130,6 @@ pub fn resend(
         Ok(stored) => stored,
         Err(error) => return reject(error.into()),
     };
-    domain::record_event(tx, &write_access, "invitation.send_again", &id.to_string(), json!({}))?;
+    unchecked::record_event(tx, &write_access, "invitation.send_again", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(stored)))
 }

@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, WriteAccess};
-use woad_identity::domain::{self, user};
-use woad_identity::invitation::{self, Invitation, Invitations};
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{self, user};
 use woad_identity::{InvitationId, RealmId, TxResult, UserId};
 
 use super::fulfil::fulfil;
@@ -25,7 +25,7 @@ pub fn revoke(
     let Some(found) = invitation::get(tx, realm, id)? else { return not_found() };
     let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
     tx.delete::<Invitations>(&found.key)?;
-    domain::record_event(tx, &write_access, "invitation.withdraw", &id.to_string(), json!({}))?;
+    unchecked::record_event(tx, &write_access, "invitation.withdraw", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -44,10 +44,10 @@ pub fn approve_claim(
     if user::get(tx, &realm.key, claimant)?.is_none() {
         return not_found();
     }
-    woad_identity::group::authorize_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
+    woad_identity::users::group::authorize_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
     fulfil(tx, &found, claimant, caller)?;
     notify_claimant(tx, realm, &found, claimant, random)?;
-    domain::record_event(
+    unchecked::record_event(
         tx,
         &write_access,
         "invitation.allow",
@@ -68,10 +68,10 @@ pub fn reject_claim(
     caller: &Caller,
 ) -> TxResult<(), InvitationNotFoundError> {
     let Some((found, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
-    let row = Invitation { claimant: Vec::new(), claimed_ms: 0, ends_ms: found.row.link_ends_ms, ..found.row };
+    let row = Invitation { claimant: Vec::new(), claimed_ms: 0, expires_ms: found.row.link_expires_ms, ..found.row };
     // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key, row)?;
-    domain::record_event(
+    unchecked::record_event(
         tx,
         &write_access,
         "invitation.turn_down",

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
-use woad_identity::invitation::Invitations;
-use woad_identity::user::Provenance;
-use woad_identity::{Caller, UserId, domain, group};
+use woad_identity::lifecycle::invitation::Invitations;
+use woad_identity::users::group;
+use woad_identity::users::user::Provenance;
+use woad_identity::{Caller, UserId, unchecked};
 
 /// Adds a member to the groups of an invitation and deletes the invitation. Groups that have since been deleted are
 /// skipped.
@@ -16,7 +17,7 @@ pub(super) fn fulfil(
     caller: &Caller,
 ) -> Result<(), AbortError> {
     // The callers have checked the permissions of the inviter or approver.
-    let actor = domain::elevated_caller(caller);
+    let actor = unchecked::elevated_caller(caller);
     for id in invitation.row.groups()? {
         let _ = group::add_member(tx, &invitation.key.0, user_id, id, None, Provenance::Administrator, &actor)?;
     }
@@ -31,11 +32,11 @@ pub(super) fn groups_to_join(
     member: UserId,
 ) -> Result<Vec<String>, AbortError> {
     let (realm, mut names) = (&invitation.key.0, BTreeSet::new());
-    let memberships = domain::group::list_memberships(read, realm, member)?;
+    let memberships = unchecked::group::list_memberships(read, realm, member)?;
     for id in invitation.row.groups()? {
-        for group in domain::group::load_ancestry(read, realm, id)?.unwrap_or_default() {
+        for group in unchecked::group::load_ancestry(read, realm, id)?.unwrap_or_default() {
             if !memberships.iter().any(|membership| membership.key.2 == group.key.1) {
-                names.extend(domain::group::full_name(read, realm, group.key.1)?);
+                names.extend(unchecked::group::full_name(read, realm, group.key.1)?);
             }
         }
     }

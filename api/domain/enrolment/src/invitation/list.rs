@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Caller};
-use woad_identity::domain::{group, user};
-use woad_identity::invitation::{self, Invitations};
-use woad_identity::opaque::TokenHash;
-use woad_identity::outbox::{Outbox, OutboxMessage};
-use woad_identity::realm::Realms;
-use woad_identity::user::User;
+use woad_identity::events::outbox::{Outbox, OutboxMessage};
+use woad_identity::lifecycle::invitation::{self, Invitations};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{group, user};
+use woad_identity::users::user::User;
 use woad_identity::{RealmId, UserId};
 
 use super::fulfil::groups_to_join;
@@ -42,7 +42,7 @@ impl ResolvedInvitation {
         };
         let names = row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
         let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
-        let email_message = read.get::<Outbox>(&(realm.to_string(), row.message()?))?.map(|message| message.row);
+        let email_message = read.get::<Outbox>(&(realm.to_string(), row.message_id()?))?.map(|message| message.row);
         Ok(Self {
             groups,
             inviter: user(row.inviter()?)?,
@@ -107,7 +107,7 @@ pub fn list(
     let mut views = Vec::new();
     for found in invitation::list(view, &realm.key)? {
         // Some invitations are kept after their link expires, because a registration refers to them.
-        let is_open = view.now().0 < found.row.link_ends_ms || !found.row.claimant.is_empty();
+        let is_open = view.now().0 < found.row.link_expires_ms || !found.row.claimant.is_empty();
         let is_permitted = match permission_cache.get(&found.row.groups) {
             Some(is_permitted) => *is_permitted,
             None => access::can_admit(view, &realm.key, &found.row.groups()?, caller)?,

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, View};
 use serde_json::json;
-use woad_identity::domain::{group, user};
-use woad_identity::invitation::{Invitation, Invitations};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::invitation::{Invitation, Invitations};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{group, user};
 use woad_identity::{GroupId, InvitationId, RealmId, UserId, access};
 
 use super::fulfil::groups_to_join;
@@ -40,16 +40,16 @@ pub(super) fn send_invitation(
         topic: &format!("invitation {id}"),
         valid_until: Some(expires_at),
     };
-    let message = match email::send(tx, realm, &email_request, randomness.message)? {
+    let message = match email::send(tx, realm, &email_request, randomness.message_id_bytes)? {
         Ok(message) => message,
         Err(error) => return Ok(Err(error)),
     };
     let row = Invitation {
-        token: randomness.token.hash().as_bytes().to_vec(),
+        token_hash: randomness.token.hash().as_bytes().to_vec(),
         created_revision: tx.revision().0,
-        message: message.0.to_vec(),
-        link_ends_ms: expires_at.0,
-        ends_ms: row.ends_ms.max(expires_at.0),
+        message_id: message.0.to_vec(),
+        link_expires_ms: expires_at.0,
+        expires_ms: row.expires_ms.max(expires_at.0),
         ..row
     };
     let key = (realm.key.clone(), id);

@@ -2,9 +2,9 @@
 
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use woad_identity::access;
-use woad_identity::invitation::{self, Invitation, Invitations};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::invitation::{self, Invitation, Invitations};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{mailbox, trim};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId};
 
@@ -91,7 +91,7 @@ pub fn register(
     let applied = registration::submit(tx, realm, &new, id, user_id, randomness, caller)?;
     if let TxDecision::Commit(Ok(_)) = &applied {
         // Keep the invitation, so that the approver can see which address was invited.
-        let row = Invitation { ends_ms: approval_deadline(tx.now()).0, ..found.row };
+        let row = Invitation { expires_ms: approval_deadline(tx.now()).0, ..found.row };
         // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
         let _ = tx.put::<Invitations>(found.key, row)?;
     }

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::invitation::Invitations;
-use woad_identity::outbox::{self, MessageKind, MessageState};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{Email, Provenance, User, UserPatch};
-use woad_identity::{GroupId, InvitationId, UserId, user};
+use woad_identity::events::outbox::{self, MessageKind, MessageState};
+use woad_identity::lifecycle::invitation::Invitations;
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user;
+use woad_identity::users::user::{Email, Provenance, User, UserPatch};
+use woad_identity::{GroupId, InvitationId, UserId};
 use woad_test_realm::vo;
 
 use super::*;
@@ -195,7 +196,7 @@ fn managers_can_invite_to_the_groups_offered_at_registration() {
 fn invitation_does_not_admit_after_the_inviter_loses_permission() {
     let fixture = new_fixture();
     let (_, link) = fixture.invite(&fixture.session_caller(MAX), "mira@example.org", &[CMS]).unwrap().unwrap();
-    fixture.run_operation(|tx| woad_identity::group::remove_manager(tx, &vo(), CMS, MAX, &Caller::system()));
+    fixture.run_operation(|tx| woad_identity::users::group::remove_manager(tx, &vo(), CMS, MAX, &Caller::system()));
     assert_eq!(fixture.accept(&link, MIRA), Ok(AcceptOutcome::ApprovalRequested));
     assert_eq!(fixture.count_invitations_visible_to(ADA), 1, "an administrator decides");
 }
@@ -207,7 +208,7 @@ fn invalid_email_address_gets_no_invitation() {
         let invited = fixture.invite(&fixture.session_caller(ADA), bad, &[]).unwrap();
         assert_eq!(
             invited.unwrap_err(),
-            InviteError::Outbox(woad_identity::outbox::OutboxError::InvalidEmailAddress),
+            InviteError::Outbox(woad_identity::events::outbox::OutboxError::InvalidEmailAddress),
             "{bad}"
         );
     }

@@ -6,9 +6,9 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::Caller;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::user::active_administrators;
-use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::realm::Realms;
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::user::active_administrators;
 
 use super::{ExpiryTally, stage_email};
 use crate::email::{EmailKind, EmailRecipient};

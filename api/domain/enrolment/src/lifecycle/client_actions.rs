@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::client::{self, Clients};
-use woad_identity::domain;
-use woad_identity::expiry::{self, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
-use woad_identity::realm::Realms;
+use woad_identity::clients::client::{self, Clients};
+use woad_identity::lifecycle::expiry::{self, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked;
 use woad_identity::{Caller, ClientId};
 
 use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
@@ -101,6 +101,6 @@ pub(super) fn apply(
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryStates>((realm.key.clone(), subject), expiry)?;
     let changes = json!({ "kind": "client", "stage": stage.name(), "cause": cause.name(), "until_ms": until_ms });
-    domain::record_event(tx, &write_access, "ending.stage", id.as_str(), changes)?;
+    unchecked::record_event(tx, &write_access, "ending.stage", id.as_str(), changes)?;
     Ok(Ok(true))
 }

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read as _, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::expiry::{self, ExpiryCause, ExpiryStage, LifecycleSubject};
-use woad_identity::last_use::{self, TimestampKey};
+use woad_identity::lifecycle::expiry::{self, ExpiryCause, ExpiryStage, LifecycleSubject};
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::{Caller, RealmId};
 
 use super::RUN_WINDOW_MS;

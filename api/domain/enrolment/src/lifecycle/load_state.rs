@@ -2,12 +2,12 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::access::{Permission, authorize_read};
-use woad_identity::client::Clients;
-use woad_identity::domain::user::{has_expired, last_login};
-use woad_identity::expiry::{self, LifecycleSubject, is_exempt};
-use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::realm::{Realm, Realms};
-use woad_identity::user::{UserStatus, Users};
+use woad_identity::clients::client::Clients;
+use woad_identity::lifecycle::expiry::{self, LifecycleSubject, is_exempt};
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::realms::realm::{Realm, Realms};
+use woad_identity::unchecked::user::{has_expired, last_login};
+use woad_identity::users::user::{UserStatus, Users};
 use woad_identity::{Caller, RealmId};
 
 use super::next_action::{ExpiryState, LifecycleDays, LifecycleState};
@@ -60,7 +60,7 @@ pub(super) fn for_user(
     Ok(LifecycleState {
         now: now.0,
         days,
-        end_ms: row.end_time_ms,
+        end_time_ms: row.end_time_ms,
         idle_since_ms,
         is_usable,
         is_exempt: is_exempt(&row.labels),
@@ -83,11 +83,11 @@ pub(super) fn for_client(
     } else {
         last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?
     };
-    let expires_automatically = last_seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
+    let expires_automatically = last_seen.registration(id)?.is_some_and(|registration| registration.expires_at_ms != 0);
     Ok(LifecycleState {
         now: read.now().0,
         days,
-        end_ms: 0,
+        end_time_ms: 0,
         idle_since_ms: row.last_used_ms.max(row.created_ms).max(row.status_changed_ms).max(known_since.0),
         is_usable: row.active,
         is_exempt: expires_automatically || (row.contacts.is_empty() && last_seen.owners(id)?.is_empty()),

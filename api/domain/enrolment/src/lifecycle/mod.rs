@@ -16,13 +16,13 @@
 //! [asks](request_approval) the administrators ([`ExpiryTally`]), who can [`approve`] or [`exempt`] them.
 
 mod approval_request;
+mod approval_threshold;
+mod approve_exempt;
 mod client_actions;
-mod decide;
 mod list;
 mod load_state;
 mod next_action;
 mod stage_email;
-mod tally;
 mod user_actions;
 
 #[cfg(test)]
@@ -32,18 +32,18 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::client::MAX_PAGE;
-use woad_identity::expiry::{self, LifecycleSubject};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{Realm, Realms};
+use woad_identity::clients::client::MAX_PAGE;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::expiry::{self, LifecycleSubject};
+use woad_identity::realms::realm::{Realm, Realms};
 use woad_identity::{Caller, ClientId, TxResult, UserId};
 
 pub use approval_request::{clear_approval_request, request_approval};
-pub use decide::{ExemptError, approve, exempt};
+pub use approval_threshold::ExpiryTally;
+pub use approve_exempt::{ExemptError, approve, exempt};
 pub use list::{ExpiryListEntry, list};
 pub use next_action::LifecycleAction;
 use next_action::LifecycleState;
-pub use tally::ExpiryTally;
 
 /// How long before the end time the user is notified.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);

@@ -1,8 +1,8 @@
 //! Determines the next lifecycle action from plain facts.
 
 use raft_store_core::DAY_MS;
-use woad_identity::expiry::{ExpiryCause, ExpiryStage};
-use woad_identity::outbox::Priority;
+use woad_identity::events::outbox::Priority;
+use woad_identity::lifecycle::expiry::{ExpiryCause, ExpiryStage};
 
 use super::{IDLE_GRACE_DAYS, NOTICE_PERIOD};
 use crate::email::EmailKind;
@@ -105,7 +105,7 @@ pub(super) struct LifecycleState {
     pub(super) now: u64,
     pub(super) days: LifecycleDays,
     /// The end time in ms; zero if there is none.
-    pub(super) end_ms: u64,
+    pub(super) end_time_ms: u64,
     /// When it was last used, or first became usable, in ms.
     pub(super) idle_since_ms: u64,
     /// Whether it can currently be used.
@@ -119,16 +119,16 @@ impl LifecycleState {
     /// Returns the action that is due, if any.
     pub(super) fn next_action(&self) -> Option<LifecycleAction> {
         let cancel = self.expiry.map(|_| LifecycleAction::Cancel);
-        let has_end = self.end_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
+        let has_end = self.end_time_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
         if self.is_exempt {
             return cancel;
         }
-        if has_end && self.end_ms <= self.now {
+        if has_end && self.end_time_ms <= self.now {
             return self.next_action_for(ExpiryCause::EndDate);
         }
         let is_unused = self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now;
         let expires_soon =
-            has_end && self.end_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+            has_end && self.end_time_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
             Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => {
                 self.next_action_for(ExpiryCause::Unused)
@@ -190,7 +190,7 @@ mod tests {
     const DEFAULT_STATE: LifecycleState = LifecycleState {
         now: NOW,
         days: LifecycleDays { grace: 7, removal: 30, unused: 0 },
-        end_ms: 0,
+        end_time_ms: 0,
         idle_since_ms: NOW,
         is_usable: true,
         is_exempt: false,
@@ -203,7 +203,7 @@ mod tests {
 
     #[test]
     fn end_time_goes_through_all_stages() {
-        let state = |expiry, is_usable| LifecycleState { end_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
+        let state = |expiry, is_usable| LifecycleState { end_time_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
         for (expiry, is_usable, action) in [
             (None, true, Some(LifecycleAction::Warn(EndDate))),
             (Some(expiry_at(Announced, EndDate, false)), true, Some(LifecycleAction::Warn(EndDate))),
@@ -233,8 +233,9 @@ mod tests {
 
     #[test]
     fn end_time_is_announced_once_two_weeks_ahead() {
-        let next =
-            |days: u64, expiry| LifecycleState { end_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action();
+        let next = |days: u64, expiry| {
+            LifecycleState { end_time_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action()
+        };
         assert_eq!(next(15, None), None);
         assert_eq!(next(14, None), Some(LifecycleAction::Announce));
         assert_eq!(next(1, Some(expiry_at(Announced, EndDate, false))), None);
@@ -248,7 +249,7 @@ mod tests {
     #[test]
     fn without_a_grace_period_the_end_time_applies_by_itself_and_only_removal_remains() {
         let expired = LifecycleState {
-            end_ms: NOW - 1,
+            end_time_ms: NOW - 1,
             is_usable: false,
             days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
@@ -262,7 +263,7 @@ mod tests {
     #[test]
     fn pending_removals_stop_when_removal_is_disabled() {
         let state = LifecycleState {
-            end_ms: NOW - 1,
+            end_time_ms: NOW - 1,
             is_usable: false,
             days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days },
             ..DEFAULT_STATE
@@ -308,7 +309,7 @@ mod tests {
             assert_eq!((next(idle), next(used)), (of_idle, of_used), "{expiry:?} {works}");
         }
         let ended =
-            LifecycleState { end_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
+            LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
         assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has a mail of its own");
     }
 }

@@ -2,9 +2,9 @@
 
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::Value;
+use woad_identity::events::outbox::OutboxError;
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
 
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 

@@ -1,11 +1,11 @@
 //! Tests for the expiry of accounts and clients, as the job carries it out.
 
 use raft_store_core::{DAY, DAY_MS};
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::outbox::{self, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Authority, Label, User, UserStatus};
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::events::outbox::{self, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Authority, Label, User, UserStatus};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;

@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as domain_user};
-use woad_identity::expiry::{
+use woad_identity::lifecycle::expiry::{
     self, ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject, STAGE_LABELS, is_stage_label,
 };
-use woad_identity::realm::Realms;
-use woad_identity::user::{self, DeleteUserError, Label, Provenance, UserPatch, UserStatusError, Users};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{self, user as domain_user};
+use woad_identity::users::user::{self, DeleteUserError, Label, Provenance, UserPatch, UserStatusError, Users};
 use woad_identity::{Caller, UserId};
 
 use super::next_action::LifecycleDays;
@@ -138,7 +138,7 @@ pub(super) fn apply(
     let changes = json!({
         "kind": "account", "stage": next_stage.stage.name(), "cause": next_stage.cause.name(), "until_ms": next_stage.until_ms,
     });
-    domain::record_event(tx, &write_access, "ending.stage", &id.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "ending.stage", &id.to_string(), changes)?;
     Ok(Ok(true))
 }
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::domain::{group as groups, user};
-use woad_identity::group::{self, MembershipError, MembershipPeriod};
-use woad_identity::user::{Provenance, Users};
+use woad_identity::unchecked::{group as groups, user};
+use woad_identity::users::group::{self, MembershipError, MembershipPeriod};
+use woad_identity::users::user::{Provenance, Users};
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
 
 use super::PAGE_SIZE;

@@ -3,9 +3,9 @@
 use raft_store_core::DAY;
 use raft_store_core::Read as _;
 use woad_identity::Caller;
-use woad_identity::group::MembershipPeriod;
-use woad_identity::outbox::{MessageKind, MessageState};
+use woad_identity::events::outbox::{MessageKind, MessageState};
 use woad_identity::restore::apply_held_end_date;
+use woad_identity::users::group::MembershipPeriod;
 use woad_test_realm::vo;
 
 use super::*;

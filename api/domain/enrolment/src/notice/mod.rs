@@ -12,10 +12,12 @@ mod tests;
 
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
+use woad_identity::RealmId;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::email_cursor;
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::Realms;
 use woad_identity::restore::incarnation_of;
-use woad_identity::{RealmId, email_cursor, realm};
 
 use crate::forgotten_password::is_available;
 use event::NoticeEvent;
@@ -31,9 +33,9 @@ const MAX_EVENT_AGE_MS: u64 = 86_400_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DueNotice {
     /// The cursor position that this work is based on.
-    from: Option<u64>,
+    previous_position: Option<u64>,
     /// The new cursor position, or `None` to remove the cursor.
-    to: Option<u64>,
+    next_position: Option<u64>,
     /// The event to report, if any.
     event: Option<NoticeEvent>,
 }
@@ -43,10 +45,10 @@ pub struct DueNotice {
 /// # Errors
 /// When storage fails.
 pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<DueNotice>, AbortError> {
-    let from = email_cursor::get(view, &realm.key, CURSOR_NAME)?.map(|move_cursor| move_cursor.through);
+    let from = email_cursor::get(view, &realm.key, CURSOR_NAME)?.map(|move_cursor| move_cursor.position);
     let chain = realm.key.as_str();
     let head = view.audit_head(chain)?.count;
-    let move_cursor = |to| Ok(Some(DueNotice { from, to, event: None }));
+    let move_cursor = |to| Ok(Some(DueNotice { previous_position: from, next_position: to, event: None }));
     let last = match (from, is_available(&realm.row)) {
         (None, false) => return Ok(None),
         (Some(_), false) => return move_cursor(None),
@@ -63,12 +65,16 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
     // A trial restore must not send notices about events from before the restore.
     let incarnation = incarnation_of(view.revision());
     let is_recent = |event: &StoredEvent| {
-        event.stamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation
+        event.timestamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation
     };
     let is_new = |event: &&StoredEvent| event.number > last && is_recent(event);
     for event in events.iter().filter(is_new) {
         if let Some(notice_event) = NoticeEvent::from_audit_event(event, &events) {
-            return Ok(Some(DueNotice { from, to: Some(event.number), event: Some(notice_event) }));
+            return Ok(Some(DueNotice {
+                previous_position: from,
+                next_position: Some(event.number),
+                event: Some(notice_event),
+            }));
         }
     }
     match events.last() {
@@ -89,7 +95,7 @@ pub fn send_due(
     due: &DueNotice,
     random: [u8; 10],
 ) -> Result<TxDecision<bool>, AbortError> {
-    if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.through) != due.from {
+    if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.position) != due.previous_position {
         return Ok(TxDecision::NoWrite(true));
     }
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
@@ -98,7 +104,7 @@ pub fn send_due(
     {
         return Ok(TxDecision::NoWrite(false));
     }
-    match due.to {
+    match due.next_position {
         Some(through) => email_cursor::set(tx, &realm.key, CURSOR_NAME, through, None)?,
         None => email_cursor::clear(tx, &realm.key, CURSOR_NAME)?,
     }

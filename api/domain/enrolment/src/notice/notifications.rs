@@ -3,10 +3,10 @@
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
-use woad_identity::user::Users;
-use woad_identity::{Caller, ClientId, domain};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, ClientId, unchecked};
 
 use super::event::{FactorChange, NoticeEvent};
 use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, absolute_url};
@@ -37,7 +37,7 @@ pub(super) fn send(
         | NoticeEvent::FactorsChanged(id, _)
         | NoticeEvent::NewBrowser(id)
         | NoticeEvent::ServiceAccount(id) => {
-            let Some(account) = domain::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
+            let Some(account) = unchecked::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
             (build_user_notice(realm, &account, event), EmailRecipient::from_user(&account.row).into_iter().collect())
         }
     };

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use woad_identity::outbox::{self, MessageKind, MessageState};
-use woad_identity::realm::{RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Provenance, UserPatch};
-use woad_identity::{Caller, password};
+use woad_identity::Caller;
+use woad_identity::authentication::password;
+use woad_identity::events::outbox::{self, MessageKind, MessageState};
+use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
+use woad_identity::users::user::{self, Provenance, UserPatch};
 use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
 
 use super::*;
@@ -130,7 +131,7 @@ fn many_events_are_processed_in_batches() {
 #[test]
 fn owners_and_contacts_are_notified_about_their_client() {
     use woad_identity::ClientId;
-    use woad_identity::client::{self, ClientPatch, NewClient};
+    use woad_identity::clients::client::{self, ClientPatch, NewClient};
 
     let fixture = new_fixture();
     set_email_language(&fixture, "en");
@@ -156,9 +157,9 @@ fn users_are_notified_of_changes_to_their_second_factors() {
     for event_name in ["user.add_factor", "user.remove_factor", "user.use_recovery_code"] {
         fixture.commit(|tx| {
             let (realm, caller) = (vo(), operator());
-            woad_identity::domain::record_event(
+            woad_identity::unchecked::record_event(
                 tx,
-                &woad_identity::domain::unchecked_access(&realm, &caller),
+                &woad_identity::unchecked::unchecked_access(&realm, &caller),
                 event_name,
                 &ANNA.to_string(),
                 serde_json::Value::Null,

@@ -3,14 +3,16 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
-use woad_identity::domain::{self, user as domain_user};
-use woad_identity::realm::Realms;
-use woad_identity::registration::RegistrationRequest;
-use woad_identity::user::{
+use woad_identity::lifecycle::aup;
+use woad_identity::lifecycle::registration::RegistrationRequest;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::{self, user as domain_user};
+use woad_identity::users::group;
+use woad_identity::users::user::{
     self, Certificate, CertificateIdentity, CreateUserError, InvalidUserError, NewCertificate, NewUser, Provenance,
     Users,
 };
-use woad_identity::{Caller, ClassifiedError, ErrorClass, aup, group};
+use woad_identity::{Caller, ClassifiedError, ErrorClass};
 
 use super::add_duration;
 use super::form::build_user_patch;
@@ -64,7 +66,7 @@ pub(super) fn create_account(
     row: &RegistrationRequest,
     caller: &Caller,
 ) -> Result<Result<StoredRecord<Users>, CreateAccountError>, AbortError> {
-    let (id, actor) = (row.account()?, domain::elevated_caller(caller));
+    let (id, actor) = (row.account()?, unchecked::elevated_caller(caller));
     let certificate = row.certificate.as_ref().map(to_certificate_identity).transpose()?;
     if let Some(certificate) = &certificate
         && domain_user::find_by_certificate(tx, &realm.key, certificate)?.is_some()

@@ -1,9 +1,9 @@
 //! Registers invitees who need no approval, because the invitation link has verified their email address.
 
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
-use woad_identity::realm::Realms;
-use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId, domain};
+use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
+use woad_identity::realms::realm::Realms;
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId, unchecked};
 
 use super::account::{self, CreateAccountError};
 use super::decide::mark_approved;
@@ -63,6 +63,6 @@ pub(crate) fn admit(
         Err(error) => return reject(error.into()),
     };
     create_password_link(tx, realm, &user, randomness, caller)?;
-    let row = mark_approved(tx, &domain::unchecked_access(&realm.key, caller), id, row, &user, None)?;
+    let row = mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, None)?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }

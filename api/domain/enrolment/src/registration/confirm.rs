@@ -2,12 +2,12 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::link::{self, LinkKind};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{Realms, RegistrationMode};
-use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::lifecycle::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::{Realms, RegistrationMode};
 use woad_identity::text::mailbox;
-use woad_identity::{Caller, RealmId, RequestId, TxResult, domain};
+use woad_identity::{Caller, RealmId, RequestId, TxResult, unchecked};
 
 use super::decide::mark_approved;
 use super::notifications::{LINK_LIFETIME, notify_auto_approved};
@@ -45,7 +45,7 @@ pub fn confirm(
     let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
         return reject(RegistrationNotFoundError);
     };
-    let write_access = domain::unchecked_access(&realm.key, caller);
+    let write_access = unchecked::unchecked_access(&realm.key, caller);
     let id = found.key.1;
     let row = match found.row.status()? {
         RequestStatus::New => {
@@ -61,14 +61,14 @@ pub fn confirm(
         }
         RequestStatus::Approved if !found.row.proved => {
             let is_same_address = |address: &str| mailbox::is_same(address, &found.row.email);
-            domain::user::mark_email_verified(tx, &realm.key, found.row.account()?, is_same_address, &write_access)?;
+            unchecked::user::mark_email_verified(tx, &realm.key, found.row.account()?, is_same_address, &write_access)?;
             RegistrationRequest { proved: true, ..found.row }
         }
         RequestStatus::Confirmed | RequestStatus::Approved | RequestStatus::Rejected => {
             return Ok(TxDecision::NoWrite(Ok(found)));
         }
     };
-    domain::record_event(tx, &write_access, "registration.confirm", &id.to_string(), json!({}))?;
+    unchecked::record_event(tx, &write_access, "registration.confirm", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
@@ -108,8 +108,8 @@ fn auto_approve(
         return Ok(row);
     }
     let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
-    let actor = domain::elevated_caller(caller);
-    let _ = link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, (*token, LINK_LIFETIME), &actor)?;
+    let actor = unchecked::elevated_caller(caller);
+    let _ = one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, (*token, LINK_LIFETIME), &actor)?;
     let message = notify_auto_approved(tx, realm, id, (&row, &user), random)?;
-    mark_approved(tx, &domain::unchecked_access(&realm.key, caller), id, row, &user, message)
+    mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, message)
 }

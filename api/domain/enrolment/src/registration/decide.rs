@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::ids::MessageId;
-use woad_identity::invitation::Invitations;
-use woad_identity::realm::Realms;
-use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::lifecycle::invitation::Invitations;
+use woad_identity::lifecycle::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{InvalidTextError, normalise_multiline};
-use woad_identity::user::{Label, Users};
-use woad_identity::{ClassifiedError, ErrorClass, RequestId, TxResult, domain};
+use woad_identity::users::user::{Label, Users};
+use woad_identity::{ClassifiedError, ErrorClass, RequestId, TxResult, unchecked};
 
 use super::account::{self, CreateAccountError};
 use super::notifications::{notify_approved, notify_rejected};
@@ -136,8 +136,9 @@ pub fn decide(
                 Ok(reason) => reason,
                 Err(failure) => return reject(DecideRegistrationError::InvalidReason(failure)),
             };
-            let message = if *notify { notify_rejected(tx, realm, id, &row, randomness.message)? } else { None };
-            domain::record_event(tx, &write_access, "registration.refuse", &id.to_string(), json!({}))?;
+            let message =
+                if *notify { notify_rejected(tx, realm, id, &row, randomness.message_id_bytes)? } else { None };
+            unchecked::record_event(tx, &write_access, "registration.refuse", &id.to_string(), json!({}))?;
             mark_decided(tx, row, to, message)
         }
     };
@@ -165,7 +166,7 @@ pub(super) fn mark_approved(
     if let Some(invitation) = row.invitation()? {
         tx.delete::<Invitations>(&(realm.clone(), invitation))?;
     }
-    domain::record_event(
+    unchecked::record_event(
         tx,
         write_access,
         "registration.approve",
@@ -187,7 +188,7 @@ fn mark_decided(
         status: status.stored().into(),
         changed_ms: tx.now().0,
         ends_ms: add_duration(tx.now(), RETENTION).0,
-        message: message.map(|message| message.0.to_vec()).unwrap_or_default(),
+        message_id: message.map(|message| message.0.to_vec()).unwrap_or_default(),
         ..row
     }
 }

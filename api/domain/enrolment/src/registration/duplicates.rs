@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, View};
-use woad_identity::domain::user;
-use woad_identity::registration::RegistrationRequest;
-use woad_identity::user::NameParts;
+use woad_identity::lifecycle::registration::RegistrationRequest;
+use woad_identity::unchecked::user;
+use woad_identity::users::user::NameParts;
 use woad_identity::{RealmId, UserId};
 
 use super::account::to_certificate_identity;

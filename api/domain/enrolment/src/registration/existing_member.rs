@@ -1,9 +1,9 @@
 //! Finds the member to whom an email address belongs.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::domain::user;
-use woad_identity::realm::Realms;
-use woad_identity::user::Users;
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::user;
+use woad_identity::users::user::Users;
 
 /// Finds a member who prevents a new account with this address: it is their user name, or it is their address and the
 /// realm requires unique addresses.

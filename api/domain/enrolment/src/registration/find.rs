@@ -2,7 +2,8 @@
 
 use raft_store_core::{AbortError, Read};
 use woad_identity::access::Caller;
-use woad_identity::{RealmId, RequestId, registration};
+use woad_identity::lifecycle::registration;
+use woad_identity::{RealmId, RequestId};
 
 use super::list::{ResolvedRegistration, build_view};
 use super::permissions::can_decide;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::invitation;
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields, Realms};
-use woad_identity::registration::{ProfileFieldValue, RegistrationRequest};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::invitation;
+use woad_identity::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
+use woad_identity::realms::realm::{FieldRequirement, ProfileField, ProfileFields, Realms};
 use woad_identity::text::{normalise_multiline, trim};
-use woad_identity::user::{
+use woad_identity::users::user::{
     Certificate, CertificateIdentity, Email, InvalidUserError, Label, LinkedIdentity, NameParts, UserPatch,
 };
 use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, UserId};

@@ -3,11 +3,11 @@
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::Value;
 use woad_identity::access::{self, Permission};
-use woad_identity::realm::Realms;
-use woad_identity::registration::{RegistrationRequest, RequestStatus};
+use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::{normalise_multiline, to_single_line};
-use woad_identity::user::InvalidUserError;
-use woad_identity::{Caller, RequestId, TxResult, domain};
+use woad_identity::users::user::InvalidUserError;
+use woad_identity::{Caller, RequestId, TxResult, unchecked};
 
 use super::form::{MAX_NOTES, build_user_patch};
 use super::{reject, save_request};
@@ -36,6 +36,6 @@ pub fn import_request(
         return reject(invalid);
     }
     save_request(tx, &realm.key, id, row)?;
-    domain::record_event(tx, &write_access, "registration.apply", &id.to_string(), Value::Null)?;
+    unchecked::record_event(tx, &write_access, "registration.apply", &id.to_string(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

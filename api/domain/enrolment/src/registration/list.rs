@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::domain::group;
-use woad_identity::outbox::{Outbox, OutboxMessage};
-use woad_identity::realm::Realms;
-use woad_identity::registration::{self, RegistrationRequests, RequestStatus};
+use woad_identity::events::outbox::{Outbox, OutboxMessage};
+use woad_identity::lifecycle::registration::{self, RegistrationRequests, RequestStatus};
+use woad_identity::realms::realm::Realms;
+use woad_identity::unchecked::group;
 
 use super::permissions::can_decide;
 
@@ -87,7 +87,7 @@ pub fn build_view(
     let realm = &request.key.0;
     let names = request.row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
     let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
-    let last_email = match request.row.message()? {
+    let last_email = match request.row.message_id()? {
         Some(message) => read.get::<Outbox>(&(realm.to_string(), message))?.map(|message| message.row),
         None => None,
     };

@@ -4,16 +4,17 @@
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as domain_user};
-use woad_identity::opaque::TokenHash;
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
-use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
-use woad_identity::user::{
+use woad_identity::unchecked::{self, user as domain_user};
+use woad_identity::users::group;
+use woad_identity::users::user::{
     self, Email, LinkIdentityError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users,
 };
-use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId, group};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId};
 
 use super::account::to_certificate_identity;
 use super::decide::{find_for_decision, mark_approved};
@@ -41,7 +42,7 @@ pub enum MergeRegistrationError {
     Certificate(#[from] LinkIdentityError),
     /// The email address cannot be added to the account.
     #[error(transparent)]
-    Address(#[from] UpdateUserError),
+    Email(#[from] UpdateUserError),
     /// No email can be queued at the moment.
     #[error(transparent)]
     Outbox(#[from] OutboxError),
@@ -55,7 +56,7 @@ impl ClassifiedError for MergeRegistrationError {
             Self::UserNotFound => (ErrorClass::Unprocessable, "no-such-user"),
             Self::WrongUser => (ErrorClass::Conflict, "somebody-else"),
             Self::Certificate(error) => error.kind(),
-            Self::Address(error) => error.kind(),
+            Self::Email(error) => error.kind(),
             Self::Outbox(error) => error.kind(),
         }
     }
@@ -87,13 +88,13 @@ pub fn offer_merge(
     }
     group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
     let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
-    let row = RegistrationRequest { decided_by, member: member.0.to_vec(), ..found.row };
+    let row = RegistrationRequest { decided_by, matching_user: member.0.to_vec(), ..found.row };
     let row = match send_merge_offer(tx, realm, id, row, randomness)? {
         Ok(row) => row,
         Err(error) => return reject(error.into()),
     };
     let changes = json!({ "user": member.to_string() });
-    domain::record_event(tx, &write_access, "registration.offer", &id.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "registration.offer", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
@@ -111,7 +112,7 @@ pub fn merge(
     let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
         return reject(RegistrationNotFoundError.into());
     };
-    let Some(member) = found.row.member()? else { return reject(RegistrationNotFoundError.into()) };
+    let Some(member) = found.row.matching_user()? else { return reject(RegistrationNotFoundError.into()) };
     let status = found.row.status()?;
     if status != RequestStatus::Confirmed {
         return reject(MergeRegistrationError::NotConfirmed(status));
@@ -128,7 +129,7 @@ pub fn merge(
             &realm.key,
             member,
             &found.row.groups()?,
-            &domain::inviter_caller(&realm.key, author),
+            &unchecked::inviter_caller(&realm.key, author),
         )?;
     }
     if let Err(error) = apply_to_account(tx, realm, &found.row, member, caller)? {
@@ -148,7 +149,7 @@ fn apply_to_account(
     member: UserId,
     caller: &Caller,
 ) -> Result<Result<(), MergeRegistrationError>, AbortError> {
-    let actor = domain::elevated_caller(caller);
+    let actor = unchecked::elevated_caller(caller);
     let Some(user) = domain_user::get(tx, &realm.key, member)? else {
         return Ok(Err(MergeRegistrationError::UserNotFound));
     };

@@ -1,8 +1,8 @@
 //! Tests for registration requests from users who already have an account.
 
 use woad_identity::access::Caller;
-use woad_identity::registration::{self, RequestStatus};
-use woad_identity::user::{self, CertificateIdentity, NameParts, NewCertificate, Provenance, UserPatch};
+use woad_identity::lifecycle::registration::{self, RequestStatus};
+use woad_identity::users::user::{self, CertificateIdentity, NameParts, NewCertificate, Provenance, UserPatch};
 use woad_test_realm::vo;
 
 use super::testing::{anonymous_caller, lena_registration};
@@ -85,8 +85,8 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
 
 #[test]
 fn a_merge_needs_the_permissions_that_its_author_has_now() {
-    use woad_identity::realm::SettingsPatch;
-    use woad_identity::role::{self, Role, RoleHolder};
+    use woad_identity::realms::realm::SettingsPatch;
+    use woad_identity::users::admin_role::{self, Role, RoleHolder};
 
     use crate::group_request::testing::{CMS, MAX};
 
@@ -97,7 +97,7 @@ fn a_merge_needs_the_permissions_that_its_author_has_now() {
         (fixture.realm_row(), fixture.new_link(), fixture.session_caller(MAX), fixture.session_caller(MIRA));
     fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &max));
     fixture.run_operation(|tx| {
-        role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system())
+        admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system())
     });
     let merged = fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
     assert!(matches!(merged, Err(raft_store_core::StoreError::Denied(_))), "{merged:?}");

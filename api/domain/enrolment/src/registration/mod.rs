@@ -50,7 +50,7 @@ pub use submit::submit;
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
-use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
+use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
 use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.

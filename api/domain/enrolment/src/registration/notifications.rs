@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::json;
+use woad_identity::authentication::one_time_link::{self, LinkKind};
+use woad_identity::events::outbox::OutboxError;
 use woad_identity::ids::MessageId;
-use woad_identity::link::{self, LinkKind};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
-use woad_identity::registration::RegistrationRequest;
+use woad_identity::lifecycle::registration::RegistrationRequest;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
-use woad_identity::user::Users;
-use woad_identity::{Caller, RequestId, domain};
+use woad_identity::users::user::Users;
+use woad_identity::{Caller, RequestId, unchecked};
 
 use super::add_duration;
 use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
@@ -43,12 +43,12 @@ pub(super) fn send_confirmation(
         topic: &format!("registration/{id}"),
         valid_until: Some(expires_at),
     };
-    let message = match send(tx, realm, &email_request, randomness.message)? {
+    let message = match send(tx, realm, &email_request, randomness.message_id_bytes)? {
         Ok(message) => message,
         Err(error) => return Ok(Err(error)),
     };
-    row.link = randomness.token.hash().as_bytes().to_vec();
-    row.message = message.0.to_vec();
+    row.link_hash = randomness.token.hash().as_bytes().to_vec();
+    row.message_id = message.0.to_vec();
     row.ends_ms = expires_at.0;
     Ok(Ok(row))
 }
@@ -69,12 +69,12 @@ pub(super) fn send_merge_offer(
         topic: &format!("registration/{id}"),
         valid_until: None,
     };
-    let message = match send(tx, realm, &email_request, randomness.message)? {
+    let message = match send(tx, realm, &email_request, randomness.message_id_bytes)? {
         Ok(message) => message,
         Err(error) => return Ok(Err(error)),
     };
-    row.link = randomness.token.hash().as_bytes().to_vec();
-    row.message = message.0.to_vec();
+    row.link_hash = randomness.token.hash().as_bytes().to_vec();
+    row.message_id = message.0.to_vec();
     Ok(Ok(row))
 }
 
@@ -126,7 +126,7 @@ pub(super) fn notify_approved(
         topic: &format!("registration/{id}"),
         valid_until: Some(add_duration(tx.now(), LINK_LIFETIME)),
     };
-    Ok(send(tx, realm, &email_request, randomness.message)?.ok())
+    Ok(send(tx, realm, &email_request, randomness.message_id_bytes)?.ok())
 }
 
 /// Notifies a user whose account was created on confirmation. Their confirmation link already leads to the password
@@ -159,8 +159,10 @@ pub(super) fn create_password_link(
 ) -> Result<bool, AbortError> {
     let token_and_lifetime = (randomness.token.hash(), LINK_LIFETIME);
     // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
-    let actor = domain::elevated_caller(caller);
-    Ok(link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, token_and_lifetime, &actor)?.into_inner().is_ok())
+    let actor = unchecked::elevated_caller(caller);
+    Ok(one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, token_and_lifetime, &actor)?
+        .into_inner()
+        .is_ok())
 }
 
 /// Notifies an applicant of the rejection. An applicant who never confirmed their address is not emailed again.

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord};
 use woad_identity::RealmId;
 use woad_identity::access::{self, Caller, Permission, WriteAccess};
-use woad_identity::realm::Realms;
-use woad_identity::registration::RegistrationRequest;
+use woad_identity::lifecycle::registration::RegistrationRequest;
+use woad_identity::realms::realm::Realms;
 
 /// Checks that a caller may decide a request: for each of its groups or, if it has none, for the whole realm.
 ///
@@ -20,7 +20,11 @@ pub(super) fn authorize_decision<'a>(
 }
 
 /// Returns whether a caller may decide any request, and is therefore not treated as anonymous.
-pub(super) fn is_trusted(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<bool, AbortError> {
+pub(super) fn can_decide_any(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<bool, AbortError> {
     match access::authorize(read, &realm.key, caller, Permission::DecideRegistration(None)) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),

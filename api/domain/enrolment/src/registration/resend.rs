@@ -2,12 +2,12 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::domain::{self, user};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::Realms;
-use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::trim;
-use woad_identity::user::InvalidUserError;
+use woad_identity::unchecked::{self, user};
+use woad_identity::users::user::InvalidUserError;
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult};
 
 use super::decide::find_for_decision;
@@ -28,13 +28,13 @@ pub enum ResendError {
     NothingToSend(RequestStatus),
     /// The address cannot be corrected, because it is verified or already belongs to an account.
     #[error("the address can no longer be corrected: change the account's address instead")]
-    AddressFinal,
+    EmailNotChangeable,
     /// A member already has the corrected address.
     #[error("a member already has this email address")]
     EmailTaken,
     /// The corrected address is invalid.
     #[error(transparent)]
-    InvalidAddress(#[from] InvalidUserError),
+    InvalidEmail(#[from] InvalidUserError),
     /// No email can be queued at the moment.
     #[error(transparent)]
     Outbox(#[from] OutboxError),
@@ -45,15 +45,15 @@ impl ClassifiedError for ResendError {
         match self {
             Self::NotFound(error) => error.kind(),
             Self::NothingToSend(_) => (ErrorClass::Conflict, "nothing-to-send"),
-            Self::AddressFinal => (ErrorClass::Conflict, "already-decided"),
+            Self::EmailNotChangeable => (ErrorClass::Conflict, "already-decided"),
             Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
-            Self::InvalidAddress(error) => error.kind(),
+            Self::InvalidEmail(error) => error.kind(),
             Self::Outbox(error) => error.kind(),
         }
     }
 
     fn field(&self) -> Option<&'static str> {
-        if let Self::InvalidAddress(error) = self { error.field() } else { None }
+        if let Self::InvalidEmail(error) = self { error.field() } else { None }
     }
 }
 
@@ -77,7 +77,7 @@ pub fn resend(
     };
     let sent = match found.row.status()? {
         RequestStatus::New => resend_confirmation(tx, realm, id, found.row, corrected, randomness)?,
-        _ if corrected.is_some() => Err(ResendError::AddressFinal),
+        _ if corrected.is_some() => Err(ResendError::EmailNotChangeable),
         RequestStatus::Approved => resend_password_link(tx, realm, id, found.row, randomness, caller)?,
         status => Err(ResendError::NothingToSend(status)),
     };
@@ -86,7 +86,7 @@ pub fn resend(
         Err(error) => return reject(error),
     };
     let changes = json!({ "corrected": corrected.is_some() });
-    domain::record_event(tx, &write_access, "registration.send_again", &id.to_string(), changes)?;
+    unchecked::record_event(tx, &write_access, "registration.send_again", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
@@ -127,6 +127,6 @@ fn resend_password_link(
     let user = user::get(tx, &realm.key, account)?.filter(|user| user::is_active(&user.row, tx.now()));
     let Some(user) = user else { return Ok(Err(nothing_to_send)) };
     let message = notify_approved(tx, realm, id, &user, randomness, caller)?;
-    let sent = message.map(|message| RegistrationRequest { message: message.0.to_vec(), ..row });
+    let sent = message.map(|message| RegistrationRequest { message_id: message.0.to_vec(), ..row });
     Ok(sent.ok_or(ResendError::Outbox(OutboxError::Full)))
 }

@@ -3,15 +3,15 @@
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access;
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{Realms, RegistrationMode};
-use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::{Caller, RequestId, TxResult, UserId, domain};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use woad_identity::realms::realm::{Realms, RegistrationMode};
+use woad_identity::{Caller, RequestId, TxResult, UserId, unchecked};
 
 use super::existing_member::find_conflicting_member;
 use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::{notify_existing_member, send_confirmation};
-use super::permissions::is_trusted;
+use super::permissions::can_decide_any;
 use super::{reject, save_request};
 use crate::email::{LinkRandomness, try_acquire_email_quota};
 
@@ -34,7 +34,7 @@ pub fn submit(
     if realm.row.registration()? == RegistrationMode::Off && new.invitation.is_none() {
         return reject(SubmitRegistrationError::Closed);
     }
-    let trusted = is_trusted(tx, realm, caller)?;
+    let trusted = can_decide_any(tx, realm, caller)?;
     let keep_labels = !new.labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)?;
     let row = match new.build_record(tx, realm, user_id, keep_labels)? {
         Ok(row) => row,
@@ -47,7 +47,7 @@ pub fn submit(
     let row =
         RegistrationRequest { status: RequestStatus::New.stored().into(), created_ms: now, changed_ms: now, ..row };
     if let Some(member) = find_conflicting_member(tx, realm, &row.email)? {
-        if let Err(error) = notify_existing_member(tx, realm, &row, &member, randomness.message)? {
+        if let Err(error) = notify_existing_member(tx, realm, &row, &member, randomness.message_id_bytes)? {
             return reject(map_outbox_error(error));
         }
         let key = (realm.key.clone(), id);
@@ -60,9 +60,9 @@ pub fn submit(
     let groups: Vec<String> = row.groups()?.iter().map(ToString::to_string).collect();
     let stored = save_request(tx, &realm.key, id, row)?;
     let changes = json!({ "account": user_id.to_string(), "groups": groups });
-    domain::record_event(
+    unchecked::record_event(
         tx,
-        &domain::unchecked_access(&realm.key, caller),
+        &unchecked::unchecked_access(&realm.key, caller),
         "registration.apply",
         &id.to_string(),
         changes,

@@ -2,11 +2,11 @@
 
 use raft_store_core::{StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::link::{self, InvalidLinkError, LiveLink};
-use woad_identity::outbox::{self, EmailContent, MessageContent, MessageKind, MessageState};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::registration::{RegistrationRequests, RequestStatus};
-use woad_identity::user::User;
+use woad_identity::authentication::one_time_link::{self, InvalidLinkError, LiveLink};
+use woad_identity::events::outbox::{self, EmailContent, MessageContent, MessageKind, MessageState};
+use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::user::User;
 use woad_identity::{RequestId, UserId};
 use woad_test_realm::vo;
 
@@ -106,7 +106,7 @@ impl Fixture {
     }
 
     pub(crate) fn password_link(&self, link: &LinkRandomness) -> Result<LiveLink, InvalidLinkError> {
-        self.memory.with_view(|view| link::validate(view, &vo(), &link.token.hash())).unwrap()
+        self.memory.with_view(|view| one_time_link::validate(view, &vo(), &link.token.hash())).unwrap()
     }
 
     pub(crate) fn user_named(&self, user_name: &str) -> Option<User> {

@@ -2,12 +2,12 @@
 
 use raft_store_core::{DAY, PermissionDenial, StoreError};
 use woad_identity::access::Caller;
-use woad_identity::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
-use woad_identity::outbox::{self, DeliveryOutcome, SenderProcess};
-use woad_identity::realm::SettingsPatch;
-use woad_identity::registration::RequestStatus;
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::user::{self, Email, Label, Provenance, UserPatch};
+use woad_identity::events::outbox::{self, DeliveryOutcome, SenderProcess};
+use woad_identity::lifecycle::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
+use woad_identity::lifecycle::registration::RequestStatus;
+use woad_identity::realms::realm::SettingsPatch;
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::user::{self, Email, Label, Provenance, UserPatch};
 use woad_identity::{GroupId, RequestId, UserId};
 use woad_test_realm::vo;
 
@@ -89,7 +89,7 @@ fn applicants_cannot_label_themselves() {
     assert_eq!(fixture.user_named("cora").unwrap().labels, [], "a group's manager does not");
 
     let (role, system) = (Role::UserAdministrator, Caller::system());
-    fixture.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(PAT), None, &system));
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(PAT), None, &system));
     let dana = NewRegistration { user_name: "dana".into(), email: "d@example.org".into(), ..labelled };
     let (request, _) = fixture.submit_registration(&dana, &fixture.session_caller(PAT)).unwrap();
     assert_eq!(request.row.labels, [], "user administrators cannot set labels, however the account is created");
@@ -213,7 +213,7 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let wrong = NewRegistration { email: "lena@exmple.org".into(), ..lena_registration() };
     let (request, first) = fixture.submit_registration(&wrong, &anonymous_caller()).unwrap();
     let (id, sender) = (request.key.1, SenderProcess { node: 1, process: 1 });
-    let at = (vo().to_string(), request.row.message().unwrap().unwrap());
+    let at = (vo().to_string(), request.row.message_id().unwrap().unwrap());
     let error = DeliveryOutcome::Rejected("550 no such domain".into());
     fixture.memory.run(|tx| outbox::claim(tx, &at, &sender)).unwrap().unwrap();
     fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, true, &error)).unwrap();
@@ -225,12 +225,12 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let again =
         |corrected: &str| fixture.memory.run(|tx| resend(tx, &realm, id, Some(corrected), &second, &ada)).unwrap();
     assert_eq!(again("mira@example.org").unwrap_err(), ResendError::EmailTaken);
-    assert!(matches!(again("nowhere"), Err(ResendError::InvalidAddress(_))));
+    assert!(matches!(again("nowhere"), Err(ResendError::InvalidEmail(_))));
     assert_eq!(again(LENA).unwrap().row.email, LENA);
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
     assert_eq!(fixture.confirm_registration(&first), Err(RegistrationNotFoundError), "the old link is dead");
     assert!(fixture.confirm_registration(&second).is_ok());
-    assert_eq!(again("x@example.org").unwrap_err(), ResendError::AddressFinal);
+    assert_eq!(again("x@example.org").unwrap_err(), ResendError::EmailNotChangeable);
 }
 
 #[test]

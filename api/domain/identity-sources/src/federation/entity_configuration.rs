@@ -5,15 +5,15 @@ use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Value, json};
 use url::form_urlencoded;
-use woad_identity::discovery::{build_document, endpoint_url};
-use woad_identity::openid_federation::{EntityKey, REGISTRATION_PATH, trust_mark_type};
-use woad_identity::realm::Realms;
-use woad_identity::realm_scope;
+use woad_identity::protocols::openid_federation::{EntityKey, REGISTRATION_PATH, trust_mark_type};
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::discovery::{build_document, endpoint_url};
+use woad_identity::tokens::realm_scope;
 use woad_settings::identity_source;
 use zeroize::Zeroizing;
 
 use super::{JsonObject, PROVIDER_ENTITY_TYPE, RELYING_PARTY_ENTITY_TYPE};
-use crate::provider::redirect_uri;
+use crate::oidc_upstream::redirect_uri;
 use crate::source::SourceConfig;
 
 /// The lifetime of the realm's entity configuration, in seconds.

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 use url::Url;
-use woad_identity::client::{AssertionAlg, KeySet, LEEWAY_SECONDS, verify_jwt_signature};
-use woad_identity::openid_federation::{CONFIGURATION_PATH, decode_unverified, is_entity_id};
+use woad_identity::clients::client::{AssertionAlg, KeySet, LEEWAY_SECONDS, verify_jwt_signature};
+use woad_identity::protocols::openid_federation::{CONFIGURATION_PATH, decode_unverified, is_entity_id};
 
 use super::JsonObject;
 

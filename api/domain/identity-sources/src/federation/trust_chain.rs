@@ -1,7 +1,7 @@
 //! Trust chains (§4, §10), their constraints (§6.2) and the resolution of an entity's metadata.
 
 use url::Url;
-use woad_identity::openid_federation::TrustAnchor;
+use woad_identity::protocols::openid_federation::TrustAnchor;
 
 use super::JsonObject;
 use super::metadata_policy::MetadataPolicy;

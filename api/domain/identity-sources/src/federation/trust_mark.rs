@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 use serde_json::Value;
-use woad_identity::client::KeySet;
-use woad_identity::openid_federation::decode_unverified;
+use woad_identity::clients::client::KeySet;
+use woad_identity::protocols::openid_federation::decode_unverified;
 
 use super::statement::{expiry_if_current, is_signed_by};
 use super::trust_chain::TrustChain;

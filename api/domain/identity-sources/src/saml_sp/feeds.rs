@@ -2,7 +2,7 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use url::form_urlencoded::byte_serialize;
-use woad_identity::identity_source::{MetadataFeed, SyncState};
+use woad_identity::users::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
 use woad_settings::identity_source;
 

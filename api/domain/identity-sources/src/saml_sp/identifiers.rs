@@ -8,16 +8,16 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{AbortError, Read, Tx};
 use serde_json::{Map, Value, json};
-use woad_identity::session::SamlIdpSession;
-use woad_identity::user::{LinkedIdentity, limits};
-use woad_identity::{Caller, UserId, domain, text};
+use woad_identity::authentication::session::SamlIdpSession;
+use woad_identity::users::user::{LinkedIdentity, limits};
+use woad_identity::{Caller, UserId, text, unchecked};
 use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
 use woad_settings::identity_source;
 
 use super::feeds::hash;
 use crate::claims::Claims;
 use crate::mapping::{MappingError, SourceAttributes};
-use crate::provider::UpstreamIdentity;
+use crate::oidc_upstream::UpstreamIdentity;
 use crate::source::SourceConfig;
 
 /// The format under which a `NameID` without a format is stored.
@@ -89,8 +89,8 @@ pub fn map_assertion(
     };
     let session = assertion.name_id.clone().map(|name| SamlIdpSession {
         source: source.id.to_string(),
-        institute: assertion.issuer.clone(),
-        name: name.value,
+        idp_entity_id: assertion.issuer.clone(),
+        name_id: name.value,
         format: name.format,
         name_qualifier: name.name_qualifier,
         sp_name_qualifier: name.sp_name_qualifier,
@@ -126,14 +126,14 @@ pub fn select(
 ) -> Result<Result<LinkedIdentity, BTreeSet<UserId>>, AbortError> {
     let (mut users, mut chosen) = (BTreeSet::new(), None);
     for (position, identifier) in identity.identifiers.iter().enumerate() {
-        if let Some(user) = domain::user::find_by_identity(read, &source.realm, identifier.identity_key())? {
+        if let Some(user) = unchecked::user::find_by_identity(read, &source.realm, identifier.identity_key())? {
             users.insert(user.key.1);
             chosen = chosen.or(Some((position, identifier, user)));
         }
     }
     let Some((position, identifier, user)) = chosen else {
         for identifier in &identity.identifiers {
-            if domain::user::is_identity_of_erased_user(read, &source.realm, identifier)? {
+            if unchecked::user::is_identity_of_erased_user(read, &source.realm, identifier)? {
                 return Ok(Ok(identifier.clone()));
             }
         }
@@ -163,9 +163,9 @@ pub fn record_ambiguous(
     let actor = source.as_caller(caller);
     users.iter().try_for_each(|user| {
         let changes = json!({ "user": user.to_string() });
-        domain::record_event(
+        unchecked::record_event(
             tx,
-            &domain::unchecked_access(&source.realm, &actor),
+            &unchecked::unchecked_access(&source.realm, &actor),
             "idm.ambiguous",
             source.id.as_str(),
             changes,

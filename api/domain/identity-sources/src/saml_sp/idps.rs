@@ -2,7 +2,7 @@
 //! effect immediately.
 
 use raft_store_core::{AbortError, Read, View};
-use woad_identity::identity_source::{SamlIdpRecord, SamlIdps};
+use woad_identity::users::identity_source::{SamlIdpRecord, SamlIdps};
 use woad_saml::{SamlIdp, metadata};
 use woad_settings::identity_source::{self, SourceKind};
 

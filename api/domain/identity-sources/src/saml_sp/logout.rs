@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Tx, TxDecision};
 use woad_identity::Caller;
-use woad_identity::session::{self, SamlIdpSession};
+use woad_identity::authentication::session::{self, SamlIdpSession};
 use woad_saml::{LocalSp, LogoutRequest, NameId, SamlIdp};
 
 use super::response::mark_used;
@@ -37,7 +37,7 @@ pub fn build_request_url(
     id: &str,
     now: u64,
 ) -> Option<String> {
-    let SamlIdpSession { name: value, format, name_qualifier, sp_name_qualifier, session_index: index, .. } =
+    let SamlIdpSession { name_id: value, format, name_qualifier, sp_name_qualifier, session_index: index, .. } =
         idp_session.clone();
     sp.single_logout(idp).build_request_url(
         (&NameId { value, format, name_qualifier, sp_name_qualifier }, &index),

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, Table, Tx, View};
 use serde_json::json;
-use woad_identity::identity_source::{MetadataFeed, SamlIdps, SyncReport, SyncState, SyncStates};
-use woad_identity::{Caller, domain, text};
+use woad_identity::users::identity_source::{MetadataFeed, SamlIdps, SyncReport, SyncState, SyncStates};
+use woad_identity::{Caller, text, unchecked};
 use woad_saml::SamlIdp;
 use woad_settings::identity_source::{self, SourceKind};
 
@@ -148,9 +148,9 @@ pub fn finish(
         let changes =
             json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": failed(&new) });
         let actor = source.as_caller(caller);
-        domain::record_event(
+        unchecked::record_event(
             tx,
-            &domain::unchecked_access(&source.realm, &actor),
+            &unchecked::unchecked_access(&source.realm, &actor),
             "idm.sync",
             source.id.as_str(),
             changes,
@@ -162,7 +162,7 @@ pub fn finish(
 }
 
 fn is_orphan(read: &impl Read, (realm, source_id, feed, _): &IdpKey) -> Result<bool, AbortError> {
-    let Some(stored) = woad_identity::identity_source::get(read, realm, source_id)? else { return Ok(true) };
+    let Some(stored) = woad_identity::users::identity_source::get(read, realm, source_id)? else { return Ok(true) };
     Ok(!feeds::list_urls(&SourceConfig::from_stored(&stored)?).any(|url| hash(&url) == *feed))
 }
 

@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read as _, SealedValue, Timestamp, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq as _;
-use woad_identity::identity_source::{PostedSamlResponse, PostedSamlResponses};
-use woad_identity::opaque::TokenHash;
-use woad_identity::{RealmId, domain};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::users::identity_source::{PostedSamlResponse, PostedSamlResponses};
+use woad_identity::{RealmId, unchecked};
 use woad_saml::VerifiedAssertion;
 use woad_settings::identity_source;
 
-use crate::provider::{CallbackError, UpstreamLoginState};
+use crate::oidc_upstream::{CallbackError, UpstreamLoginState};
 use crate::source::SourceConfig;
 
 /// How long a response is kept for the redirect, in ms.
@@ -32,7 +32,7 @@ pub(super) fn mark_used(
     (issuer, id): (&str, &str),
     expires_at: u64,
 ) -> Result<bool, AbortError> {
-    domain::use_once(tx, realm, &format!("saml {issuer}"), id, Timestamp(expires_at * 1000))
+    unchecked::mark_used(tx, realm, &format!("saml {issuer}"), id, Timestamp(expires_at * 1000))
 }
 
 /// Stores a response under a new token. Returns `false` if its assertion was used before or has expired in the
@@ -54,7 +54,10 @@ pub fn store(
     let SealedValue(sealed) =
         tx.seal::<PostedSamlResponses>(&key, &serde_json::to_vec(response).unwrap_or_default())?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<PostedSamlResponses>(key, PostedSamlResponse { sealed, ends_ms: tx.now().0 + LIFETIME_MS })?;
+    let _ = tx.put::<PostedSamlResponses>(
+        key,
+        PostedSamlResponse { sealed_content: sealed, expires_ms: tx.now().0 + LIFETIME_MS },
+    )?;
     Ok(TxDecision::Commit(true))
 }
 
@@ -69,7 +72,7 @@ pub fn redeem(
 ) -> Result<TxDecision<Option<VerifiedResponse>>, AbortError> {
     let key = (realm.clone(), token);
     let Some(stored) = tx.get::<PostedSamlResponses>(&key)? else { return Ok(TxDecision::NoWrite(None)) };
-    let plain = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed))?;
+    let plain = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed_content))?;
     tx.delete::<PostedSamlResponses>(&key)?;
     Ok(TxDecision::Commit(serde_json::from_slice(&plain).ok()))
 }

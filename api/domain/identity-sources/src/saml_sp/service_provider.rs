@@ -2,13 +2,14 @@
 //! IAM's endpoint paths.
 
 use raft_store_core::{AbortError, Read};
-use woad_identity::realm::Realm;
-use woad_identity::{RealmId, SourceId, discovery};
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::discovery;
+use woad_identity::{RealmId, SourceId};
 use woad_saml::{AuthnRequest, LocalSp, NameId, SamlIdp, SamlKeyPairs, attribute};
 use woad_settings::identity_source::{self, SourceKind};
 
 use crate::mapping::UserMapping;
-use crate::provider::UpstreamLoginState;
+use crate::oidc_upstream::UpstreamLoginState;
 use crate::source::SourceConfig;
 
 /// The path of the assertion consumer service, to which IdPs post their responses.
@@ -34,7 +35,7 @@ pub fn entity_id(realm: &Realm, source: &SourceConfig) -> String {
 #[must_use]
 pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'a SamlKeyPairs) -> LocalSp<'a> {
     let [consumer_url, logout_url] = [ACS_PATH, LOGOUT_PATH].map(|path| discovery::endpoint_url(&realm.issuer, path));
-    LocalSp { entity_id: entity_id(realm, source), consumer_url, logout_url, keys }
+    LocalSp { entity_id: entity_id(realm, source), acs_url: consumer_url, logout_url, keys }
 }
 
 /// Returns the SAML source that was created first. It serves INDIGO IAM's URLs, which do not specify a source.
@@ -42,7 +43,7 @@ pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'
 /// # Errors
 /// When storage fails.
 pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<SourceId>, AbortError> {
-    let sources = woad_identity::identity_source::list(read, realm)?
+    let sources = woad_identity::users::identity_source::list(read, realm)?
         .into_iter()
         .filter(|stored| stored.row.kind == SourceKind::Saml.name());
     Ok(sources.min_by_key(|stored| stored.row.created_ms).map(|stored| stored.key.1))
@@ -69,13 +70,13 @@ pub fn build_sign_in_url(
 ) -> String {
     let request = AuthnRequest {
         id: &login_state.request_id(&idp.entity_id),
-        force: login_state.proved_after.is_some(),
-        name_format: match source.text(identity_source::NAME_ID) {
+        force_authn: login_state.proved_after.is_some(),
+        name_id_format: match source.text(identity_source::NAME_ID) {
             "persistent" => NameId::PERSISTENT,
             "transient" => NameId::TRANSIENT,
             _ => "",
         },
-        contexts: source.items(identity_source::AUTHN_CONTEXTS).collect(),
+        authn_contexts: source.items(identity_source::AUTHN_CONTEXTS).collect(),
         relay_state: if login_state.continuation("") == destination { "" } else { destination },
     };
     sp.build_sign_in_url(idp, &request, now)

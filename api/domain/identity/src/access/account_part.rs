@@ -1,7 +1,7 @@
 //! The parts of a user's account that a client can see with a token issued for that user.
 
 use super::permission::{Permission, SELF_WRITE_SCOPE};
-use crate::scope::ScopeList;
+use crate::tokens::scope::ScopeList;
 
 /// A part of a user's account. Every part but the last can be released to a client separately (OpenID Connect Core
 /// §5.4).

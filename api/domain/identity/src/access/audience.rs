@@ -2,11 +2,12 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::audience::Audience;
-use crate::client::Clients;
+use crate::authentication::factor;
+use crate::clients::client::Clients;
 use crate::ids::{ClientId, UserId};
-use crate::realm::Realms;
-use crate::{app_role, factor, user};
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::users::{app_role, user};
 
 /// Whether the tokens of `client` may carry a user's roles in `application`.
 pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str) -> bool {

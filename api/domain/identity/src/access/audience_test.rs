@@ -4,13 +4,15 @@ use raft_store_core::{ClusterLevel, PermissionDenial, StoreError, TxDecision};
 use serde_json::{Value, json};
 
 use super::Caller;
-use crate::app_role::{RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName};
-use crate::authorize::AuthorizeDecision;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims};
-use crate::client::{self, ClientPatch, ClientSecret, Clients, RevocationScope};
-use crate::consent::ConsentDuration;
-use crate::role::{self, Role, RoleHolder};
+use crate::clients::client::{self, ClientPatch, ClientSecret, Clients, RevocationScope};
+use crate::protocols::oauth::authorize::AuthorizeDecision;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims};
 use crate::testing::{id, root, vo};
+use crate::tokens::consent::ConsentDuration;
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::app_role::{
+    RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
+};
 
 /// Creates the client `wiki`, in which Anna is `admin`.
 fn create_wiki(flow: &FlowFixture) {
@@ -65,7 +67,7 @@ fn roles_go_only_to_allowed_clients_and_a_new_client_with_the_same_id_has_none()
 fn a_client_administrator_neither_grants_role_audiences_nor_controls_a_client_that_has_some() {
     let flow = setup();
     flow.fixture
-        .transact(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root()))
+        .transact(|tx| admin_role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root()))
         .unwrap();
     let anna =
         Caller::session(&flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(), None, "r");
@@ -124,7 +126,8 @@ fn consent_is_remembered_for_the_audiences_that_it_showed() {
         assert_eq!(flow.outcome(&format!("{request}&prompt=none")), "consent_required");
         flow.approve(&request, Some(("openid profile offline_access", ConsentDuration::UntilRevoked))).unwrap();
     }
-    let accesses = flow.fixture.store.with_view(|view| crate::consent::list_client_access(view, &vo(), ANNA)).unwrap();
+    let accesses =
+        flow.fixture.store.with_view(|view| crate::tokens::consent::list_client_access(view, &vo(), ANNA)).unwrap();
     assert_eq!(accesses.clients[0].audiences, ["storage", "wiki"]);
     for audiences in ["", "&audience=wiki+storage"] {
         assert!(matches!(flow.evaluate(&format!("{WEB_QUERY}{audiences}")), AuthorizeDecision::Grant(_)));
@@ -136,7 +139,7 @@ fn under_an_mfa_rule_an_earlier_grant_gets_no_role_that_needs_approval() {
     for needs_approval in [false, true] {
         let flow = setup();
         set_role_audiences(&flow, &["wiki"], &root()).unwrap();
-        crate::factor::testing::require_mfa(&flow.fixture, "administrators", "").unwrap();
+        crate::authentication::factor::testing::require_mfa(&flow.fixture, "administrators", "").unwrap();
         let code = flow.issue_code(&format!("{WEB_QUERY}&audience=wiki"));
         let roles = RoleCatalogue {
             roles: [("admin".to_owned(), RoleDefinition { needs_approval, ..RoleDefinition::default() })].into(),
@@ -148,8 +151,8 @@ fn under_an_mfa_rule_an_earlier_grant_gets_no_role_that_needs_approval() {
 
 #[test]
 fn a_client_administrator_cannot_remove_an_exchange_denial_by_deleting_its_client() {
-    use crate::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
-    use crate::policy::PolicyRule;
+    use crate::protocols::oauth::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
+    use crate::tokens::scope_policy::PolicyRule;
     for rule in [PolicyRule::Permit, PolicyRule::Deny] {
         let flow = setup();
         let fields = ExchangePolicyFields {
@@ -161,7 +164,9 @@ fn a_client_administrator_cannot_remove_an_exchange_denial_by_deleting_its_clien
         };
         flow.fixture.transact(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
         flow.fixture
-            .transact(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root()))
+            .transact(|tx| {
+                admin_role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root())
+            })
             .unwrap();
         let anna = Caller::session(
             &flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(),

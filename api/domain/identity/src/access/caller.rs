@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use raft_store_core::{AbortError, PermissionDenial};
 
+use crate::authentication::session::LiveSession;
 use crate::ids::{ClientId, RealmId, SourceId, UserId};
-use crate::opaque::TokenHash;
-use crate::session::LiveSession;
-use crate::token::VerifiedToken;
+use crate::opaque_token::TokenHash;
+use crate::tokens::token::VerifiedToken;
 
 /// The identity of a caller, as recorded in the audit log.
 #[derive(Clone, Debug, PartialEq, Eq)]

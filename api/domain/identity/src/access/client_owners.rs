@@ -5,7 +5,7 @@ use url::Url;
 
 use super::privileges::client_privileges;
 use super::{Caller, Permission, authorize, is_privileged_client, require_strength};
-use crate::client::{AuthMethod, Client, GrantType, InvalidClientError, locks};
+use crate::clients::client::{AuthMethod, Client, GrantType, InvalidClientError, locked_fields};
 use crate::ids::RealmId;
 
 /// Checks an owner's update. `has_only_open_scopes` is whether all scopes of `new` are open to registration.
@@ -17,9 +17,9 @@ pub(crate) fn check_owner_update(
     // An administrator granted the other scopes for tokens about users, whose own roles and policies limit them.
     if new.can_act_for_itself() && !old.can_act_for_itself() && !has_only_open_scopes {
         let reason = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
-        return Err(InvalidClientError { field: locks::GRANT_TYPES, reason });
+        return Err(InvalidClientError { field: locked_fields::GRANT_TYPES, reason });
     }
-    locks::first_violation(old, new)
+    locked_fields::first_violation(old, new)
         .map_or(Ok(()), |field| Err(InvalidClientError { field, reason: InvalidClientError::LOCKED }))
 }
 
@@ -100,7 +100,7 @@ pub(crate) fn check_privileged_update(
             Ok(Err(InvalidClientError { field: "redirect_uris", reason }))
         }
         (None, true) if !new.grant_types.iter().all(|grant| old.grant_types.contains(grant)) => {
-            Ok(Err(InvalidClientError { field: locks::GRANT_TYPES, reason }))
+            Ok(Err(InvalidClientError { field: locked_fields::GRANT_TYPES, reason }))
         }
         (None, true) => Ok(Ok(())),
         (Some(caller), false) => authorize(read, realm, caller, Permission::ChangeClientCredentials).map(|_| Ok(())),

@@ -5,13 +5,13 @@ use raft_store_core::{AbortError, Read};
 use super::authorize;
 use super::caller::Caller;
 use super::permission::Permission;
-use crate::app_role::CatalogueCache;
-use crate::client::{Client, GrantType};
-use crate::exchange;
-use crate::exchange::policy::ClientSelector;
+use crate::clients::client::{Client, GrantType};
 use crate::ids::{ClientId, RealmId};
-use crate::policy::PolicyRule;
-use crate::token::VerifiedToken;
+use crate::protocols::oauth::exchange;
+use crate::protocols::oauth::exchange::policy::ClientSelector;
+use crate::tokens::scope_policy::PolicyRule;
+use crate::tokens::token::VerifiedToken;
+use crate::users::app_role::CatalogueCache;
 
 /// Authorizes the capabilities that a client gains. Only an administrator may add the password grant, because such
 /// clients see passwords.

@@ -5,13 +5,16 @@ use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRe
 use super::account_part::AccountPart;
 use super::caller::{Caller, CallerCredential};
 use super::permission::{Permission, SELF_WRITE_SCOPE};
-use crate::access_blocker::{self, AccessMethod};
+use crate::authentication::session;
+use crate::authentication::session::Amr;
 use crate::ids::RealmId;
-use crate::role::{self, Role};
-use crate::scope::ScopeList;
-use crate::session::Amr;
-use crate::user::{self, Users};
-use crate::{group, identity_source, realm, session, token};
+use crate::realms::realm;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token;
+use crate::users::access_blocker::{self, AccessMethod};
+use crate::users::admin_role::{self, Role};
+use crate::users::user::{self, Users};
+use crate::users::{group, identity_source};
 
 /// How the user behind a session or token authenticated.
 #[derive(Clone, Copy)]
@@ -117,9 +120,9 @@ impl AccessContext {
         let permission = if is_before_auditors { Permission::ReadRealm } else { permission };
         let grants = |role: Role| role.grants_permission(permission, user.key.1);
         // The cheapest checks come first: most callers are administrators or act on their own data.
-        Ok(role::in_user_record(&user.row).any(grants)
+        Ok(admin_role::in_user_record(&user.row).any(grants)
             || self.has_personal_permission(read, realm, permission)?
-            || role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants(held.role)))
+            || admin_role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants(held.role)))
     }
 
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
@@ -213,7 +216,7 @@ impl AccessContext {
     pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
         let covers_required = |item: &[Role]| required.iter().all(|role| item.iter().any(|item| item.covers(*role)));
         let load_roles = |user: &StoredRecord<Users>| -> Result<Vec<Role>, AbortError> {
-            Ok(role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())
+            Ok(admin_role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())
         };
         Ok(match self {
             Self::Operator => true,

@@ -6,9 +6,9 @@ use super::caller::Caller;
 use super::permission::Permission;
 use super::{WriteAccess, authorize};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::invitation::Invitation;
-use crate::role::{self, Role};
-use crate::{app_role, group, user};
+use crate::lifecycle::invitation::Invitation;
+use crate::users::admin_role::{self, Role};
+use crate::users::{app_role, group, user};
 
 fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
     match check {
@@ -27,7 +27,7 @@ pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId
     for id in groups {
         joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.key.1));
     }
-    Ok(role::is_any_granted_to(read, realm, &joined)?
+    Ok(admin_role::is_any_granted_to(read, realm, &joined)?
         || !app_role::effective::assigned_to_groups(read, realm, &joined)?.is_empty())
 }
 
@@ -69,7 +69,7 @@ pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) ->
     }
     let Some(id) = caller.user_id() else { return Ok(true) };
     let Some(user) = user::get(read, realm, id)? else { return Ok(false) };
-    Ok(role::list_for_user(read, realm, &user)?.iter().any(|assignment| assignment.role == Role::Administrator))
+    Ok(admin_role::list_for_user(read, realm, &user)?.iter().any(|assignment| assignment.role == Role::Administrator))
 }
 
 /// Whether the inviter could still issue the invitation and, for an existing `member`, add them to its groups.

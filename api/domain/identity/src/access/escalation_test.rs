@@ -6,15 +6,15 @@ use super::roles_test::{
 };
 use super::tests::session_caller;
 use super::*;
-use crate::client::{self, ClientPatch};
-use crate::group::{self, GroupPatch, MembershipPeriod};
+use crate::clients::client::{self, ClientPatch};
 use crate::ids::{GroupId, UserId};
-use crate::role::{self, Role, RoleHolder};
-use crate::step::TransactionStep;
 use crate::testing::{START, id, root, vo};
-use crate::token::testing::TokenFixture;
-use crate::user::{self, Authority, Provenance, UserPatch};
-use crate::user::{Label, PostalAddress, Users};
+use crate::tokens::token::testing::TokenFixture;
+use crate::transaction_step::TransactionStep;
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::group::{self, GroupPatch, MembershipPeriod};
+use crate::users::user::{self, Authority, Provenance, UserPatch};
+use crate::users::user::{Label, PostalAddress, Users};
 
 const TOMORROW: u64 = START.0 + 86_400_000;
 
@@ -25,7 +25,7 @@ fn succeeds(fixture: &TokenFixture, user: UserId, action: &TestAction<'_>) -> bo
 }
 
 fn grant_action(role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> TestAction<'static> {
-    Box::new(move |tx, caller| role::grant(tx, &vo(), role, holder, ends_ms, caller).into_result())
+    Box::new(move |tx, caller| admin_role::grant(tx, &vo(), role, holder, ends_ms, caller).into_result())
 }
 
 fn join_until_action(user: UserId, group: GroupId, ends_ms: u64) -> TestAction<'static> {
@@ -133,7 +133,7 @@ fn only_an_administrator_adds_the_password_grant() {
 fn a_group_manager_sees_only_a_summary_of_other_users() {
     let fixture = setup();
     fixture.commit(|tx| {
-        let mut ben = crate::user::get(tx, &vo(), BEN).unwrap().unwrap();
+        let mut ben = crate::users::user::get(tx, &vo(), BEN).unwrap().unwrap();
         ben.row.addresses.push(PostalAddress { locality: "Geneva".into(), ..PostalAddress::default() });
         ben.row.labels.push(Label { name: "contract".into(), ..Label::default() });
         tx.put::<Users>(ben.key, ben.row).unwrap().unwrap();

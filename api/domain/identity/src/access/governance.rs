@@ -6,7 +6,7 @@ use super::bulk::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::RoleHolder;
+use crate::users::admin_role::RoleHolder;
 
 /// Whether the caller may grant a role that needs approval without a second administrator. Only operators may.
 ///

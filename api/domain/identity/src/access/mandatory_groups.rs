@@ -9,13 +9,13 @@ use super::caller::Caller;
 use super::permission::Permission;
 use super::rank::{PrivilegeHolder, require_rank};
 use crate::ids::{GroupId, RealmId};
-use crate::policy::{self, PolicyRule, UserSelector};
-use crate::realm;
+use crate::realms::realm;
+use crate::tokens::scope_policy::{self, PolicyRule, UserSelector};
 
 /// Returns the groups that a denying scope policy or an MFA rule refers to.
 fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = BTreeSet::new();
-    for policy in policy::list(read, realm)? {
+    for policy in scope_policy::list(read, realm)? {
         let fields = policy.row.to_fields()?;
         if let (PolicyRule::Deny, UserSelector::Group(group)) = (fields.rule, fields.selector) {
             groups.insert(group);

@@ -7,7 +7,7 @@
 //!
 //! ```compile_fail
 //! fn list_users(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId) {
-//!     let _ = woad_identity::user::list(view, realm, None, 100);
+//!     let _ = woad_identity::users::user::list(view, realm, None, 100);
 //! }
 //! ```
 //!
@@ -21,7 +21,7 @@
 //!
 //! Some operations need no permission, only a secret: a password, a code, a refresh token or a one-time link.
 //! They obtain their `WriteAccess` without a permission check, as does code that records an event for work that is
-//! already authorized. Other crates call [`unchecked_access`](crate::domain::unchecked_access) for this.
+//! already authorized. Other crates call [`unchecked_access`](crate::unchecked::unchecked_access) for this.
 
 mod account_part;
 mod audience;
@@ -88,9 +88,9 @@ pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group
 pub(crate) use step_up::{authorize_new_credential, require_strength};
 pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
 
-use crate::event;
+use crate::events::event;
 use crate::ids::RealmId;
-use crate::realm::Realm;
+use crate::realms::realm::Realm;
 use context::AccessContext;
 
 /// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`authorize`] or,

@@ -4,28 +4,30 @@
 use raft_store_core::{AbortError, PermissionDenial, Read};
 
 use super::caller::Caller;
-use crate::app_role::{self, CatalogueCache};
-use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{self, AnyRole, Role, RoleHolder};
-use crate::user;
+use crate::users::admin_role::{self, AnyRole, Role, RoleHolder};
+use crate::users::app_role::{self, CatalogueCache};
+use crate::users::group::Memberships;
+use crate::users::user;
 
 /// Converts a stored end time, in which zero means "never", into a comparable value.
-const fn expiry(ends_ms: u64) -> u64 {
+const fn comparable_end_time(ends_ms: u64) -> u64 {
     if ends_ms == 0 { u64::MAX } else { ends_ms }
 }
 
-/// The roles that a user has now, with the [`expiry`] of each assignment.
+/// The roles that a user has now, with the [`comparable_end_time`] of each assignment.
 pub(crate) struct CurrentRoles(Vec<(AnyRole, u64)>);
 
 impl CurrentRoles {
     fn load(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Self, AbortError> {
         let user =
             user::get(read, realm, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
-        let administrative = role::list_for_user(read, realm, &user)?.into_iter();
-        let administrative = administrative.map(|held| (AnyRole::Administrative(held.role), expiry(held.ends_ms)));
+        let administrative = admin_role::list_for_user(read, realm, &user)?.into_iter();
+        let administrative =
+            administrative.map(|held| (AnyRole::Administrative(held.role), comparable_end_time(held.ends_ms)));
         let application_roles = CatalogueCache::new(read, realm).effective_roles(id, &|_| true)?.into_iter();
-        let application_roles = application_roles.map(|held| (AnyRole::Application(held.role), expiry(held.ends_ms)));
+        let application_roles =
+            application_roles.map(|held| (AnyRole::Application(held.role), comparable_end_time(held.ends_ms)));
         Ok(Self(administrative.chain(application_roles).collect()))
     }
 
@@ -49,7 +51,7 @@ impl CurrentRoles {
     ) -> Result<(), AbortError> {
         let mut catalogues = CatalogueCache::new(read, realm);
         for (group, member_until) in memberships {
-            let administrative = role::list_for_group(read, realm, group)?.into_iter();
+            let administrative = admin_role::list_for_group(read, realm, group)?.into_iter();
             let mut roles: Vec<_> =
                 administrative.map(|held| (AnyRole::Administrative(held.role), held.ends_ms)).collect();
             for assignment in app_role::effective::list_assignments(read, realm, RoleHolder::Group(group))? {
@@ -57,8 +59,9 @@ impl CurrentRoles {
                     roles.push((AnyRole::Application(assignment.key.2), assignment.row.ends_ms));
                 }
             }
-            if roles.iter().any(|(role, ends_ms)| self.is_extended_by(role, expiry(*ends_ms).min(expiry(member_until))))
-            {
+            if roles.iter().any(|(role, ends_ms)| {
+                self.is_extended_by(role, comparable_end_time(*ends_ms).min(comparable_end_time(member_until)))
+            }) {
                 return Err(AbortError::denied(PermissionDenial::Outranked));
             }
         }
@@ -95,7 +98,8 @@ pub fn extends_own_role(
         }
     };
     let Some(holder_ends_ms) = holder_ends_ms else { return Ok(false) };
-    let (current, new_expiry) = (CurrentRoles::load(read, realm, id)?, expiry(ends_ms).min(expiry(holder_ends_ms)));
+    let (current, new_expiry) =
+        (CurrentRoles::load(read, realm, id)?, comparable_end_time(ends_ms).min(comparable_end_time(holder_ends_ms)));
     // A permanent administrator must be able to manage the roles of a group that they happen to be in.
     let is_permanent = current.role_expiry(&AnyRole::Administrative(Role::Administrator)) == Some(u64::MAX);
     Ok(!(is_permanent && matches!(holder, RoleHolder::Group(_))) && current.is_extended_by(role, new_expiry))

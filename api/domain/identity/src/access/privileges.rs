@@ -2,18 +2,18 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::client::{self, Client, registration};
-use crate::role::{self, Role};
-use crate::user::Users;
-use crate::{app_role, group};
+use crate::clients::client::{self, Client, registration};
+use crate::users::admin_role::{self, Role};
+use crate::users::user::Users;
+use crate::users::{app_role, group};
 
 /// Returns the administrative roles that taking over this account would give: the user's own, including those that
 /// start later, and the equivalent roles of the clients that they own.
 pub(crate) fn user_privileges(read: &impl Read, user: &StoredRecord<Users>) -> Result<Vec<Role>, AbortError> {
     let (realm, id) = (&user.key.0, user.key.1);
-    let mut roles: Vec<Role> = role::in_user_record(&user.row).collect();
+    let mut roles: Vec<Role> = admin_role::in_user_record(&user.row).collect();
     roles.extend(group::list_managed_by(read, realm, id)?.into_iter().map(Role::Manager));
-    roles.extend(role::current_and_future_grants(read, realm, id)?);
+    roles.extend(admin_role::current_and_future_grants(read, realm, id)?);
     // A role that took two administrators to grant must not be obtainable by a password reset at the help desk.
     roles.extend(app_role::effective::has_role_needing_approval(read, realm, id)?.then_some(Role::Administrator));
     for owned in registration::list_owned_clients(read, realm, id)? {

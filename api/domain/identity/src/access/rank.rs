@@ -10,12 +10,12 @@ use super::context::AccessContext;
 use super::permission::Permission;
 use super::privileges::{client_privileges, user_privileges};
 use super::{WriteAccess, authorize};
-use crate::app_role::{self, RoleName};
-use crate::client::{self, Client};
-use crate::group;
+use crate::clients::client::{self, Client};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::role::{self, Role};
-use crate::user;
+use crate::users::admin_role::{self, Role};
+use crate::users::app_role::{self, RoleName};
+use crate::users::group;
+use crate::users::user;
 
 /// Maximum number of groups that [`authorize_group_rename`] checks. Each takes up to three of a transaction's 1024
 /// guards.
@@ -156,7 +156,9 @@ impl PrivilegeHolder<'_> {
     fn roles(self, read: &impl Read, realm: &RealmId) -> Result<Vec<Role>, AbortError> {
         match self {
             Self::User(id) => user::get(read, realm, id)?.map_or(Ok(Vec::new()), |user| user_privileges(read, &user)),
-            Self::Groups(groups) if role::is_any_granted_to(read, realm, groups)? => Ok(vec![Role::Administrator]),
+            Self::Groups(groups) if admin_role::is_any_granted_to(read, realm, groups)? => {
+                Ok(vec![Role::Administrator])
+            }
             Self::Groups(_) => Ok(Vec::new()),
             Self::Client(client) => {
                 let mut roles = client_privileges(client)?;

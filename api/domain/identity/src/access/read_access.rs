@@ -5,26 +5,28 @@ use raft_store_core::{AbortError, AuditChain, Read, Revision, StoredRecord, Time
 use super::caller::Caller;
 use super::source_filter::SourceFilter;
 use super::user_summary::summarise_user;
-use crate::audit::{self, AuditFilter, AuditSearchPage};
-use crate::client::registration::{self, ClientRegistration};
-use crate::client::{self, Clients};
-use crate::consent::{self, ClientAccessList};
-use crate::exchange::policy::ExchangePolicies;
-use crate::factor::{self, UserFactors};
-use crate::group::{
+use crate::authentication::factor::{self, UserFactors};
+use crate::authentication::session::{self, Sessions};
+use crate::authentication::{password, signin};
+use crate::clients::client::registration::{self, ClientRegistration};
+use crate::clients::client::{self, Clients};
+use crate::events::audit::{self, AuditFilter, AuditSearchPage};
+use crate::ids::{ClientId, GroupId, RealmId, UserId};
+use crate::protocols::oauth::exchange;
+use crate::protocols::oauth::exchange::policy::ExchangePolicies;
+use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshFamilies};
+use crate::protocols::voms::{self, Fqan, GroupExplanation, MemberListError, VoMemberListing, Vos};
+use crate::references::{Reference, ReferenceTarget, find};
+use crate::restore::{self, HeldEndDateStatus, HeldEndDates, HeldRoleEnds};
+use crate::tokens::consent::{self, ClientAccessList};
+use crate::tokens::scope_policy::{self, PolicyId, ScopePolicies};
+use crate::tokens::token;
+use crate::tokens::token::GrantId;
+use crate::users::admin_role::{self, AnyRole, EffectiveRole, Role, RoleGrants, RoleHolder};
+use crate::users::group::{
     self, EffectiveGroup, GroupManagers, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships,
 };
-use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::policy::{self, PolicyId, ScopePolicies};
-use crate::references::{Reference, ReferenceTarget, find};
-use crate::refresh::{self, ActiveRefreshToken, RefreshFamilies};
-use crate::restore::{self, HeldEndDateStatus, HeldEndDates, HeldRoleEnds};
-use crate::role::{self, AnyRole, EffectiveRole, Role, RoleGrants, RoleHolder};
-use crate::session::{self, Sessions};
-use crate::token::GrantId;
-use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
-use crate::voms::{self, Fqan, GroupExplanation, MemberListError, VoMemberListing, Vos};
-use crate::{exchange, password, signin, token};
+use crate::users::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
 
 /// Read access to a realm at one state of the store. Obtained only from [`super::authorize_read`] and
 /// [`super::WriteAccess`].
@@ -188,17 +190,17 @@ impl<R: Read> ReadAccess<'_, R> {
     /// Returns the groups that a user manages now, whether permanently, temporarily or through a group. Their subgroups
     /// are not included.
     pub fn managed_groups(self, user: UserId) -> Result<Vec<GroupId>, AbortError> {
-        role::groups_managed_by(self.read, self.realm, user)
+        admin_role::groups_managed_by(self.read, self.realm, user)
     }
 
     /// Returns the roles that a user has now, with the group through which they have each.
     pub fn user_roles(self, user: &StoredRecord<Users>) -> Result<Vec<EffectiveRole>, AbortError> {
-        role::list_for_user(self.read, self.realm, user)
+        admin_role::list_for_user(self.read, self.realm, user)
     }
 
     /// Returns the roles that all members of a group have.
     pub fn group_roles(self, group: GroupId) -> Result<Vec<EffectiveRole>, AbortError> {
-        role::list_for_group(self.read, self.realm, group)
+        admin_role::list_for_group(self.read, self.realm, group)
     }
 
     /// Returns a group's full name, `a/b/c`, or `None` if the group does not exist.
@@ -255,7 +257,7 @@ impl<R: Read> ReadAccess<'_, R> {
 
     /// Returns the assignments that make users managers of a group temporarily or through another group.
     pub fn assigned_managers(self, group: GroupId) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
-        role::list_manager_grants(self.read, self.realm, group)
+        admin_role::list_manager_grants(self.read, self.realm, group)
     }
 
     /// Returns the client with this ID.
@@ -290,13 +292,16 @@ impl<R: Read> ReadAccess<'_, R> {
     }
 
     /// Returns the refresh token of a family, or `None` if its grant is no longer valid.
-    pub fn live_refresh(self, family: StoredRecord<RefreshFamilies>) -> Result<Option<ActiveRefreshToken>, AbortError> {
+    pub fn active_refresh_token(
+        self,
+        family: StoredRecord<RefreshFamilies>,
+    ) -> Result<Option<ActiveRefreshToken>, AbortError> {
         refresh::validate_family(self.read, self.realm, family)
     }
 
     /// Returns the scope policy with this ID.
     pub fn policy(self, id: PolicyId) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
-        policy::get(self.read, self.realm, id)
+        scope_policy::get(self.read, self.realm, id)
     }
 
     /// Returns the groups of one of this realm's VOs that a user is in now, with their FQANs.
@@ -306,7 +311,7 @@ impl<R: Read> ReadAccess<'_, R> {
 
     /// Returns all scope policies, ordered by ID.
     pub fn policies(self) -> Result<Vec<StoredRecord<ScopePolicies>>, AbortError> {
-        policy::list(self.read, self.realm)
+        scope_policy::list(self.read, self.realm)
     }
 
     /// Returns all exchange policies, ordered by ID.
@@ -324,7 +329,13 @@ impl ReadAccess<'_, View<'_>> {
             return Ok(self.filter_users(user::list(self.read, self.realm, after, limit)?).collect());
         };
         Ok(self
-            .filter_users(user::managed::list_by_source(self.read, self.realm, &filter.source_id()?, after, limit)?)
+            .filter_users(user::managed_fields::list_by_source(
+                self.read,
+                self.realm,
+                &filter.source_id()?,
+                after,
+                limit,
+            )?)
             .collect())
     }
 
@@ -408,7 +419,7 @@ impl ReadAccess<'_, View<'_>> {
         after: Option<(RoleHolder, Role)>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
-        role::list(self.read, self.realm, after, limit)
+        admin_role::list(self.read, self.realm, after, limit)
     }
 
     /// Lists at most `limit` permanent group managers after `after`.

@@ -5,8 +5,8 @@ use raft_store_core::{AbortError, Read};
 use super::bulk::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
-use crate::group::Group;
 use crate::ids::RealmId;
+use crate::users::group::Group;
 
 /// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing
 /// them.

@@ -2,9 +2,9 @@
 
 use super::permission::{PROVISION_SCOPE, Permission};
 use crate::ids::UserId;
-use crate::role::Role;
-use crate::scope::ScopeList;
-use crate::scope::system::ScopePrivilege;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::scope::system::ScopePrivilege;
+use crate::users::admin_role::Role;
 
 /// The scope that lets a token manage clients, and nothing else.
 pub(super) const CLIENT_ADMIN_SCOPE: &str = "iam:admin.clients";
@@ -28,7 +28,7 @@ impl Role {
     }
 
     /// Whether the role grants `holder` this permission. A group manager's permissions depend on the group: see
-    /// [`group::is_manager`](crate::group::is_manager()).
+    /// [`group::is_manager`](crate::users::group::is_manager()).
     pub(super) fn grants_permission(self, permission: Permission, holder: UserId) -> bool {
         let by_scope = || permission.scopes().iter().any(|scope| self.grants_scope(scope));
         match self {

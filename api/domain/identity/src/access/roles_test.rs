@@ -6,17 +6,17 @@ use raft_store_core::{AbortError, StoreError, TxDecision};
 
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
-use crate::client::{self, ClientPatch, ClientSecret, NewClient, RevocationScope, registration};
-use crate::group::{self, MembershipPeriod, NewGroup};
+use crate::authentication::one_time_link::{self, LinkKind};
+use crate::authentication::password::{self, HashParams, PasswordHash};
+use crate::clients::client::{self, ClientPatch, ClientSecret, NewClient, RevocationScope, registration};
 use crate::ids::{GroupId, UserId};
-use crate::link::{self, LinkKind};
-use crate::opaque::{OpaqueToken, TokenHash};
-use crate::password::{self, HashParams, PasswordHash};
-use crate::role::{self, Role, RoleHolder};
-use crate::step::{OperationError, TransactionStep};
+use crate::opaque_token::{OpaqueToken, TokenHash};
 use crate::testing::{START, id, root, vo};
-use crate::token::testing::{TokenFixture, gid, scope_list, uid};
-use crate::user::{
+use crate::tokens::token::testing::{TokenFixture, gid, scope_list, uid};
+use crate::transaction_step::{OperationError, TransactionStep};
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::group::{self, MembershipPeriod, NewGroup};
+use crate::users::user::{
     self, Authority, CertificateIdentity, Email, LinkedIdentity, NewCertificate, NewSshKey, NewUser, Provenance,
     SshPublicKey, UserPatch,
 };
@@ -83,7 +83,7 @@ pub(super) fn setup() -> TokenFixture {
 }
 
 pub(super) fn grant(fixture: &TokenFixture, role: Role, holder: RoleHolder, ends_ms: Option<u64>) {
-    fixture.transact(|tx| role::grant(tx, &vo(), role, holder, ends_ms, &root())).unwrap();
+    fixture.transact(|tx| admin_role::grant(tx, &vo(), role, holder, ends_ms, &root())).unwrap();
 }
 
 fn hash() -> PasswordHash {
@@ -148,7 +148,7 @@ fn rotate_secret_action(client: &str) -> TestAction<'_> {
 }
 
 fn grant_role_action(role: Role, holder: RoleHolder) -> TestAction<'static> {
-    Box::new(move |tx, by| role::grant(tx, &vo(), role, holder, None, by).into_result())
+    Box::new(move |tx, by| admin_role::grant(tx, &vo(), role, holder, None, by).into_result())
 }
 
 fn authorize_action(permission: Permission) -> TestAction<'static> {
@@ -181,7 +181,7 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         (
             "a link",
             Box::new(move |tx, by| {
-                link::create(tx, &vo(), user, LinkKind::SetPassword, lifetime, by).into_result().map(drop)
+                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, lifetime, by).into_result().map(drop)
             }),
         ),
         (
@@ -390,7 +390,9 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     assert_eq!(all(), ['-', '+', '+', '-', '+', '+'], "Ben's had an end");
     fixture.leave(1, 6);
     assert_eq!(all(), ['-', '-', '+', '-', '-', '+'], "Alice left the group");
-    fixture.transact(|tx| role::revoke(tx, &vo(), Role::UserAdministrator, RoleHolder::User(PIA), &root())).unwrap();
+    fixture
+        .transact(|tx| admin_role::revoke(tx, &vo(), Role::UserAdministrator, RoleHolder::User(PIA), &root()))
+        .unwrap();
     assert_eq!(all(), ['-'; 6], "Pia's was taken back");
 }
 
@@ -401,7 +403,7 @@ fn losing_a_role_conflicts_with_using_it() {
     let (pia, greta) = (session_caller(&fixture, PIA), session_caller(&fixture, GRETA));
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
     let suspend = |by: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &by);
-    let take = |holder| move |tx: &mut Tx<'_>| role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
+    let take = |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
     assert!(fixture.has_conflict(take(RoleHolder::User(PIA)), suspend(pia.clone())), "a user's role");
     assert!(fixture.has_conflict(take(RoleHolder::Group(STAFF)), suspend(greta.clone())), "a group's role");
     let leave = |tx: &mut Tx<'_>| group::remove_member(tx, &vo(), GRETA, STAFF, &root());

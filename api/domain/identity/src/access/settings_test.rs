@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 use super::roles_test::setup;
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
-use crate::realm::{self, RealmPatch, SettingsPatch};
+use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{root, vo};
-use crate::token::testing::{TokenFixture, uid};
+use crate::tokens::token::testing::{TokenFixture, uid};
 
 /// The settings that administrators may change without an operator.
 const ADMINISTRATOR_SETTINGS: [&str; 21] = [

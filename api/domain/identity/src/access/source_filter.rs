@@ -4,10 +4,10 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::caller::{Caller, CallerCredential};
-use crate::group::{self, Groups};
 use crate::ids::{GroupId, MAX_SOURCE_ID, RealmId, SourceId};
 use crate::text::fold;
-use crate::user::{self, SourceLink, UserStatus, Users};
+use crate::users::group::{self, Groups};
+use crate::users::user::{self, SourceLink, UserStatus, Users};
 
 /// Number of groups read per batch.
 const GROUP_BATCH_SIZE: usize = 500;

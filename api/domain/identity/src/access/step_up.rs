@@ -5,10 +5,11 @@ use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Timestam
 use super::caller::{Caller, CallerCredential};
 use super::context::{AccessContext, AuthStrength};
 use super::privileges::is_privileged_user;
+use crate::authentication::factor;
+use crate::authentication::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::ids::{RealmId, UserId};
-use crate::session::{self, LiveSession, RECENT_SIGN_IN_MS};
-use crate::user::Users;
-use crate::{factor, realm};
+use crate::realms::realm;
+use crate::users::user::Users;
 
 fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     realm::get(read, &user.key.0)?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))

@@ -6,14 +6,14 @@ use raft_store_core::{ClusterLevel, PermissionDenial, StoreError};
 use woad_test_authenticator::PasskeyAlgorithm;
 
 use super::{Caller, Permission, authorize, check_permissions, has_recent_login};
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
-use crate::client::{ClientPatch, ClientSecret, registration};
-use crate::factor::testing::{enrol_app, enrol_passkey, require_mfa, sign_challenge, sign_in};
-use crate::factor::{self, ChangeFactorError};
-use crate::role::{self, Role, RoleHolder};
-use crate::signin::testing::expect_signed_in;
+use crate::authentication::factor::testing::{enrol_app, enrol_passkey, require_mfa, sign_challenge, sign_in};
+use crate::authentication::factor::{self, ChangeFactorError};
+use crate::authentication::signin::testing::expect_signed_in;
+use crate::clients::client::{ClientPatch, ClientSecret, registration};
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
 use crate::testing::{START, id, root, vo};
-use crate::token;
+use crate::tokens::token;
+use crate::users::admin_role::{self, Role, RoleHolder};
 
 const STEP_UP: Result<(), StoreError> = Err(StoreError::Denied(PermissionDenial::StepUpRequired));
 
@@ -41,7 +41,7 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
     let flow = FlowFixture::new();
     for user in [ANNA, BEN] {
         flow.fixture
-            .transact(|tx| role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(user), None, &root()))
+            .transact(|tx| admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(user), None, &root()))
             .unwrap();
     }
     enrol_app(&flow.fixture, BEN, None);
@@ -97,7 +97,7 @@ fn a_token_adds_a_first_factor_only_soon_after_the_sign_in() {
 
 #[test]
 fn an_old_session_cannot_add_an_ssh_key() {
-    use crate::user::{NewSshKey, Provenance, SshPublicKey, add_ssh_key};
+    use crate::users::user::{NewSshKey, Provenance, SshPublicKey, add_ssh_key};
     let key = SshPublicKey::parse("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f")
         .unwrap();
     let new = NewSshKey { key, label: "laptop".into(), primary: false };
@@ -107,7 +107,9 @@ fn an_old_session_cannot_add_an_ssh_key() {
         let flow = FlowFixture::new();
         let (anna, realm) = (session_caller(&flow), flow.fixture.realm());
         flow.fixture.store.set_now(START.plus_ms(20 * 60_000));
-        flow.fixture.transact(|tx| crate::session::touch(tx, &realm, anna.session_hash().unwrap())).unwrap();
+        flow.fixture
+            .transact(|tx| crate::authentication::session::touch(tx, &realm, anna.session_hash().unwrap()))
+            .unwrap();
         flow.fixture.store.set_now(START.plus_ms(minutes * 60_000));
         let added = flow.fixture.store.run(|tx| add_ssh_key(tx, &vo(), ANNA, &new, Provenance::SelfService, &anna));
         assert_eq!(added.map(|result| result.is_ok()), expected);

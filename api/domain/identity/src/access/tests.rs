@@ -5,17 +5,18 @@ use std::sync::Arc;
 use raft_store_core::{PermissionDenial, StoreError, TxDecision};
 
 use super::*;
-use crate::client::{ClientPatch, GrantType};
-use crate::group::NewGroup;
+use crate::authentication::session::{self, Amr, SessionParams};
+use crate::clients::client;
+use crate::clients::client::{ClientPatch, GrantType};
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::role::{self, Role, RoleHolder};
-use crate::session::{self, Amr, SessionParams};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm;
 use crate::testing::{TestRealm, id, new_realm, root, vo};
-use crate::token::testing::{TokenFixture, gid, uid};
-use crate::token::{self, VerifiedToken};
-use crate::user::{self, Attribute, Authority, Label};
-use crate::{client, realm};
+use crate::tokens::token::testing::{TokenFixture, gid, uid};
+use crate::tokens::token::{self, VerifiedToken};
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::group::NewGroup;
+use crate::users::user::{self, Attribute, Authority, Label};
 
 const ALICE: UserId = uid(1);
 const BEN: UserId = uid(2);
@@ -211,7 +212,7 @@ fn setup() -> TokenFixture {
         fixture.add_user(n, name);
     }
     fixture.add_group(4, "atlas", None, false);
-    fixture.transact(|tx| crate::group::add_manager(tx, &vo(), gid(1), ALICE, &root())).unwrap();
+    fixture.transact(|tx| crate::users::group::add_manager(tx, &vo(), gid(1), ALICE, &root())).unwrap();
     let groups = format!("{}, atlas", gid(2));
     let settings = realm::SettingsPatch { registration_groups: Some(groups), ..realm::SettingsPatch::default() };
     let patch = realm::RealmPatch { settings, ..realm::RealmPatch::default() };
@@ -220,7 +221,7 @@ fn setup() -> TokenFixture {
         fixture.transact(|tx| user::set_authority(tx, &vo(), user, authority, true, &root())).unwrap();
     }
     for (n, role) in [(5, Role::UserAdministrator), (6, Role::ClientAdministrator), (7, Role::Auditor)] {
-        fixture.transact(|tx| role::grant(tx, &vo(), role, RoleHolder::User(uid(n)), None, &root())).unwrap();
+        fixture.transact(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(uid(n)), None, &root())).unwrap();
     }
     fixture
 }
@@ -355,7 +356,7 @@ fn labels_and_attributes_of_a_new_group_require_an_administrator() {
             let (labels, attributes) = (labels.clone(), attributes.clone());
             let new =
                 NewGroup { id: gid(number), name: format!("g{number}"), labels, attributes, ..NewGroup::default() };
-            let created = fixture.store.run(|tx| crate::group::create(tx, &vo(), &new, caller));
+            let created = fixture.store.run(|tx| crate::users::group::create(tx, &vo(), &new, caller));
             assert_eq!(created.is_ok(), may, "{new:?}");
         }
     }
@@ -403,12 +404,12 @@ fn losing_a_permission_conflicts_with_using_it() {
     let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
     let join = |tx: &mut Tx<'_>| {
         let by = user::Provenance::Administrator;
-        crate::group::add_member(tx, &vo(), BEN, gid(2), None, by, &alice)
+        crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, by, &alice)
     };
     let withdraw = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());
     assert!(fixture.has_conflict(withdraw, suspend(ada)), "an authority");
     let disable = |tx: &mut Tx<'_>| client::set_active(tx, &vo(), &id("ops"), false, &root());
     assert!(fixture.has_conflict(disable, suspend(ops)), "a client");
-    let dismiss = |tx: &mut Tx<'_>| crate::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());
+    let dismiss = |tx: &mut Tx<'_>| crate::users::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());
     assert!(fixture.has_conflict(dismiss, join), "a manager");
 }

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use super::context::AccessContext;
 use super::permission::Permission;
 use crate::ids::{RealmId, UserId};
-use crate::user::User;
+use crate::users::user::User;
 
 impl AccessContext {
     /// Returns the caller's ID if this permission shows them other users only because they manage a group.

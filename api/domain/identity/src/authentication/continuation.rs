@@ -12,7 +12,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{AbortError, Read};
 
 use crate::ids::RealmId;
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad continuation v1";

@@ -8,9 +8,9 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read};
 use subtle::ConstantTimeEq;
 
-use crate::continuation::{self, ContinuationKind};
+use crate::authentication::continuation::{self, ContinuationKind};
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 
 /// How long a form may stay open. This equals the default session lifetime.
 pub const MAX_FORM_AGE: Duration = Duration::from_secs(12 * 3600);

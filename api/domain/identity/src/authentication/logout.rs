@@ -5,13 +5,13 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::authorize::{MAX_WAIT, RedirectUrl};
-use crate::client;
-use crate::continuation::{self, ContinuationKind};
+use crate::authentication::continuation::{self, ContinuationKind};
+use crate::clients::client;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::keys::KeyCache;
-use crate::realm::Realms;
-use crate::token::{IdTokenClaims, verify_id_token};
+use crate::protocols::oauth::authorize::{REQUEST_LIFETIME, RedirectUrl};
+use crate::realms::realm::Realms;
+use crate::tokens::keys::KeyCache;
+use crate::tokens::token::{IdTokenClaims, verify_id_token};
 
 /// Maximum length of `state` in bytes. It is returned in full.
 const MAX_STATE_LEN: usize = 2 * 1024;
@@ -93,7 +93,7 @@ impl LogoutHint {
     }
 
     fn from_short_hint(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
-        let verified = continuation::verify(read, realm, ContinuationKind::Logout, text, MAX_WAIT)?;
+        let verified = continuation::verify(read, realm, ContinuationKind::Logout, text, REQUEST_LIFETIME)?;
         Ok(verified.and_then(|verified| {
             let text = String::from_utf8(verified.payload).ok()?;
             let (user, client) = text.split_once(' ')?;
@@ -136,11 +136,11 @@ fn build_redirect(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, query_parameter};
-    use crate::client::ClientPatch;
-    use crate::keys::IdTokenSigner;
+    use crate::clients::client::ClientPatch;
+    use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, query_parameter};
     use crate::testing::vo;
-    use crate::token::{IdTokenRequest, issue_id_token};
+    use crate::tokens::keys::IdTokenSigner;
+    use crate::tokens::token::{IdTokenRequest, issue_id_token};
 
     const BYE: &str = "https://rp.example/bye?x=1";
 
@@ -150,7 +150,7 @@ mod tests {
         let access = flow.issue_access_token(&permit);
         let alg = flow.fixture.realm().row.access_token_alg().unwrap();
         let signer = flow.fixture.store.with_view(|view| flow.fixture.keys.signer(view, &vo(), alg)).unwrap().unwrap();
-        let params = IdTokenRequest { nonce: None, auth_time: false, access_token: &access };
+        let params = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: &access };
         (issue_id_token(&permit, &params, &IdTokenSigner::from_key(signer), [1; 16]).unwrap(), access)
     }
 
@@ -204,7 +204,7 @@ mod tests {
         assert_eq!(meant(&stands), meant(&hint));
         assert_eq!((meant(&stands).user, stands.len() < 200), (Some(ANNA), true));
         assert_eq!((short(&access), short("x"), short(&stands)), (None, None, None));
-        flow.fixture.advance_seconds(MAX_WAIT.as_secs() + 1);
+        flow.fixture.advance_seconds(REQUEST_LIFETIME.as_secs() + 1);
         assert_eq!(meant(&stands), ValidatedLogout::default());
     }
 

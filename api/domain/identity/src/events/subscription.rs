@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId};
 use serde_json::Value;
 
-use crate::client::Clients;
+use crate::clients::client::Clients;
 use crate::ids::{RealmId, UserId};
-use crate::keys::KeyCache;
-use crate::realm::Realm;
+use crate::realms::realm::Realm;
 use crate::tables;
+use crate::tokens::keys::KeyCache;
 
 /// An external system's subscription to a realm's events.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -141,7 +141,7 @@ pub struct ProvisionedUser {
 /// Returns the key under which a SCIM target's users are recorded. It includes the creation time, because a later
 /// subscription with the same ID may be another service.
 #[must_use]
-pub fn ledger_key(subscription: &StoredRecord<Subscriptions>) -> String {
+pub fn provisioning_key(subscription: &StoredRecord<Subscriptions>) -> String {
     format!("{} {}", subscription.key.1, subscription.row.created_ms)
 }
 

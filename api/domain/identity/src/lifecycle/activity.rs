@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Read, Table, Timestamp, Tx, TxDecision, View};
 
-use crate::client::{self, registration};
-use crate::expiry::LifecycleSubject;
+use crate::clients::client::{self, registration};
 use crate::ids::RealmId;
-use crate::last_use::{self, LastUses, TimestampKey};
-use crate::{realm, user};
+use crate::lifecycle::expiry::LifecycleSubject;
+use crate::lifecycle::last_use::{self, LastUses, TimestampKey};
+use crate::realms::realm;
+use crate::users::user;
 
 /// The maximum number of users and clients tracked between two writes. Any others are recorded at their next use.
 const MAX_TRACKED: usize = 100_000;

@@ -13,9 +13,9 @@ const KEY_LABEL: &[u8] = b"mark";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EmailCursor {
     /// The last item that was notified: the number of an event, or a time.
-    pub through: u64,
+    pub position: u64,
     /// The time at which the cursor was set, in milliseconds of cluster time.
-    pub at_ms: u64,
+    pub updated_at_ms: u64,
 }
 
 /// Returns the cursor with this name.
@@ -27,7 +27,7 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<Email
         return Ok(None);
     }
     let stored = read.get::<EmailCounts>(&hashed_key(read, realm, [KEY_LABEL, name.as_bytes()])?)?;
-    Ok(stored.map(|stored| EmailCursor { through: stored.row.through, at_ms: stored.row.counted_ms }))
+    Ok(stored.map(|stored| EmailCursor { position: stored.row.cursor_position, updated_at_ms: stored.row.counted_ms }))
 }
 
 /// Sets a cursor. It expires after `lifetime`, or never for `None`.
@@ -43,7 +43,8 @@ pub fn set(
 ) -> Result<(), AbortError> {
     let now = tx.now();
     let expiry_ms = |lifetime: Duration| now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
-    let row = EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), through };
+    let row =
+        EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), cursor_position: through };
     let record_key = hashed_key(tx, realm, [KEY_LABEL, name.as_bytes()])?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EmailCounts>(record_key, row)?;

@@ -6,9 +6,9 @@ use std::net::IpAddr;
 use aws_lc_rs::hmac;
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
+use crate::authentication::signin::network_prefix;
 use crate::ids::RealmId;
-use crate::realm::secrets::load_client_secret_key;
-use crate::signin::network_prefix;
+use crate::realms::realm::secrets::load_client_secret_key;
 use crate::tables;
 use crate::text::fold;
 
@@ -47,7 +47,7 @@ pub struct EmailCount {
     pub expires_ms: u64,
     /// The position of a cursor. See [`super::email_cursor::EmailCursor`].
     #[prost(uint64, tag = "4")]
-    pub through: u64,
+    pub cursor_position: u64,
 }
 
 /// Counters by realm and the hash of their subject.

@@ -79,13 +79,13 @@ mod tests {
     use prost::Message as _;
 
     use super::*;
-    use crate::email_rate_limit::EmailCount;
     use crate::golden::{compare, hex};
+    use crate::lifecycle::email_rate_limit::EmailCount;
 
     #[test]
     fn bytes_of_the_records() {
         let text = EmailTemplate { source: "Subject: a\n\nb\n".into(), changed_ms: 1 };
-        let count = EmailCount { count: 2, counted_ms: 3, expires_ms: 4, through: 5 };
+        let count = EmailCount { count: 2, counted_ms: 3, expires_ms: 4, cursor_position: 5 };
         let (text, count) = (hex(&text.encode_to_vec()), hex(&count.encode_to_vec()));
         compare("letters.txt", &format!("text: {text}\nmail count: {count}\n"));
     }

@@ -8,7 +8,7 @@ use aws_lc_rs::hmac;
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
 use crate::ids::RealmId;
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 use crate::tables;
 
 /// Separates this use of the realm's key from any other.
@@ -19,10 +19,10 @@ const PURPOSE: &[u8] = b"woad imported v1\0";
 pub struct ImportRecord {
     /// The time of the import, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
-    pub at_ms: u64,
+    pub imported_at_ms: u64,
     /// The object's local ID, masked with the other half of the hash that forms its key.
     #[prost(bytes = "vec", tag = "2")]
-    pub id: Vec<u8>,
+    pub masked_id: Vec<u8>,
     /// Whether the object was suspended at the source when last seen.
     #[prost(bool, tag = "3")]
     pub suspended: bool,
@@ -46,7 +46,7 @@ impl Table for Imports {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LedgerEntry {
     /// The time of the import, in milliseconds of cluster time.
-    pub at_ms: u64,
+    pub imported_at_ms: u64,
     /// The local ID, if the object is a user or a group.
     pub id: [u8; 16],
     /// Whether the object was suspended at the source.
@@ -89,7 +89,11 @@ impl ImportLedger {
     pub fn get(&self, read: &impl Read, name: &str) -> Result<Option<LedgerEntry>, AbortError> {
         let (key, mask) = self.locate(name);
         let row = read.get::<Imports>(&key)?.map(|stored| stored.row);
-        Ok(row.map(|row| LedgerEntry { at_ms: row.at_ms, id: apply_mask(&row.id, mask), suspended: row.suspended }))
+        Ok(row.map(|row| LedgerEntry {
+            imported_at_ms: row.imported_at_ms,
+            id: apply_mask(&row.masked_id, mask),
+            suspended: row.suspended,
+        }))
     }
 
     /// Records that the object with this name at the source was imported.
@@ -98,8 +102,11 @@ impl ImportLedger {
     /// When storage fails.
     pub fn record(&self, tx: &mut Tx<'_>, name: &str, entry: LedgerEntry) -> Result<(), AbortError> {
         let (key, mask) = self.locate(name);
-        let row =
-            ImportRecord { at_ms: entry.at_ms, id: apply_mask(&entry.id, mask).to_vec(), suspended: entry.suspended };
+        let row = ImportRecord {
+            imported_at_ms: entry.imported_at_ms,
+            masked_id: apply_mask(&entry.id, mask).to_vec(),
+            suspended: entry.suspended,
+        };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Imports>(key, row)?;
         Ok(())

@@ -6,7 +6,7 @@ use raft_store_core::{
 };
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, UserId};
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::{restore, tables};
 
 /// An invitation's record. It is deleted when the invitation is accepted.
@@ -29,22 +29,22 @@ pub struct Invitation {
     pub inviter: Vec<u8>,
     /// The hash of the token in the emailed link.
     #[prost(bytes = "vec", tag = "6")]
-    pub token: Vec<u8>,
+    pub token_hash: Vec<u8>,
     /// The revision of the state in which the link was created.
     #[prost(uint64, tag = "7")]
     pub created_revision: u64,
     /// The ID of the email that contains the link.
     #[prost(bytes = "vec", tag = "8")]
-    pub message: Vec<u8>,
+    pub message_id: Vec<u8>,
     /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "9")]
     pub created_ms: u64,
     /// The expiry of the link.
     #[prost(uint64, tag = "10")]
-    pub link_ends_ms: u64,
+    pub link_expires_ms: u64,
     /// The expiry of the record: that of the link or, if a decision is pending, later.
     #[prost(uint64, tag = "11")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// A member with a different email address who wants to use the invitation; empty if there is none.
     #[prost(bytes = "vec", tag = "12")]
     pub claimant: Vec<u8>,
@@ -90,8 +90,8 @@ impl Invitation {
     ///
     /// # Errors
     /// When the record holds an invalid ID.
-    pub fn message(&self) -> Result<MessageId, AbortError> {
-        decode_id(&self.message).map(MessageId)
+    pub fn message_id(&self) -> Result<MessageId, AbortError> {
+        decode_id(&self.message_id).map(MessageId)
     }
 }
 
@@ -108,7 +108,7 @@ impl Table for Invitations {
     const NAME: &'static str = "invitations";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &Invitation) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms))
+        Some(Timestamp(row.expires_ms))
     }
 }
 
@@ -123,7 +123,7 @@ impl Index for InvitationByToken {
     const NAME: &'static str = "invitation by link";
     const UNIQUE: bool = true;
     fn keys((realm, _): &(RealmId, InvitationId), row: &Invitation) -> Vec<Self::Key> {
-        TokenHash::from_stored(&row.token).map(|token| (realm.clone(), token)).into_iter().collect()
+        TokenHash::from_stored(&row.token_hash).map(|token| (realm.clone(), token)).into_iter().collect()
     }
 }
 
@@ -142,7 +142,7 @@ pub fn find_by_token(
         return Ok(None);
     }
     let Some(found) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
-    let is_valid = read.now().0 < found.row.link_ends_ms
+    let is_valid = read.now().0 < found.row.link_expires_ms
         && restore::is_revision_retained(read, Revision(found.row.created_revision))?;
     Ok(is_valid.then_some(found))
 }

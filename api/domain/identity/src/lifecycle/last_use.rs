@@ -6,14 +6,14 @@ use raft_store_core::{
 };
 
 use crate::ids::{RealmId, UserId};
-use crate::realm::Settings;
+use crate::realms::realm::Settings;
 use crate::{restore, tables};
 
 /// An event whose most recent time is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimestampKey {
-    /// A client or service acted for a user: see [`crate::activity`]. Sign-ins are in
-    /// [`LastLogins`](crate::signin::LastLogins).
+    /// A client or service acted for a user: see [`crate::lifecycle::activity`]. Sign-ins are in
+    /// [`LastLogins`](crate::authentication::signin::LastLogins).
     Used(UserId),
     /// The realm enabled the grace period after end dates.
     GraceEnabled,

@@ -2,9 +2,9 @@
 
 use raft_store_core::StoredRecord;
 
-use crate::group::Groups;
 use crate::text::fold;
-use crate::user::{Authority, Label, UserStatus, Users};
+use crate::users::group::Groups;
+use crate::users::user::{Authority, Label, UserStatus, Users};
 
 /// The encoded values of the active flag. Suspended users sort first.
 pub(super) const ACTIVE: &[u8] = b"1";

@@ -8,7 +8,7 @@ use super::ResourceId;
 use super::fields::{ListField, RowFields};
 use super::list::ResourceList;
 use super::slots::{RowSelection, Slot};
-use crate::group::MAX_DEPTH;
+use crate::users::group::MAX_DEPTH;
 
 /// Terminates each name. This byte never occurs in UTF-8, so no match can span two names.
 const TERMINATOR: u8 = 0xff;

@@ -12,7 +12,7 @@ use super::users::{MAX_COUNTED, PageCursor, UserListQuery};
 use super::*;
 use crate::ids::UserId;
 use crate::testing::vo;
-use crate::user::{Authority, Email, Label, NameParts, User, UserStatus, Users};
+use crate::users::user::{Authority, Email, Label, NameParts, User, UserStatus, Users};
 
 const GIVEN: [&str; 6] = ["Anna", "Anna Maria", "Zoë", "", "Ben", "Mirabella"];
 const FAMILY: [&str; 7] = ["Miller", "Müller", "", "Annan", "Li", "de la Cruz", "Straße"];
@@ -165,7 +165,7 @@ fn check_pages(lists: &RealmLists, users: &UserMap) -> Result<(), TestCaseError>
 }
 
 proptest! {
-    #![proptest_config(crate::testing::cases(1, 6))]
+    #![proptest_config(crate::testing::proptest_config(1, 6))]
     #[test]
     fn searches_of_large_lists_match_a_linear_scan(
         rounds in proptest::collection::vec(

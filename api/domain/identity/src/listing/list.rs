@@ -6,9 +6,9 @@ use std::sync::{Arc, OnceLock};
 
 use super::fields::{ACTIVE, ListField, RowFields};
 use super::full_names::GroupNameIndex;
+use super::ngram_filter::SearchHints;
 use super::rows::{ChunkView, RowStore};
 use super::search_cache::{CachedSearch, SearchCache};
-use super::signature::SearchHints;
 use super::slots::{ChunkBitSet, RowSelection, Slot, split_slot};
 use super::sort_index::{SortFields, SortIndex, SortKey};
 use super::sorted_view::SortedView;
@@ -50,7 +50,7 @@ struct RowUpdate<'a> {
     /// The row's slot; `None` if the row is new or already removed.
     slot: Option<Slot>,
     /// The new row; `None` if the row is removed.
-    new: Option<&'a [u8]>,
+    new_row: Option<&'a [u8]>,
 }
 
 /// The users or the groups of one realm at one revision. Cheap to clone.
@@ -209,7 +209,8 @@ impl ResourceList {
         for by in orders.iter().skip(self.orders.len()) {
             self.orders.push(SortIndex::new(by));
         }
-        let changes = changes.iter().map(|(id, row)| RowUpdate { id: *id, slot: self.slot(id), new: row.as_deref() });
+        let changes =
+            changes.iter().map(|(id, row)| RowUpdate { id: *id, slot: self.slot(id), new_row: row.as_deref() });
         let mut changes: Vec<RowUpdate<'_>> = changes.collect();
         // First remove the rows that change position from the sort indexes: an index reads its values from the rows,
         // which change below.
@@ -217,7 +218,7 @@ impl ResourceList {
         for order in iter::once(&mut self.by_id).chain(&mut self.orders) {
             let is_moved = |change: &RowUpdate<'_>| {
                 let old = change.slot.and_then(|slot| self.rows.row(slot));
-                order.changes_position(old, change.new.map(RowFields))
+                order.changes_position(old, change.new_row.map(RowFields))
             };
             let moved_flags: Vec<bool> = changes.iter().map(is_moved).collect();
             for slot in
@@ -227,7 +228,7 @@ impl ResourceList {
             }
             moved.push(moved_flags);
         }
-        for RowUpdate { id, slot, new } in &mut changes {
+        for RowUpdate { id, slot, new_row: new } in &mut changes {
             match (*slot, *new) {
                 (Some(old), Some(row)) => self.rows.replace(old, *id, row),
                 (None, Some(row)) => *slot = Some(self.rows.insert(*id, row)),

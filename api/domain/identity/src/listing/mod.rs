@@ -8,10 +8,10 @@
 mod fields;
 mod full_names;
 mod list;
+mod ngram_filter;
 mod rows;
 mod search;
 mod search_cache;
-mod signature;
 mod slots;
 mod sort_index;
 mod sorted_view;

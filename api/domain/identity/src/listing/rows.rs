@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::ResourceId;
 use super::fields::RowFields;
-use super::signature::{ChunkSignature, SearchHints};
+use super::ngram_filter::{ChunkSignature, SearchHints};
 use super::slots::{CHUNK_SIZE, ChunkBitSet, Slot, split_slot};
 
 /// The rows of one range of slots.

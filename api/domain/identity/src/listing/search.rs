@@ -11,7 +11,7 @@ use super::slots::RowSelection;
 use super::sorted_view::SortedView;
 use super::{RealmLists, ResourceId};
 use crate::ids::UserId;
-use crate::user::Authority;
+use crate::users::user::Authority;
 
 /// One page of matching IDs, and the total number of matches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

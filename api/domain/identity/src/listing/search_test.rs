@@ -6,10 +6,10 @@ use raft_store_core::{Tx, TxDecision};
 
 use super::*;
 use crate::access::ReadAccess;
-use crate::group::{Group, Groups, full_name};
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, vo};
-use crate::user::{Authority, Certificate, Email, Label, NameParts, User, UserStatus, Users};
+use crate::users::group::{Group, Groups, full_name};
+use crate::users::user::{Authority, Certificate, Email, Label, NameParts, User, UserStatus, Users};
 
 const ALL: Range<usize> = 0..usize::MAX;
 const NO_MATCHES: [u8; 0] = [];
@@ -213,7 +213,7 @@ fn groups_are_found_by_a_part_of_their_full_name() {
 const NAME: &str = "[abAß ]{0,6}";
 
 proptest! {
-    #![proptest_config(crate::testing::cases(12, 100))]
+    #![proptest_config(crate::testing::proptest_config(12, 100))]
     #[test]
     fn search_matches_a_scan_of_all_records(
         users in proptest::collection::vec((NAME, NAME, "[a-bA-B]{1,4}", NAME), 0..200),

@@ -9,9 +9,9 @@ use super::list::ResourceList;
 use super::sort_index::SortFields;
 use super::{RealmLists, ResourceId, RowChanges};
 use crate::access::ReadAccess;
-use crate::group::Groups;
 use crate::ids::RealmId;
-use crate::user::Users;
+use crate::users::group::Groups;
+use crate::users::user::Users;
 
 /// The orders in which users can be listed.
 pub(super) const USER_SORT_ORDERS: &[SortFields] = &[

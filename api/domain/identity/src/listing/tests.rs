@@ -4,10 +4,10 @@ use raft_store_core::{Tx, TxDecision};
 
 use super::*;
 use crate::access::ReadAccess;
-use crate::group::Groups;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::testing::{START, vo};
-use crate::user::{Email, NameParts, User, UserStatus, Users};
+use crate::users::group::Groups;
+use crate::users::user::{Email, NameParts, User, UserStatus, Users};
 
 /// A write of the user with this number or, if `name` is `None`, a deletion of the record.
 #[derive(Clone, Debug)]
@@ -112,7 +112,7 @@ fn check_order(list: &ResourceList, by: ListField, ids: &[ResourceId]) {
 }
 
 proptest! {
-    #![proptest_config(crate::testing::cases(3, 24))]
+    #![proptest_config(crate::testing::proptest_config(3, 24))]
     #[test]
     fn synced_lists_equal_rebuilt_lists(
         batches in proptest::collection::vec(
@@ -151,7 +151,7 @@ fn row_holds_names_emails_and_times_in_comparable_form() {
         modified_ms: 1_800_000_000_000,
         ..User::default()
     };
-    let group = crate::group::Group { name: "Staff".into(), ..Default::default() };
+    let group = crate::users::group::Group { name: "Staff".into(), ..Default::default() };
     let write = |tx: &mut Tx<'_>| {
         tx.put::<Users>((vo(), id(1)), user.clone())?.unwrap();
         tx.put::<Groups>((vo(), GroupId([3; 16])), group.clone())?.unwrap();

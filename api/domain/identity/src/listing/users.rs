@@ -12,7 +12,7 @@ use super::fields::{ListField, RowFields, encode_timestamp, fold_text};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
 use super::sorted_view::SortedView;
-use crate::user::Authority;
+use crate::users::user::Authority;
 
 /// The maximum number of matches that a page's search counts. It stops at the next one, so that searching for a letter
 /// that is in every name costs no more among a million users than among a thousand.
@@ -89,7 +89,7 @@ impl UserListQuery {
     }
 
     fn matches(&self, fields: RowFields<'_>) -> bool {
-        const SEARCHED: [ListField; 7] = [
+        const SEARCHED_FIELDS: [ListField; 7] = [
             ListField::UserName,
             ListField::DisplayName,
             ListField::FormattedName,
@@ -104,7 +104,8 @@ impl UserListQuery {
             _ => usize::MAX,
         };
         let matched = |term: &String| {
-            let mut values = SEARCHED.iter().flat_map(|field| fields.values(*field).take(searched_values(field)));
+            let mut values =
+                SEARCHED_FIELDS.iter().flat_map(|field| fields.values(*field).take(searched_values(field)));
             values.any(|value| String::from_utf8_lossy(value).contains(term.as_str()))
         };
         let ends = |within: &Range<u64>| {

@@ -1,6 +1,6 @@
 //! Protocol logic that needs stored records: OAuth grants, OpenID Federation, the SAML identity provider and VOMS.
 
-pub(crate) mod oauth;
+pub mod oauth;
 pub mod openid_federation;
 pub mod saml_idp;
 pub mod voms;

@@ -19,10 +19,10 @@ pub struct AppliedItem {
     pub field_digests: BTreeMap<String, u64>,
     /// When the item's secrets were set, as cluster time in ms.
     #[prost(uint64, tag = "2")]
-    pub secrets_ms: u64,
+    pub secrets_set_at_ms: u64,
     /// The item's object name in audit events.
     #[prost(string, tag = "3")]
-    pub object: String,
+    pub audit_object: String,
 }
 
 /// Applied items by realm, section and name.

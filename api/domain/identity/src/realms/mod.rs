@@ -1,6 +1,4 @@
-//! Realms, cluster-wide settings, and the changes that restoring a backup makes.
+//! Realms, and the record of the configuration that was applied to them.
 
 pub mod applied_config;
 pub mod realm;
-pub mod restore;
-pub mod settings;

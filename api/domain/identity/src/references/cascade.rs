@@ -7,14 +7,16 @@ use super::declarations::OnDelete;
 use super::find::list_referrers;
 use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use crate::access::{Caller, WriteAccess};
-use crate::exchange::policy::ExchangePolicyId;
-use crate::identity_source::IdentitySources;
+use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
+use crate::events::subscription::{DeliveryCursors, Subscriptions};
 use crate::ids::{RealmId, SourceId};
-use crate::organisation::{OrganisationBySource, Organisations};
-use crate::policy::PolicyId;
-use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
-use crate::subscription::{DeliveryCursors, Subscriptions};
-use crate::{exchange, identity_source, policy};
+use crate::protocols::oauth::exchange;
+use crate::protocols::oauth::exchange::policy::ExchangePolicyId;
+use crate::tokens::scope_policy;
+use crate::tokens::scope_policy::PolicyId;
+use crate::users::identity_source;
+use crate::users::identity_source::IdentitySources;
+use crate::users::organisation::{OrganisationBySource, Organisations};
 
 /// Gives a client's policies a new revision, so that every node compiles them again with current group names.
 pub(super) fn invalidate_compiled_policies(tx: &mut Tx<'_>, realm: &RealmId, client: &str) -> Result<(), AbortError> {
@@ -38,7 +40,7 @@ fn remove_reference(
     // No write here adds a key to a unique index, so none fails with `DuplicateKeyError`.
     match (reference.kind, &reference.target) {
         (ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy, _) => {
-            policy::delete(tx, realm, PolicyId(number()?), None, caller).map(drop)
+            scope_policy::delete(tx, realm, PolicyId(number()?), None, caller).map(drop)
         }
         (ReferrerKind::ExchangePolicy, _) => {
             exchange::policy::delete(tx, realm, ExchangePolicyId(number()?), caller).map(drop)

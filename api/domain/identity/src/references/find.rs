@@ -7,17 +7,22 @@ use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
 use super::declarations::{OnDelete, TargetKind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use super::settings::{resolve_group, visit_realm, visit_source};
-use crate::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
-use crate::client::{Clients, ClientsWithRoleAudience};
-use crate::exchange::policy::ClientSelector;
+use crate::clients::cedar_policies;
+use crate::clients::cedar_policies::{POLICY_EXTENSION, PolicyFiles, PolicySets};
+use crate::clients::client::{Clients, ClientsWithRoleAudience};
+use crate::events::subscription::{Subscriptions, SubscriptionsOfRealm};
 use crate::ids::{ClientId, GroupId, RealmId, SourceId, UserId};
-use crate::organisation::{OrganisationBySource, Organisations};
-use crate::policy::{PolicyRule, UserSelector};
-use crate::policy_set::{POLICY_EXTENSION, PolicyFiles, PolicySets};
-use crate::role::RoleHolder;
-use crate::subscription::{Subscriptions, SubscriptionsOfRealm};
-use crate::token::pairwise;
-use crate::{exchange, group, identity_source, organisation, policy, policy_set, realm, user, voms};
+use crate::protocols::oauth::exchange;
+use crate::protocols::oauth::exchange::policy::ClientSelector;
+use crate::protocols::voms;
+use crate::realms::realm;
+use crate::tokens::scope_policy;
+use crate::tokens::scope_policy::{PolicyRule, UserSelector};
+use crate::tokens::token::pairwise;
+use crate::users::admin_role::RoleHolder;
+use crate::users::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
+use crate::users::organisation::{OrganisationBySource, Organisations};
+use crate::users::{group, identity_source, organisation, user};
 
 type ReferencesResult = Result<Vec<Reference>, AbortError>;
 
@@ -52,7 +57,7 @@ fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
 
 fn find_in_scope_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
-    for stored in policy::list(read, realm)? {
+    for stored in scope_policy::list(read, realm)? {
         let fields = stored.row.to_fields()?;
         let kind = if fields.rule == PolicyRule::Deny {
             ReferrerKind::DenyingScopePolicy
@@ -110,8 +115,8 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
 
 fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
-    for version in policy_set::current_versions(read, realm)? {
-        let (client, files) = (&version.key.1, policy_set::load_bindings(read.unguarded(), &version)?);
+    for version in cedar_policies::current_versions(read, realm)? {
+        let (client, files) = (&version.key.1, cedar_policies::load_bindings(read.unguarded(), &version)?);
         for (file, bindings) in files.iter().filter(|(file, _)| file.ends_with(POLICY_EXTENSION)) {
             let group = |name: &String| {
                 bindings.group(name).map_or_else(|| ReferenceTarget::GroupName(name.clone()), ReferenceTarget::Group)
@@ -156,7 +161,7 @@ pub(super) fn find_by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) 
 /// Finds the policy files that contain a user's subject.
 fn find_files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Vec<(ClientId, String)>, AbortError> {
     let mut references = Vec::new();
-    for version in policy_set::current_versions(view, realm)? {
+    for version in cedar_policies::current_versions(view, realm)? {
         let Some(client) = view.get::<Clients>(&(realm.clone(), version.key.1))? else { continue };
         let subject = pairwise::to_subject(view, realm, &client.row.pairwise_sector, user)?.to_string();
         for (name, written) in version.row.files {
@@ -242,7 +247,7 @@ impl Reference {
         match (&self.target, self.kind) {
             (ReferenceTarget::Group(id), _) => Ok(Some(*id)),
             (ReferenceTarget::GroupName(name), ReferrerKind::CedarPolicies | ReferrerKind::Vo) => {
-                policy_set::find_exact_group(view, realm, name)
+                cedar_policies::find_exact_group(view, realm, name)
             }
             (ReferenceTarget::GroupName(name), _) => resolve_group(view, realm, name),
             _ => Ok(None),

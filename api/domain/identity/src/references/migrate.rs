@@ -9,14 +9,16 @@ use super::declarations::TargetKind;
 use super::find::find_by_kind;
 use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use super::settings::{bind_realm, bind_source};
-use crate::identity_source::IdentitySources;
+use crate::clients::cedar_policies;
+use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker, PolicySets, PolicyVersions};
 use crate::ids::{ClientId, RealmId, SourceId};
-use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker, PolicySets, PolicyVersions};
-use crate::realm::Realms;
-use crate::{identity_source, policy_set, realm};
+use crate::realms::realm;
+use crate::realms::realm::Realms;
+use crate::users::identity_source;
+use crate::users::identity_source::IdentitySources;
 
 fn bind_version(tx: &mut Tx<'_>, mut version: StoredRecord<PolicyVersions>) -> Result<(), AbortError> {
-    version.row.bindings = policy_set::load_bindings(tx.unguarded(), &version)?;
+    version.row.bindings = cedar_policies::load_bindings(tx.unguarded(), &version)?;
     for bindings in version.row.bindings.values_mut() {
         bindings.bind(tx.unguarded(), &version.key.0)?;
     }

@@ -5,9 +5,9 @@ use std::fmt;
 use raft_store_core::TableId;
 
 use super::declarations::{OnDelete, TargetKind, on_delete};
-use crate::app_role::RoleName;
 use crate::ids::{GroupId, UserId};
 use crate::tables;
+use crate::users::app_role::RoleName;
 
 /// Maximum number of referrers that an error message lists.
 const MAX_LISTED: usize = 20;

@@ -11,12 +11,12 @@ use super::find::find_by_kind;
 use super::migrate::{bind, can_bind};
 use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use crate::access::{self, Caller};
+use crate::clients::cedar_policies::{BINDINGS_SINCE, GroupNameMarker};
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::group::{Group, Groups};
 use crate::ids::{GroupId, RealmId, SourceId};
-use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker};
 use crate::text::fold;
-use crate::{group, identity_source};
+use crate::users::group::{Group, Groups};
+use crate::users::{group, identity_source};
 
 /// The reason why a group cannot get or lose a name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_settings::identity_source::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
 
-use crate::group;
+use crate::clients::cedar_policies::BINDINGS_SINCE;
 use crate::ids::{GroupId, RealmId};
-use crate::policy_set::BINDINGS_SINCE;
-use crate::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms};
+use crate::users::group;
 
 /// Parses the two sides of a line of `group_map`. The source's group name may contain `=`; if the realm's does, ` = `
 /// separates them.

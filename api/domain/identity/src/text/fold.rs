@@ -42,7 +42,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::user::is_assigned;
+    use crate::users::user::is_assigned;
 
     #[test]
     fn names_that_differ_only_in_case_or_width_are_equal() {

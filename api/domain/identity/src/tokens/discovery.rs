@@ -10,15 +10,15 @@ pub use super::endpoints::{
     resolve_issuer_relative,
 };
 
-use crate::client::used_assertion::UsedAssertions;
-use crate::client::{
+use crate::authentication::session::Acr;
+use crate::clients::client::used_assertion::UsedAssertions;
+use crate::clients::client::{
     AssertionAlg, AuthMethod, CodeChallengeMethod, ID_TOKEN_ALGS_SINCE, IdTokenAlg, ResponseType,
     SIGNED_USERINFO_SINCE, SupportedGrant,
 };
-use crate::realm::{ClientRegistrationPolicy, Realm};
-use crate::realm_scope::KnownScope;
-use crate::session::Acr;
-use crate::token::{AFFILIATION_CLAIMS, USER_CLAIMS};
+use crate::realms::realm::{ClientRegistrationPolicy, Realm};
+use crate::tokens::realm_scope::KnownScope;
+use crate::tokens::token::{AFFILIATION_CLAIMS, USER_CLAIMS};
 
 /// The client authentication methods of the token and revocation endpoints. `none` is for public clients, which redeem
 /// codes and revoke their tokens.
@@ -43,7 +43,7 @@ const ID_TOKEN_CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_ti
 #[must_use]
 pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownScope]) -> Value {
     let mut document = build_base_document(realm, level, realm_scopes);
-    let has_device_grant = SupportedGrant::DeviceCode.since() <= level;
+    let has_device_grant = SupportedGrant::DeviceCode.min_cluster_level() <= level;
     let has_registration =
         realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Disabled);
     let served = [
@@ -76,7 +76,8 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     let claims = [&ID_TOKEN_CLAIMS[..], &USER_CLAIMS, &AFFILIATION_CLAIMS].concat();
     let scopes: Vec<&str> =
         realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
-    let grants = SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.since() <= level);
+    let grants =
+        SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.min_cluster_level() <= level);
     let allows_eddsa = realm.id_token_algs.contains(&IdTokenAlg::EdDsa.stored());
     let others = IdTokenAlg::ALL.iter().filter(|alg| !ID_TOKEN_ALGS.contains(alg));
     let others = others.filter(|alg| level >= ID_TOKEN_ALGS_SINCE && (allows_eddsa || **alg != IdTokenAlg::EdDsa));
@@ -137,7 +138,9 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
             "introspection_endpoint": url(INTROSPECTION_PATH),
             "revocation_endpoint": url(REVOCATION_PATH),
         });
-        if let (true, Some(aliases)) = (SupportedGrant::DeviceCode.since() <= level, aliases.as_object_mut()) {
+        if let (true, Some(aliases)) =
+            (SupportedGrant::DeviceCode.min_cluster_level() <= level, aliases.as_object_mut())
+        {
             aliases.insert("device_authorization_endpoint".to_owned(), url(DEVICE_AUTHORIZATION_PATH).into());
         }
         if let (true, Some(aliases)) = (level >= ClusterLevel::RELEASE_0_3, aliases.as_object_mut()) {

@@ -1,6 +1,6 @@
 //! The paths and URLs of a realm's endpoints.
 
-use crate::openid_federation::CONFIGURATION_PATH;
+use crate::protocols::openid_federation::CONFIGURATION_PATH;
 
 /// The authorization endpoint. Like all paths here, it is relative to the issuer's host.
 pub const AUTHORIZATION_PATH: &str = "/authorize";

@@ -114,7 +114,7 @@ fn attribute_values<'a>(slot: &AttributeSlot, resource: &'a Map<String, Value>) 
 /// Returns the values that a term refers to. Inside a value path (`emails[...]`), `resource` is one value of the
 /// attribute.
 fn term_values<'a>(term: &FilterTerm, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
-    match (&term.slot, term.sub) {
+    match (&term.slot, term.sub_attribute) {
         (Some(slot), None) => attribute_values(slot, resource),
         (Some(slot), Some(sub)) => {
             attribute_values(slot, resource).into_iter().filter_map(|value| value.get(sub.name)).collect()

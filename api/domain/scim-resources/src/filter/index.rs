@@ -36,7 +36,7 @@ pub fn index_lookups(filter: &Filter) -> Option<Vec<IndexLookup>> {
         Filter::ValuePath(slot, inner) => {
             // A multi-valued attribute matches if any of its values does.
             let Filter::Compare(term, CompareOp::Eq, operand) = find_value_equality(inner)? else { return None };
-            let term = FilterTerm { slot: Some(*slot), sub: term.sub };
+            let term = FilterTerm { slot: Some(*slot), sub_attribute: term.sub_attribute };
             lookup_for_term(&term, operand.as_text()?).map(|item| vec![item])
         }
         Filter::Never => Some(Vec::new()),
@@ -53,9 +53,11 @@ pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
             filters.iter().map(referenced_member_ids).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
         }
         Filter::Not(one) => referenced_member_ids(one),
-        Filter::Compare(FilterTerm { slot: Some(slot), sub: Some(sub) }, CompareOp::Eq | CompareOp::Ne, operand)
-            if is_members(slot) =>
-        {
+        Filter::Compare(
+            FilterTerm { slot: Some(slot), sub_attribute: Some(sub) },
+            CompareOp::Eq | CompareOp::Ne,
+            operand,
+        ) if is_members(slot) => {
             if sub.name == "value" {
                 operand.as_text().map(|id| vec![id.to_owned()])
             } else {
@@ -83,14 +85,16 @@ pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
 fn find_value_equality(filter: &Filter) -> Option<&Filter> {
     match filter {
         Filter::And(filters) => filters.iter().find_map(find_value_equality),
-        Filter::Compare(term, CompareOp::Eq, _) if term.sub.is_some_and(|sub| sub.name == "value") => Some(filter),
+        Filter::Compare(term, CompareOp::Eq, _) if term.sub_attribute.is_some_and(|sub| sub.name == "value") => {
+            Some(filter)
+        }
         _ => None,
     }
 }
 
 fn lookup_for_term(term: &FilterTerm, text: &str) -> Option<IndexLookup> {
     let slot = term.slot.filter(|slot| slot.extension.is_none())?;
-    let constructor = match (slot.attribute.name, term.sub.map(|sub| sub.name)) {
+    let constructor = match (slot.attribute.name, term.sub_attribute.map(|sub| sub.name)) {
         ("id", None) => IndexLookup::Id,
         ("externalId", None) => IndexLookup::ExternalId,
         ("userName", None) => IndexLookup::UserName,

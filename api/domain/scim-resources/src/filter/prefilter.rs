@@ -71,14 +71,16 @@ impl Prefilter {
                 let prefilter = Self::from_filter(one).filter(|prefilter| prefilter.is_exact)?;
                 exact(Condition::Not(Box::new(prefilter.condition)))
             }
-            Filter::Compare(FilterTerm { slot: Some(slot), sub }, op, operand) => {
+            Filter::Compare(FilterTerm { slot: Some(slot), sub_attribute: sub }, op, operand) => {
                 exact(build_comparison(list_field(slot, *sub)?, *op, operand)?)
             }
             // An email entry without a value does not count as present.
-            Filter::Present(FilterTerm { slot: Some(slot), sub: None }) if slot.is_core("emails") => {
+            Filter::Present(FilterTerm { slot: Some(slot), sub_attribute: None }) if slot.is_core("emails") => {
                 exact(Condition::Present(ListField::Email))
             }
-            Filter::Present(FilterTerm { slot: Some(slot), sub }) => exact(Condition::Present(list_field(slot, *sub)?)),
+            Filter::Present(FilterTerm { slot: Some(slot), sub_attribute: sub }) => {
+                exact(Condition::Present(list_field(slot, *sub)?))
+            }
             Filter::ValuePath(slot, inner) => {
                 // If one value passes a comparison, so does the attribute. The converse is not exact, because a
                 // different value may pass each comparison.
@@ -178,7 +180,7 @@ impl Condition {
 fn value_condition(slot: &AttributeSlot, inner: &Filter) -> Option<Condition> {
     match inner {
         Filter::And(operands) => operands.iter().find_map(|item| value_condition(slot, item)),
-        Filter::Compare(FilterTerm { slot: None, sub: Some(sub) }, op, operand) if *op != CompareOp::Ne => {
+        Filter::Compare(FilterTerm { slot: None, sub_attribute: Some(sub) }, op, operand) if *op != CompareOp::Ne => {
             build_comparison(list_field(slot, Some(sub))?, *op, operand)
         }
         _ => None,

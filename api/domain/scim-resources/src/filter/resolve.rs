@@ -14,13 +14,13 @@ pub struct FilterTerm {
     /// The attribute; `None` inside a value path (`emails[...]`), which is evaluated against one value at a time.
     pub(crate) slot: Option<AttributeSlot>,
     /// The sub-attribute; `None` for the attribute itself.
-    pub(crate) sub: Option<&'static Attribute>,
+    pub(crate) sub_attribute: Option<&'static Attribute>,
 }
 
 impl FilterTerm {
     /// Returns the attribute or sub-attribute whose type determines how values are compared.
     pub(super) fn attribute(&self) -> Option<&'static Attribute> {
-        self.sub.or_else(|| self.slot.as_ref().map(|slot| slot.attribute))
+        self.sub_attribute.or_else(|| self.slot.as_ref().map(|slot| slot.attribute))
     }
 }
 
@@ -49,7 +49,7 @@ impl Filter {
     /// # Errors
     /// See [`FilterError`].
     pub fn resolve(syntax: &FilterExpr, kind: &ResourceType) -> Result<Self, FilterError> {
-        FilterResolver { kind, parent: None, lenient: false }.resolve_filter(syntax)
+        FilterResolver { resource_type: kind, parent: None, lenient: false }.resolve_filter(syntax)
     }
 
     /// Resolves a filter for a search over several resource types: an attribute that this type lacks is treated as
@@ -58,7 +58,7 @@ impl Filter {
     /// # Errors
     /// See [`FilterError`].
     pub(crate) fn resolve_lenient(syntax: &FilterExpr, kind: &ResourceType) -> Result<Self, FilterError> {
-        FilterResolver { kind, parent: None, lenient: true }.resolve_filter(syntax)
+        FilterResolver { resource_type: kind, parent: None, lenient: true }.resolve_filter(syntax)
     }
 
     /// Resolves the inner filter of a value path, whose names are sub-attributes of `attribute`.
@@ -70,7 +70,7 @@ impl Filter {
         kind: &ResourceType,
         attribute: &'static Attribute,
     ) -> Result<Self, FilterError> {
-        FilterResolver { kind, parent: Some(attribute), lenient: false }.resolve_filter(syntax)
+        FilterResolver { resource_type: kind, parent: Some(attribute), lenient: false }.resolve_filter(syntax)
     }
 
     /// Returns the value that the inner filter of a value path describes, if the filter consists only of equalities
@@ -89,7 +89,7 @@ impl Filter {
                 }
                 Some(out)
             }
-            Self::Compare(FilterTerm { slot: None, sub: Some(sub) }, CompareOp::Eq, operand) => {
+            Self::Compare(FilterTerm { slot: None, sub_attribute: Some(sub) }, CompareOp::Eq, operand) => {
                 Some(Map::from_iter([(sub.name.to_owned(), operand.to_value()?)]))
             }
             _ => None,
@@ -102,7 +102,7 @@ impl Filter {
         match self {
             Self::And(all) | Self::Or(all) => all.iter().any(|item| item.uses_sub_attribute(name)),
             Self::Not(element) | Self::ValuePath(_, element) => element.uses_sub_attribute(name),
-            Self::Compare(term, ..) | Self::Present(term) => term.sub.is_some_and(|sub| sub.name == name),
+            Self::Compare(term, ..) | Self::Present(term) => term.sub_attribute.is_some_and(|sub| sub.name == name),
             Self::Never => false,
         }
     }
@@ -120,7 +120,7 @@ impl Filter {
 }
 
 struct FilterResolver<'a> {
-    kind: &'a ResourceType,
+    resource_type: &'a ResourceType,
     parent: Option<&'static Attribute>,
     lenient: bool,
 }
@@ -139,15 +139,16 @@ impl FilterResolver<'_> {
             },
             FilterExpr::ValuePath(path, inner) => {
                 let slot = match self.resolve_term(path)? {
-                    Some(FilterTerm { slot: Some(slot), sub: None }) => slot,
+                    Some(FilterTerm { slot: Some(slot), sub_attribute: None }) => slot,
                     Some(_) => return Err(FilterError::UnknownAttribute(truncate(path))),
                     None => return Ok(Filter::Never),
                 };
                 if slot.attribute.sub_attributes().is_empty() {
                     return Err(FilterError::WrongType(slot.attribute.name));
                 }
-                let inner = Self { kind: self.kind, parent: Some(slot.attribute), lenient: self.lenient }
-                    .resolve_filter(inner)?;
+                let inner =
+                    Self { resource_type: self.resource_type, parent: Some(slot.attribute), lenient: self.lenient }
+                        .resolve_filter(inner)?;
                 Filter::ValuePath(slot, Box::new(inner))
             }
         })
@@ -156,12 +157,14 @@ impl FilterResolver<'_> {
     fn resolve_term(&self, text: &str) -> Result<Option<FilterTerm>, FilterError> {
         let resolved = match self.parent {
             Some(attribute) if path::is_attribute_name(text) => match attribute.sub_attribute(text) {
-                Some(sub) => Ok(FilterTerm { slot: None, sub: Some(sub) }),
+                Some(sub) => Ok(FilterTerm { slot: None, sub_attribute: Some(sub) }),
                 None => Err(PathError::Unknown),
             },
             Some(_) => Err(PathError::Malformed),
-            None => match path::resolve(self.kind, text) {
-                Ok(ResolvedPath::Attribute { slot, sub }) => Ok(FilterTerm { slot: Some(slot), sub }),
+            None => match path::resolve(self.resource_type, text) {
+                Ok(ResolvedPath::Attribute { slot, sub_attribute: sub }) => {
+                    Ok(FilterTerm { slot: Some(slot), sub_attribute: sub })
+                }
                 Ok(ResolvedPath::Extension(_)) => Err(PathError::Unknown),
                 Err(error) => Err(error),
             },
@@ -186,9 +189,9 @@ fn resolve_comparison(mut term: FilterTerm, op: CompareOp, value: &Literal) -> R
             _ => wrong_type,
         };
     }
-    if let (AttributeType::Complex(_), None) = (attribute.kind, term.sub) {
+    if let (AttributeType::Complex(_), None) = (attribute.kind, term.sub_attribute) {
         let Some(value) = attribute.sub_attribute("value") else { return wrong_type };
-        term.sub = Some(value);
+        term.sub_attribute = Some(value);
         attribute = value;
     }
     let operand = match (attribute.kind, value) {

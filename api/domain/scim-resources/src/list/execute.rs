@@ -50,7 +50,7 @@ pub enum ListError {
 
 /// A query, resolved for one resource type.
 pub(super) struct ResolvedQuery {
-    pub(super) kind: &'static ResourceType,
+    pub(super) resource_type: &'static ResourceType,
     pub(super) filter: Option<Filter>,
     pub(super) sort: Option<SortBy>,
     projection: Projection,
@@ -64,7 +64,7 @@ pub struct ListContext<'a> {
     /// The in-memory lists as of the same view; `None` if they are not needed or not built yet.
     pub lists: Option<&'a RealmLists>,
     /// The protocol's base URL.
-    pub base: &'a str,
+    pub base_url: &'a str,
 }
 
 /// Returns the resources of these types that match the query, as a `ListResponse`.
@@ -93,7 +93,7 @@ pub fn execute_query_with_limit(
         Ok(parts) => parts,
         Err(error) => return Ok(Err(error)),
     };
-    let list = ListExecutor { context, parts, query, max_scanned };
+    let list = ListExecutor { context, resolved_queries: parts, query, max_scanned };
     let list_page = match (list.select_page()?, &query.page) {
         // There are too many records for a complete list. A cursor without `sortBy` still works, because each page
         // reads only some of them.
@@ -169,7 +169,7 @@ fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<V
             },
         };
         let projection = Projection::resolve(&query.projection, kind, kinds)?;
-        parts.push(ResolvedQuery { kind, filter, sort, projection });
+        parts.push(ResolvedQuery { resource_type: kind, filter, sort, projection });
     }
     Ok(parts)
 }
@@ -189,8 +189,8 @@ pub fn find_ids(
         Err(error) => return Ok(Err(error)),
     };
     let list = ListExecutor {
-        context: ListContext { access: reader, lists: Some(lists), base: "" },
-        parts,
+        context: ListContext { access: reader, lists: Some(lists), base_url: "" },
+        resolved_queries: parts,
         query,
         max_scanned: MAX_SCANNED,
     };
@@ -203,22 +203,22 @@ pub fn find_ids(
 
 pub(super) struct ListExecutor<'a> {
     context: ListContext<'a>,
-    pub(super) parts: Vec<ResolvedQuery>,
+    pub(super) resolved_queries: Vec<ResolvedQuery>,
     query: &'a ListQuery,
     pub(super) max_scanned: usize,
 }
 
 impl ListExecutor<'_> {
     pub(super) fn records(&self, part: &ResolvedQuery) -> RecordReader<'_> {
-        RecordReader { access: self.context.access, kind: part.kind }
+        RecordReader { access: self.context.access, resource_type: part.resource_type }
     }
 
     /// Selects the entries of the page by the fastest available method.
     fn select_page(&self) -> Result<Result<ListPage, ListError>, AbortError> {
-        let plan = if self.query.is_forward_scan() { None } else { ListPlan::from_queries(&self.parts) };
+        let plan = if self.query.is_forward_scan() { None } else { ListPlan::from_queries(&self.resolved_queries) };
         match (plan, self.context.lists) {
             (Some(plan), Some(lists)) => {
-                let lists: Vec<_> = self.parts.iter().map(|part| part.list(lists)).collect();
+                let lists: Vec<_> = self.resolved_queries.iter().map(|part| part.list(lists)).collect();
                 Ok(Ok(plan.build_page(&lists, &self.query.page, self.is_descending(), self.max_scanned)))
             }
             _ if self.query.is_plain() => self.page_unfiltered(),
@@ -227,7 +227,7 @@ impl ListExecutor<'_> {
     }
 
     fn is_descending(&self) -> bool {
-        self.parts.iter().filter_map(|part| part.sort).any(|sort| sort.is_descending)
+        self.resolved_queries.iter().filter_map(|part| part.sort).any(|sort| sort.is_descending)
     }
 
     /// Builds a page of all resources, sorted by type and ID.
@@ -238,13 +238,17 @@ impl ListExecutor<'_> {
             }
             page => {
                 let mut entries = Vec::new();
-                for (kind, part) in self.parts.iter().enumerate() {
+                for (kind, part) in self.resolved_queries.iter().enumerate() {
                     let (records, mut after) = (self.records(part), None);
                     loop {
                         let batch = records.list_after(after, COUNT_BATCH_SIZE)?;
                         let Some(last) = batch.last() else { break };
                         after = Some(last.id());
-                        entries.extend(batch.iter().map(|record| ListEntry { key: None, kind, id: record.id() }));
+                        entries.extend(batch.iter().map(|record| ListEntry {
+                            sort_key: None,
+                            type_index: kind,
+                            id: record.id(),
+                        }));
                         if entries.len() > MAX_COUNTED {
                             return Ok(Err(ListError::ListsNotReady));
                         }
@@ -264,7 +268,7 @@ impl ListExecutor<'_> {
         let member_ids = part.filter.as_ref().and_then(referenced_member_ids);
         let ordered_by_members = part.sort.is_some_and(|sort| sort.slot.is_core("members"));
         slots.extend(part.sort.map(|sort| sort.slot));
-        let renderer = Renderer::for_scan(self.context.access, self.context.base, &slots);
+        let renderer = Renderer::for_scan(self.context.access, self.context.base_url, &slots);
         match member_ids {
             Some(ids) if !ids.is_empty() && !ordered_by_members => {
                 renderer.with_members(ids.iter().filter_map(|id| UserId::parse(id).ok()).collect())
@@ -277,7 +281,7 @@ impl ListExecutor<'_> {
     fn page_by_scan(&self) -> Result<Result<ListPage, ListError>, AbortError> {
         let mut entries = Vec::new();
         let mut reader = 0;
-        for (kind, part) in self.parts.iter().enumerate() {
+        for (kind, part) in self.resolved_queries.iter().enumerate() {
             let records = self.records(part);
             let candidates = match part.filter.as_ref().and_then(index_lookups) {
                 Some(lookups) => records.find_by_lookups(&lookups)?,
@@ -295,7 +299,7 @@ impl ListExecutor<'_> {
                 };
                 if part.filter.as_ref().is_none_or(|filter| filter.matches(&rendered)) {
                     let key = part.sort.and_then(|sort| sort.sort_key(&rendered));
-                    entries.push(ListEntry { key, kind, id: record.id() });
+                    entries.push(ListEntry { sort_key: key, type_index: kind, id: record.id() });
                 }
             }
         }
@@ -321,30 +325,33 @@ impl ListExecutor<'_> {
     fn scan_limit_error(&self) -> ListError {
         let has_prefilter = |part: &ResolvedQuery| part.filter.as_ref().and_then(Prefilter::from_filter).is_some();
         let may_succeed_later = self.context.lists.is_none()
-            && (ListPlan::from_queries(&self.parts).is_some() || self.parts.iter().all(has_prefilter));
+            && (ListPlan::from_queries(&self.resolved_queries).is_some()
+                || self.resolved_queries.iter().all(has_prefilter));
         if may_succeed_later { ListError::ListsNotReady } else { ListError::TooManyToScan }
     }
 
     /// Renders the page, ending it early if its resources have too many members for one response. With a cursor, the
     /// next page continues after the last resource returned.
     fn build_response(&self, mut list_page: ListPage) -> Result<Result<Value, ListError>, AbortError> {
-        let ListContext { access: reader, base, .. } = self.context;
+        let ListContext { access: reader, base_url: base, .. } = self.context;
         let mut resources = Vec::with_capacity(list_page.entries.len());
         let renderers: Vec<Renderer<'_>> = self
-            .parts
+            .resolved_queries
             .iter()
             .map(|part| Renderer::for_page(reader, base, RelatedData::from_projection(&part.projection)))
             .collect();
         let mut last: Option<&ListEntry> = None;
         for entry in &list_page.entries {
-            let (Some(part), Some(renderer)) = (self.parts.get(entry.kind), renderers.get(entry.kind)) else {
+            let (Some(part), Some(renderer)) =
+                (self.resolved_queries.get(entry.type_index), renderers.get(entry.type_index))
+            else {
                 continue;
             };
             // The record always exists, since the entries come from the same view.
             let Some(record) = self.records(part).get(entry.id)? else { continue };
             match ResourceRecord::render(&record, renderer)? {
                 Ok(mut rendered) => {
-                    part.projection.apply(part.kind, &mut rendered.body);
+                    part.projection.apply(part.resource_type, &mut rendered.body);
                     resources.push(Value::Object(rendered.body));
                 }
                 Err(TooManyMembersError::BudgetExhausted) if !resources.is_empty() => {

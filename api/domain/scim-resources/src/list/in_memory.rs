@@ -14,7 +14,7 @@ use crate::schema::GROUPS;
 impl ResolvedQuery {
     /// Returns the in-memory list for this resource type.
     pub(super) fn list<'a>(&self, lists: &'a RealmLists) -> &'a ResourceList {
-        if self.kind.name == GROUPS.name { &lists.groups } else { &lists.users }
+        if self.resource_type.name == GROUPS.name { &lists.groups } else { &lists.users }
     }
 
     /// Returns the filter as a prefilter, if the in-memory lists can evaluate it exactly.
@@ -140,14 +140,14 @@ fn restrict_to<'a>(order: SortedView<'a>, matched: Option<&'a RowSelection>) -> 
 fn page_by_id(orders: &[SortedView<'_>], page: &Pagination) -> ListPage {
     let total = orders.iter().map(SortedView::len).sum();
     let positions = page_range(total, page, |position, inclusive| {
-        let preceding: usize = orders.iter().take(position.kind).map(SortedView::len).sum();
-        preceding + orders.get(position.kind).map_or(0, |order| order.count_before(None, position.id, inclusive))
+        let preceding: usize = orders.iter().take(position.type_index).map(SortedView::len).sum();
+        preceding + orders.get(position.type_index).map_or(0, |order| order.count_before(None, position.id, inclusive))
     });
     let (mut entries, mut first) = (Vec::with_capacity(positions.len()), 0);
     for (kind, order) in orders.iter().enumerate() {
         let within = |position: usize| position.saturating_sub(first).min(order.len());
         let ids = order.ids(within(positions.start)..within(positions.end));
-        entries.extend(ids.into_iter().map(|id| ListEntry { key: None, kind, id }));
+        entries.extend(ids.into_iter().map(|id| ListEntry { sort_key: None, type_index: kind, id }));
         first += order.len();
     }
     ListPage::starting_at(positions.start, entries, total, page)
@@ -159,8 +159,8 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
     for (kind, (list, (prefilter, _))) in lists.iter().zip(plans).enumerate() {
         let order = list.by_id();
         let start = match from {
-            Some(from) if kind < from.kind => continue,
-            Some(from) if kind == from.kind => order.count_before(None, from.id, true),
+            Some(from) if kind < from.type_index => continue,
+            Some(from) if kind == from.type_index => order.count_before(None, from.id, true),
             _ => 0,
         };
         let remaining = count + 1 - entries.len();
@@ -171,7 +171,7 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
                 list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), (remaining, false))
             }
         };
-        entries.extend(ids.into_iter().map(|id| ListEntry { key: None, kind, id }));
+        entries.extend(ids.into_iter().map(|id| ListEntry { sort_key: None, type_index: kind, id }));
         if entries.len() > count {
             entries.truncate(count);
             let end = entries.last().cloned();
@@ -201,14 +201,15 @@ fn page_by_field(
     // In descending order, the entries before a position are the greater ones.
     let reversed = |position: usize| if descending { total - position } else { position };
     let positions = page_range(total, page, |position, inclusive| {
-        let value = position.key.as_deref().map(|text| to_row_key(Some(field), text));
+        let value = position.sort_key.as_deref().map(|text| to_row_key(Some(field), text));
         let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
         reversed(before.clamp(matched.start, matched.end) - matched.start)
     });
     let (one, other) = (reversed(positions.start), reversed(positions.end));
     let rows = order.rows(matched.start + one.min(other)..matched.start + one.max(other));
     let text = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
-    let mut entries: Vec<ListEntry> = rows.map(|(id, row)| ListEntry { key: text(row), kind: 0, id }).collect();
+    let mut entries: Vec<ListEntry> =
+        rows.map(|(id, row)| ListEntry { sort_key: text(row), type_index: 0, id }).collect();
     if descending {
         entries.reverse();
     }

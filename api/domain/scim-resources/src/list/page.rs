@@ -13,9 +13,9 @@ use super::sort::compare_keys;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ListEntry {
     /// The sort key.
-    pub(super) key: Option<String>,
+    pub(super) sort_key: Option<String>,
     /// The index of the resource's type among the searched types.
-    pub(super) kind: usize,
+    pub(super) type_index: usize,
     /// The resource's ID.
     pub(super) id: [u8; 16],
 }
@@ -23,20 +23,20 @@ pub(super) struct ListEntry {
 impl ListEntry {
     /// Compares entries in list order: by key, then by type and ID, all reversed if `descending` is set.
     pub(super) fn compare(&self, other: &Self, descending: bool) -> Ordering {
-        let by_key = compare_keys(self.key.as_ref(), other.key.as_ref());
-        let ordering = by_key.then_with(|| (self.kind, self.id).cmp(&(other.kind, other.id)));
+        let by_key = compare_keys(self.sort_key.as_ref(), other.sort_key.as_ref());
+        let ordering = by_key.then_with(|| (self.type_index, self.id).cmp(&(other.type_index, other.id)));
         if descending { ordering.reverse() } else { ordering }
     }
 
     /// Returns a cursor for the position after this entry, or before it if `backward` is set.
     pub(super) fn to_cursor(&self, backward: bool) -> Cursor {
-        Cursor { key: self.key.clone(), kind: self.kind, id: Uuid::from_bytes(self.id), backward }
+        Cursor { key: self.sort_key.clone(), kind: self.type_index, id: Uuid::from_bytes(self.id), backward }
     }
 }
 
 impl From<&Cursor> for ListEntry {
     fn from(cursor: &Cursor) -> Self {
-        Self { key: cursor.key.clone(), kind: cursor.kind, id: cursor.id.into_bytes() }
+        Self { sort_key: cursor.key.clone(), type_index: cursor.kind, id: cursor.id.into_bytes() }
     }
 }
 

@@ -18,16 +18,17 @@ pub(super) struct PartialSort<'a> {
 /// A matching resource with its sort key.
 #[derive(Clone, Copy)]
 struct SortItem<'a> {
-    key: Option<&'a [u8]>,
-    kind: usize,
+    sort_key: Option<&'a [u8]>,
+    type_index: usize,
     id: ResourceId,
 }
 
 impl SortItem<'_> {
     /// Compares in the same way as [`ListEntry::compare`].
     fn compare(&self, other: &SortItem<'_>, descending: bool) -> Ordering {
-        let by_key = self.key.is_none().cmp(&other.key.is_none()).then_with(|| self.key.cmp(&other.key));
-        let order = by_key.then_with(|| (self.kind, self.id).cmp(&(other.kind, other.id)));
+        let by_key =
+            self.sort_key.is_none().cmp(&other.sort_key.is_none()).then_with(|| self.sort_key.cmp(&other.sort_key));
+        let order = by_key.then_with(|| (self.type_index, self.id).cmp(&(other.type_index, other.id)));
         if descending { order.reverse() } else { order }
     }
 }
@@ -39,16 +40,16 @@ impl PartialSort<'_> {
         for (kind, (list, selection, sort_field)) in self.lists.iter().enumerate() {
             let rows = list.rows(selection.as_ref());
             items.extend(rows.map(|(id, fields)| SortItem {
-                key: sort_field.and_then(|sort_field| fields.first(sort_field)),
-                kind,
+                sort_key: sort_field.and_then(|sort_field| fields.first(sort_field)),
+                type_index: kind,
                 id,
             }));
         }
         let field = self.lists.iter().find_map(|(_, _, sort_field)| *sort_field);
         let total = items.len();
         let range = page_range(total, page, |position, inclusive| {
-            let key = position.key.as_deref().map(|text| to_row_key(field, text));
-            let position = SortItem { key: key.as_deref(), kind: position.kind, id: position.id };
+            let key = position.sort_key.as_deref().map(|text| to_row_key(field, text));
+            let position = SortItem { sort_key: key.as_deref(), type_index: position.type_index, id: position.id };
             let is_before = |order: Ordering| order.is_lt() || (inclusive && order.is_eq());
             items.iter().filter(|item| is_before(item.compare(&position, self.descending))).count()
         });
@@ -62,8 +63,9 @@ impl PartialSort<'_> {
         }
         let page_items = rest.get_mut(..range.len()).unwrap_or_default();
         page_items.sort_unstable_by(order);
-        let text = |items: &SortItem<'_>| items.key.map(|key| to_cursor_key(field, key));
-        let entry = |items: &SortItem<'_>| ListEntry { key: text(items), kind: items.kind, id: items.id };
+        let text = |items: &SortItem<'_>| items.sort_key.map(|key| to_cursor_key(field, key));
+        let entry =
+            |items: &SortItem<'_>| ListEntry { sort_key: text(items), type_index: items.type_index, id: items.id };
         ListPage::starting_at(range.start, page_items.iter().map(entry).collect(), total, page)
     }
 }

@@ -84,10 +84,10 @@ impl ListQuery {
             filter: get("filter").map(str::to_owned),
             sort_by: get("sortBy").map(str::to_owned),
             sort_order: get("sortOrder").map(str::to_owned),
-            start: number("startIndex")?,
+            start_index: number("startIndex")?,
             count: number("count")?,
             cursor: cursor.map(str::to_owned),
-            names: ProjectionParams::from_query(get("attributes"), get("excludedAttributes")),
+            projection: ProjectionParams::from_query(get("attributes"), get("excludedAttributes")),
         })
     }
 
@@ -115,13 +115,15 @@ impl ListQuery {
                 ("sortorder", Value::String(text)) => raw.sort_order = Some(text),
                 ("cursor", Value::String(text)) => raw.cursor = Some(text),
                 ("startindex", Value::Number(number)) => {
-                    raw.start = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
+                    raw.start_index = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
                 ("count", Value::Number(number)) => {
                     raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
-                ("attributes", value) => raw.names.included = parse_string_list(value).ok_or_else(invalid)?,
-                ("excludedattributes", value) => raw.names.excluded = parse_string_list(value).ok_or_else(invalid)?,
+                ("attributes", value) => raw.projection.included = parse_string_list(value).ok_or_else(invalid)?,
+                ("excludedattributes", value) => {
+                    raw.projection.excluded = parse_string_list(value).ok_or_else(invalid)?
+                }
                 ("filter" | "sortby" | "sortorder" | "cursor" | "startindex" | "count", _) => return Err(invalid()),
                 _ => return Err(QueryError::UnknownMember),
             }
@@ -153,7 +155,7 @@ impl ListQuery {
             _ => false,
         };
         let page = match raw.cursor {
-            Some(_) if raw.start.is_some() => {
+            Some(_) if raw.start_index.is_some() => {
                 return Err(QueryError::ConflictingPagination);
             }
             Some(text) => {
@@ -168,12 +170,12 @@ impl ListQuery {
             }
             None => {
                 let clamp = |number: i64| usize::try_from(number.max(0)).unwrap_or(usize::MAX);
-                let start = raw.start.map_or(1, clamp).max(1);
+                let start = raw.start_index.map_or(1, clamp).max(1);
                 let count = raw.count.map_or(MAX_COUNT, clamp).min(MAX_COUNT);
                 Pagination::Index { start, count }
             }
         };
-        Ok(Self { filter, sort_by: raw.sort_by, descending, page, projection: raw.names })
+        Ok(Self { filter, sort_by: raw.sort_by, descending, page, projection: raw.projection })
     }
 }
 
@@ -182,10 +184,10 @@ struct RawQuery {
     filter: Option<String>,
     sort_by: Option<String>,
     sort_order: Option<String>,
-    start: Option<i64>,
+    start_index: Option<i64>,
     count: Option<i64>,
     cursor: Option<String>,
-    names: ProjectionParams,
+    projection: ProjectionParams,
 }
 
 fn invalid_value(name: &str) -> QueryError {

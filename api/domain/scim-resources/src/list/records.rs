@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::ReadAccess;
-use woad_identity::group::Groups;
-use woad_identity::user::Users;
+use woad_identity::users::group::Groups;
+use woad_identity::users::user::Users;
 use woad_identity::{GroupId, UserId};
 
 use crate::filter::IndexLookup;
@@ -47,12 +47,12 @@ pub struct RecordReader<'a> {
     /// The caller's read access.
     pub access: ReadAccess<'a, View<'a>>,
     /// The resource type.
-    pub kind: &'static ResourceType,
+    pub resource_type: &'static ResourceType,
 }
 
 impl RecordReader<'_> {
     fn is_group(&self) -> bool {
-        self.kind.name == GROUPS.name
+        self.resource_type.name == GROUPS.name
     }
 
     /// Returns the record with this ID.

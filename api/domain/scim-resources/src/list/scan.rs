@@ -34,10 +34,10 @@ impl ListExecutor<'_> {
         let from = from.map(ListEntry::from);
         let (mut entries, mut scanned): (Vec<ListEntry>, usize) = (Vec::new(), 0);
         let mut last: Option<ListEntry> = None;
-        for (kind, part) in self.parts.iter().enumerate() {
+        for (kind, part) in self.resolved_queries.iter().enumerate() {
             let mut after = match &from {
-                Some(from) if kind < from.kind => continue,
-                Some(from) if kind == from.kind => Some(from.id),
+                Some(from) if kind < from.type_index => continue,
+                Some(from) if kind == from.type_index => Some(from.id),
                 _ => None,
             };
             let renderer = self.scan_renderer(part);
@@ -47,7 +47,7 @@ impl ListExecutor<'_> {
                     break;
                 }
                 for record in batch {
-                    let entry = ListEntry { key: None, kind, id: record.id() };
+                    let entry = ListEntry { sort_key: None, type_index: kind, id: record.id() };
                     after = Some(entry.id);
                     let is_match = match part.matches(&record, &renderer)? {
                         Ok(is_match) => is_match,

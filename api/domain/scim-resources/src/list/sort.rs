@@ -24,7 +24,7 @@ pub enum SortError {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SortBy {
     pub(super) slot: AttributeSlot,
-    sub: Option<&'static Attribute>,
+    sub_attribute: Option<&'static Attribute>,
     pub(super) is_descending: bool,
 }
 
@@ -47,7 +47,7 @@ impl SortBy {
 
     /// Resolves the attribute name in a resource type.
     pub(super) fn resolve(kind: &ResourceType, text: &str, is_descending: bool) -> Result<Self, SortError> {
-        let Ok(ResolvedPath::Attribute { slot, sub }) = path::resolve(kind, text) else {
+        let Ok(ResolvedPath::Attribute { slot, sub_attribute: sub }) = path::resolve(kind, text) else {
             return Err(SortError::UnknownAttribute);
         };
         if slot.attribute.is_secret() {
@@ -59,12 +59,12 @@ impl SortBy {
             }
             (_, sub) => sub,
         };
-        Ok(Self { slot, sub, is_descending })
+        Ok(Self { slot, sub_attribute: sub, is_descending })
     }
 
     /// Returns the field of the in-memory lists that holds the attribute.
     pub(super) fn field(&self) -> Option<ListField> {
-        list_field(&self.slot, self.sub)
+        list_field(&self.slot, self.sub_attribute)
     }
 
     /// Returns the sort key of a resource. For a multi-valued attribute, it uses the primary value, or else the first.
@@ -80,7 +80,7 @@ impl SortBy {
             }
             left => left,
         };
-        let (value, attribute) = match self.sub {
+        let (value, attribute) = match self.sub_attribute {
             Some(sub) => (value.get(sub.name)?, sub),
             None => (value, self.slot.attribute),
         };

@@ -6,7 +6,7 @@ use super::query::Pagination;
 
 fn entries() -> impl Strategy<Value = Vec<ListEntry>> {
     let entry = (proptest::option::of("[ab]{0,2}"), 0_usize..2, any::<[u8; 16]>());
-    let entry = entry.prop_map(|(key, kind, id)| ListEntry { key, kind, id });
+    let entry = entry.prop_map(|(key, kind, id)| ListEntry { sort_key: key, type_index: kind, id });
     proptest::collection::vec(entry, 0..30)
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
-use woad_identity::role::{EffectiveRole, Role};
+use woad_identity::users::admin_role::{EffectiveRole, Role};
 
 /// Renders a user's roles, using INDIGO IAM's authority names and others in the same style.
 pub(super) fn render_authorities(roles: &[EffectiveRole]) -> Vec<Value> {

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
-use woad_identity::group::{Group, Groups};
-use woad_identity::user::{Label, User};
+use woad_identity::users::group::{Group, Groups};
+use woad_identity::users::user::{Label, User};
 use woad_identity::{GroupId, UserId};
 
 use super::related::MemberSelection;
@@ -28,11 +28,11 @@ impl Renderer<'_> {
         };
         if let (Some(parent), Some(Value::Object(fields))) = (row.parent(), extension.get_mut("parentGroup")) {
             fields.insert("$ref".into(), self.location(&GROUPS, &parent.to_string()).into());
-            if let (true, Some(name)) = (self.needs.full_names, self.access.full_name(parent)?) {
+            if let (true, Some(name)) = (self.related_data.full_names, self.access.full_name(parent)?) {
                 fields.insert("display".into(), name.into());
             }
         }
-        if let (true, Some(name)) = (self.needs.full_names, self.access.full_name(id)?) {
+        if let (true, Some(name)) = (self.related_data.full_names, self.access.full_name(id)?) {
             extension.insert("fullName".into(), name.into());
         }
         let mut body = Map::new();
@@ -55,7 +55,7 @@ impl Renderer<'_> {
     }
 
     fn render_members(&self, id: GroupId) -> Result<Result<Vec<Value>, TooManyMembersError>, AbortError> {
-        let users = match &self.needs.members {
+        let users = match &self.related_data.members {
             MemberSelection::Omit => return Ok(Ok(Vec::new())),
             MemberSelection::Only(users) => {
                 let mut found = Vec::new();
@@ -65,10 +65,10 @@ impl Renderer<'_> {
                 found
             }
             MemberSelection::IfFew | MemberSelection::All => {
-                let limit = self.needs.members.limit();
+                let limit = self.related_data.members.limit();
                 let members = self.access.members(id, None, limit + 1)?;
                 if members.len() > limit {
-                    let is_optional = self.needs.members == MemberSelection::IfFew;
+                    let is_optional = self.related_data.members == MemberSelection::IfFew;
                     return Ok(if is_optional { Ok(Vec::new()) } else { Err(TooManyMembersError::InResource) });
                 }
                 members.iter().map(|member| member.key.1).collect()
@@ -83,7 +83,7 @@ impl Renderer<'_> {
     fn render_member(&self, id: UserId) -> Result<Value, AbortError> {
         let text = id.to_string();
         let mut member = json!({ "value": text, "$ref": self.location(&USERS, &text), "type": USERS.name });
-        if let (true, Some(user)) = (self.needs.member_names, self.access.user(id)?)
+        if let (true, Some(user)) = (self.related_data.member_names, self.access.user(id)?)
             && let Some(fields) = member.as_object_mut()
         {
             fields.insert("display".into(), member_name(&user.row).into());

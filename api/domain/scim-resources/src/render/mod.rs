@@ -45,10 +45,10 @@ pub struct RenderedResource {
 /// Renders the records of one realm as resources, reading from a single view.
 pub struct Renderer<'a> {
     access: ReadAccess<'a, View<'a>>,
-    base: &'a str,
-    needs: RelatedData,
+    base_url: &'a str,
+    related_data: RelatedData,
     /// The top-level attributes and extensions to render; `None` for all. Cheap attributes are always rendered.
-    only: Option<Vec<&'static str>>,
+    selected_attributes: Option<Vec<&'static str>>,
     /// The number of group members and user groups that this response may still read.
     budget: Cell<usize>,
 }
@@ -57,7 +57,7 @@ impl<'a> Renderer<'a> {
     /// Creates a renderer for a single resource, which may read any number of members or groups.
     #[must_use]
     pub const fn new(access: ReadAccess<'a, View<'a>>, base: &'a str, needs: RelatedData) -> Self {
-        Self { access, base, needs, only: None, budget: Cell::new(usize::MAX) }
+        Self { access, base_url: base, related_data: needs, selected_attributes: None, budget: Cell::new(usize::MAX) }
     }
 
     /// Creates a renderer for a page of a list.
@@ -70,16 +70,16 @@ impl<'a> Renderer<'a> {
         let name = |slot: &AttributeSlot| slot.extension.unwrap_or(slot.attribute.name);
         let only = Some(slots.iter().map(name).collect());
         let budget = Cell::new(MAX_MEMBERSHIPS_SCANNED);
-        Self { only, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
+        Self { selected_attributes: only, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
     }
 
     /// Reads only these users among a group's members, because the filter refers to no others.
     pub(crate) fn with_members(self, users: Vec<UserId>) -> Self {
-        Self { needs: self.needs.with_members(users), ..self }
+        Self { related_data: self.related_data.with_members(users), ..self }
     }
 
     fn includes(&self, name: &str) -> bool {
-        self.only.as_ref().is_none_or(|only| only.contains(&name))
+        self.selected_attributes.as_ref().is_none_or(|only| only.contains(&name))
     }
 
     /// Deducts `count` members or groups from the budget.
@@ -111,7 +111,7 @@ impl<'a> Renderer<'a> {
     }
 
     fn location(&self, kind: &ResourceType, id: &str) -> String {
-        location(self.base, kind, id)
+        location(self.base_url, kind, id)
     }
 }
 

@@ -79,7 +79,9 @@ impl RelatedData {
         let includes = |slot: Option<AttributeSlot>| slot.is_some_and(|slot| projection.includes(&slot));
         let includes_sub = |slot: Option<AttributeSlot>, sub: &str| {
             let sub = |slot: &AttributeSlot| {
-                slot.attribute.sub_attribute(sub).map(|sub: &'static Attribute| projection.includes_sub(slot, sub))
+                slot.attribute
+                    .sub_attribute(sub)
+                    .map(|sub: &'static Attribute| projection.includes_sub_attribute(slot, sub))
             };
             slot.filter(|slot| projection.includes(slot)).as_ref().and_then(sub).unwrap_or_default()
         };

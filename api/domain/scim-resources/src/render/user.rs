@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
 use woad_identity::UserId;
-use woad_identity::aup;
-use woad_identity::group::EffectiveGroup;
-use woad_identity::user::{
+use woad_identity::lifecycle::aup;
+use woad_identity::users::group::EffectiveGroup;
+use woad_identity::users::user::{
     Certificate, Email, EnterpriseAttributes, ExternalRole, LinkedIdentity, Phone, Photo, PostalAddress, SshKey, User,
     UserStatus, Users,
 };
@@ -33,7 +33,7 @@ impl Renderer<'_> {
         body.insert("schemas".into(), vec![USERS.core.id, ENTERPRISE_USER.id, INDIGO_USER.id].into());
         body.insert("id".into(), id.as_str().into());
         body.append(&mut fields);
-        if self.needs.groups {
+        if self.related_data.groups {
             let groups = self.access.user_groups(stored.key.1)?;
             if let Err(error) = self.spend_budget(groups.len()) {
                 return Ok(Err(error));
@@ -47,7 +47,7 @@ impl Renderer<'_> {
         for (id, extension) in extensions {
             body.extend(extension.map(|extension| (id.to_owned(), extension)));
         }
-        if let (true, Some(Value::Object(indigo))) = (self.needs.roles, body.get_mut(INDIGO_USER.id)) {
+        if let (true, Some(Value::Object(indigo))) = (self.related_data.roles, body.get_mut(INDIGO_USER.id)) {
             insert_list(indigo, "authorities", render_authorities(&self.access.user_roles(stored)?));
         }
         if let Some(Value::Object(manager)) =

@@ -1,10 +1,10 @@
 //! Handlers for application roles and policies, event subscriptions, reports, access reviews and organisations.
 
+mod access_reviews;
+mod application_roles;
 mod organisations;
 mod policies;
 mod reports;
-mod reviews;
-mod roles;
 mod subscriptions;
 
 use woad_admin_api::authorization as api;
@@ -13,14 +13,14 @@ use crate::operations::OperationRegistry;
 
 pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(api::ROLES, roles::list)
-        .with_domain_body(api::DEFINE_ROLE, roles::define)
-        .with(api::DELETE_ROLE, roles::delete)
-        .with(api::GRANT, roles::grant)
-        .with(api::REVOKE, roles::revoke)
-        .with(api::PROPOSALS, roles::list_proposals)
-        .with(api::APPROVE_PROPOSAL, roles::approve)
-        .with(api::REJECT_PROPOSAL, roles::reject)
+        .with(api::ROLES, application_roles::list)
+        .with_domain_body(api::DEFINE_ROLE, application_roles::define)
+        .with(api::DELETE_ROLE, application_roles::delete)
+        .with(api::GRANT, application_roles::grant)
+        .with(api::REVOKE, application_roles::revoke)
+        .with(api::PROPOSALS, application_roles::list_proposals)
+        .with(api::APPROVE_PROPOSAL, application_roles::approve)
+        .with(api::REJECT_PROPOSAL, application_roles::reject)
         .with(api::POLICIES, policies::show)
         .with_domain_body(api::SAVE_POLICIES, policies::save)
         .with(api::POLICY_VERSIONS, policies::list_versions)
@@ -32,12 +32,12 @@ pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry
         .with_domain_body(api::ENABLE_SUBSCRIPTION, subscriptions::enable)
         .with(api::DISABLE_SUBSCRIPTION, subscriptions::disable)
         .with(api::REPORT, reports::show)
-        .with(api::REVIEWS, reviews::list)
-        .with_domain_body(api::CREATE_REVIEW, reviews::create)
-        .with(api::DECIDE_REVIEW, reviews::submit_decision)
-        .with(api::EXTEND_REVIEW, reviews::extend)
-        .with(api::CANCEL_REVIEW, reviews::cancel)
-        .with(api::APPROVE_REVIEW, reviews::approve)
+        .with(api::REVIEWS, access_reviews::list)
+        .with_domain_body(api::CREATE_REVIEW, access_reviews::create)
+        .with(api::DECIDE_REVIEW, access_reviews::submit_decision)
+        .with(api::EXTEND_REVIEW, access_reviews::extend)
+        .with(api::CANCEL_REVIEW, access_reviews::cancel)
+        .with(api::APPROVE_REVIEW, access_reviews::approve)
         .with(api::ORGANISATIONS, organisations::list)
         .with_domain_body(api::SET_ORGANISATION, organisations::set)
         .with(api::DELETE_ORGANISATION, organisations::delete)

@@ -7,7 +7,7 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::authorization::{REPORT, SimulateScopePolicyRequest};
 use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::{Problem, run_in_steps};
-use woad_identity::policy::PolicyId;
+use woad_identity::tokens::scope_policy::PolicyId;
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::path::ReportPath;
@@ -20,7 +20,7 @@ const MAX_PAGE_DURATION: Duration = Duration::from_secs(20);
 
 /// Computes the next page of a report.
 pub(super) async fn build_page(call: &ClusterCall, mut report: RunningReport) -> Result<Json<ReportTable>, Problem> {
-    run_in_steps::<Problem>(&call.running.services.store, &call.request, MAX_PAGE_DURATION, |view| {
+    run_in_steps::<Problem>(&call.node.services.store, &call.request, MAX_PAGE_DURATION, |view| {
         Ok(report.step(view, MAX_ROWS)?)
     })
     .await?;

@@ -49,7 +49,7 @@ pub(crate) struct ListNodeBinariesResponse {
 
 /// Handles `GET /v1/cluster/programs`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
-    let responses = query_all_members(&*call.running.control, NodeQuery::Binary).await.into_iter();
+    let responses = query_all_members(&*call.node.control, NodeQuery::Binary).await.into_iter();
     Ok(Json(ListNodeBinariesResponse {
         nodes: responses.map(|(node, program)| NodeBinaryView { node, program }).collect(),
     }))
@@ -77,7 +77,7 @@ pub(crate) struct RestartNodeResponse {
 pub(crate) async fn restart(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<RestartNodeResponse>, Problem> {
     let node = parse_node_id(&call.path)?.0;
     tracing::info!(node, by = call.caller.name(), "node restart requested");
-    let responses = query_all_members(&*call.running.control, NodeQuery::Restart(node)).await;
+    let responses = query_all_members(&*call.node.control, NodeQuery::Restart(node)).await;
     let response = responses.into_iter().find(|(from, _)| *from == node);
     let (_, reply) = response.ok_or_else(|| not_found("member", "no-such-member"))?;
     match reply {

@@ -3,11 +3,11 @@
 pub(crate) mod binaries;
 pub(crate) mod broadcast;
 pub(crate) mod consistency;
-pub(crate) mod reverted;
-pub(crate) mod roles;
+pub(crate) mod promote_demote;
+pub(crate) mod reverted_restrictions;
 pub(crate) mod stats;
 pub(crate) mod status;
-pub(crate) mod support;
+pub(crate) mod support_bundle;
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ use woad_http::Problem;
 
 use crate::AdminState;
 use crate::call::{AdminCall, ClusterCall, NodeCall, bad_request, not_found};
-use crate::lifecycle::ClusterInitError;
+use crate::node_lifecycle::ClusterInitError;
 use crate::path::NodePath;
 use crate::responses::{CreatedResponse, OptionalResponse, RecoveryBundleResponse};
 
@@ -93,7 +93,7 @@ pub(crate) struct ConfirmCustodyResponse {
 
 /// Handles `POST /v1/cluster/custody`.
 pub(crate) async fn confirm_custody(call: AdminCall) -> Result<Json<ConfirmCustodyResponse>, Problem> {
-    let news = call.running.control.confirm_custody(&call.request).await.map_err(to_problem)?;
+    let news = call.node.control.confirm_custody(&call.request).await.map_err(to_problem)?;
     tracing::info!(news, by = call.caller.name(), "custody of the recovery bundle confirmed");
     Ok(Json(ConfirmCustodyResponse { custody_confirmed: true }))
 }
@@ -116,8 +116,7 @@ pub(crate) async fn create_join_token(
     let lifetime = Duration::from_secs(seconds);
     let new_node =
         JoinOptions { read_replica: call.body.reader.unwrap_or_default(), replaces: call.body.replaces.map(NodeId) };
-    let created =
-        call.running.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
+    let created = call.node.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
     let body = JoinTokenView { token: created.token, expires_ms: created.expires.0 };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }
@@ -143,21 +142,21 @@ pub(crate) async fn remove(
 ) -> Result<OptionalResponse<RecoveryBundleResponse<200>>, Problem> {
     let node = parse_node_id(&call.path)?;
     let destroyed = parse_flag(&call, "destroyed")?;
-    let bundle = call.running.control.remove(&call.request, node, destroyed).await.map_err(to_problem)?;
+    let bundle = call.node.control.remove(&call.request, node, destroyed).await.map_err(to_problem)?;
     tracing::info!(node = node.0, destroyed, by = call.caller.name(), "member removed");
     Ok(OptionalResponse(bundle.map(RecoveryBundleResponse)))
 }
 
 /// Starts a rotation of the cluster key, which continues in the background after the response.
 pub(crate) async fn rotate_key(call: AdminCall) -> Result<RecoveryBundleResponse<202>, Problem> {
-    let bundle = call.running.control.rotate_key(&call.request).await.map_err(to_problem)?;
+    let bundle = call.node.control.rotate_key(&call.request).await.map_err(to_problem)?;
     tracing::info!(by = call.caller.name(), "cluster key rotation started; its recovery bundle was shown");
     Ok(RecoveryBundleResponse(bundle))
 }
 
 /// Starts a rotation of the certificate authority. As with [`rotate_key`], it continues in the background.
 pub(crate) async fn rotate_ca(call: AdminCall) -> Result<RecoveryBundleResponse<202>, Problem> {
-    let bundle = call.running.control.rotate_ca(&call.request).await.map_err(to_problem)?;
+    let bundle = call.node.control.rotate_ca(&call.request).await.map_err(to_problem)?;
     tracing::info!(by = call.caller.name(), "certificate authority rotation started; its recovery bundle was shown");
     Ok(RecoveryBundleResponse(bundle))
 }
@@ -171,7 +170,7 @@ pub(crate) struct FinishRotationResponse {
 
 /// Handles `POST /v1/cluster/finish-rotation`.
 pub(crate) async fn finish_rotation(call: AdminCall) -> Result<Json<FinishRotationResponse>, Problem> {
-    let skipped = call.running.control.finish_rotation(&call.request).await.map_err(to_problem)?;
+    let skipped = call.node.control.finish_rotation(&call.request).await.map_err(to_problem)?;
     let left_behind: Vec<u64> = skipped.into_iter().map(|node| node.0).collect();
     tracing::warn!(?left_behind, by = call.caller.name(), "rotations no longer wait for unresponsive nodes");
     Ok(Json(FinishRotationResponse { left_behind }))
@@ -189,7 +188,7 @@ pub(crate) async fn transfer_leadership(
     call: AdminCall<TransferLeadershipRequest>,
 ) -> Result<Json<TransferLeadershipResponse>, Problem> {
     let to = call.body.to.map(NodeId);
-    let leader = call.running.control.transfer_leadership(&call.request, to).await.map_err(to_problem)?;
+    let leader = call.node.control.transfer_leadership(&call.request, to).await.map_err(to_problem)?;
     tracing::info!(leader = leader.0, by = call.caller.name(), "leadership transferred");
     Ok(Json(TransferLeadershipResponse { leader: leader.0 }))
 }
@@ -217,7 +216,7 @@ pub(crate) struct UpgradePlanView {
 
 /// Handles `GET /v1/cluster/upgrade`.
 pub(crate) async fn plan_upgrade(call: AdminCall) -> Result<Json<UpgradePlanView>, Problem> {
-    let plan = call.running.control.upgrade_plan();
+    let plan = call.node.control.upgrade_plan();
     let next = (plan.level + 1..=plan.newest)
         .map(|level| ClusterLevelView { level, brings: ClusterLevel(level).feature_summary() });
     Ok(Json(UpgradePlanView {
@@ -238,7 +237,7 @@ pub(crate) struct FinaliseUpgradeResponse {
 
 /// Handles `POST /v1/cluster/upgrade/finalise`.
 pub(crate) async fn finalise_upgrade(call: AdminCall) -> Result<Json<FinaliseUpgradeResponse>, Problem> {
-    let level = call.running.control.raise_level(&call.request).await.map_err(to_problem)?;
+    let level = call.node.control.raise_level(&call.request).await.map_err(to_problem)?;
     tracing::info!(cluster_level = level, by = call.caller.name(), "upgrade finalised");
     Ok(Json(FinaliseUpgradeResponse { level }))
 }

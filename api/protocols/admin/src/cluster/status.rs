@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::backup::BackupStatus;
 use woad_http::Problem;
-use woad_identity::realm::{self, HostName, Realms};
+use woad_identity::realms::realm::{self, HostName, Realms};
 use woad_identity::restore;
 
 use super::consistency::ConsistencyStatusView;
@@ -142,7 +142,7 @@ fn find_unreachable_certificate_logins(
     call: &AdminCall,
     view: &View<'_>,
 ) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
-    let Some(certificates) = &call.running.services.certificates else { return Ok(Vec::new()) };
+    let Some(certificates) = &call.node.services.certificates else { return Ok(Vec::new()) };
     let finding = |realm: &StoredRecord<Realms>| {
         let (port, id) = (certificates.unreachable_port(&realm.row)?, &realm.key);
         let hosts: String = realm.row.hosts.iter().flat_map(|host| ["--host ", host, " "]).collect();
@@ -155,7 +155,7 @@ fn find_unreachable_certificate_logins(
 
 /// Handles `GET /v1/cluster`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
-    let status = call.running.control.status();
+    let status = call.node.control.status();
     // A node that cannot read its state still reports the rest of the status.
     let held = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
     let held_end_dates = held.unwrap_or_default();
@@ -201,15 +201,15 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
         incarnation: status.trust.incarnation,
         rotations: rotations.collect(),
         version: status.version,
-        agreement: call.running.control.agreement().into(),
+        agreement: call.node.control.agreement().into(),
         disk: status.disk.name(),
         disk_free: status.disk_free,
         fault: status.fatal_error,
         members: members.collect(),
-        health: status.health.with_findings(call.running.findings.clone()).into(),
+        health: status.health.with_findings(call.node.findings.clone()).into(),
         held_end_dates,
         reverted_restrictions: reverted.unwrap_or_default(),
         without_certificates: without_certificates.unwrap_or_default(),
-        backups: call.running.backups.as_ref().and_then(|backups| backups.status()),
+        backups: call.node.backups.as_ref().and_then(|backups| backups.status()),
     }))
 }

@@ -5,14 +5,14 @@ use raft_store_core::{AbortError, Tx, TxDecision};
 use woad_admin_api::configuration::{ApplyConfigResponse, ConfigItemsRequest, DesiredItem, PlanRejection};
 use woad_http::Problem;
 use woad_identity::access::Permission;
-use woad_identity::applied_config;
-use woad_identity::step::HandlerError;
+use woad_identity::realms::applied_config;
+use woad_identity::transaction_step::HandlerError;
 
 use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
 use super::plan::{find_unchanged, to_rejection, validate_item_count};
 use super::section::{self, PreparedInput};
 
-const OUTDATED: &str = "The item was changed after the plan was made: plan again";
+const OUTDATED_PLAN_MESSAGE: &str = "The item was changed after the plan was made: plan again";
 
 fn record_applied(
     tx: &mut Tx<'_>,
@@ -45,13 +45,13 @@ fn write_item(
     let old = section::read_existing(tx, context, desired)?;
     let written = section::write(tx, context, desired, old.as_ref(), prepared)?;
     let new = section::read(tx, context, desired.section, &desired.name)?;
-    let has_changes =
-        !written.secrets.is_empty() || old.as_ref().map(|old| &old.fields) != new.as_ref().map(|new| &new.fields);
+    let has_changes = !written.changed_secrets.is_empty()
+        || old.as_ref().map(|old| &old.fields) != new.as_ref().map(|new| &new.fields);
     if !has_changes {
         return Ok(WriteOutcome::Unchanged(old));
     }
     if desired.seen != Some(compute_fingerprint(old.as_ref())) {
-        return Ok(WriteOutcome::Rejected(PlanRejection { detail: OUTDATED.to_owned(), may_pass: false }));
+        return Ok(WriteOutcome::Rejected(PlanRejection { detail: OUTDATED_PLAN_MESSAGE.to_owned(), may_pass: false }));
     }
     record_applied(tx, context, desired, new.as_ref())?;
     Ok(WriteOutcome::Changed)

@@ -7,7 +7,7 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, SectionFormat};
 use woad_http::{Problem, run_in_steps};
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::audit::{AuditEventBody, AuditFilter};
+use woad_identity::events::audit::{AuditEventBody, AuditFilter};
 use woad_identity::{GroupId, UserId};
 
 use super::item::{ConfigContext, ConfigResult};
@@ -20,7 +20,7 @@ pub(super) const MAX_SEARCH_DURATION: Duration = Duration::from_secs(10);
 /// An item whose last change is being searched for.
 pub(super) struct AuthorLookup {
     pub(super) section: ConfigSection,
-    pub(super) object: String,
+    pub(super) audit_object: String,
     /// The differences between the stored item and the files.
     pub(super) changes: Vec<FieldDifference>,
     /// The event number, actor and timestamp of the last change, once found.
@@ -33,7 +33,7 @@ impl AuthorLookup {
     fn is_changed_by_rename(&self, access: ReadAccess<'_, impl Read>, group: &str) -> ConfigResult<bool> {
         let is_within =
             |name: &str| name.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        if let (ConfigSection::Groups, Ok(id)) = (self.section, GroupId::parse(&self.object)) {
+        if let (ConfigSection::Groups, Ok(id)) = (self.section, GroupId::parse(&self.audit_object)) {
             return Ok(access.full_name(id)?.is_some_and(|name| is_within(&name)));
         }
         let has_name = |value: &Value| value.to_string().split(['"', '\\', ',', '=']).any(is_within);
@@ -44,7 +44,7 @@ impl AuthorLookup {
         let Some((kind, verb)) = body.what.split_once('.') else { return false };
         let section_kind = match self.section {
             ConfigSection::Roles if matches!(verb, "grant_app_role" | "withdraw_app_role") => {
-                return kind == "group" && body.changes.get("role").is_some_and(|role| *role == self.object);
+                return kind == "group" && body.changes.get("role").is_some_and(|role| *role == self.audit_object);
             }
             ConfigSection::Realm | ConfigSection::Settings => "realm",
             ConfigSection::Groups => "group",
@@ -61,7 +61,7 @@ impl AuthorLookup {
             ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];
         kind == section_kind
             && change_verbs.contains(&verb)
-            && (self.section.format() != SectionFormat::Named || body.object == self.object)
+            && (self.section.format() != SectionFormat::Named || body.object == self.audit_object)
     }
 }
 
@@ -93,7 +93,7 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
                 if lookup.is_changed_by(&body)
                     || renamed.as_ref().map_or(Ok(false), |name| lookup.is_changed_by_rename(access, name))?
                 {
-                    lookup.last_change = Some((event.number, format_author(access, &body)?, event.stamp.0));
+                    lookup.last_change = Some((event.number, format_author(access, &body)?, event.timestamp.0));
                 }
             }
         }

@@ -4,9 +4,10 @@ use raft_store_core::{DAY_MS, Read as _, Tx, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_authorization::role;
-use woad_identity::group::GroupList;
+use woad_identity::GroupId;
+use woad_identity::lifecycle::aup;
 use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
-use woad_identity::{GroupId, aup};
+use woad_identity::users::group::GroupList;
 
 use super::item::{ConfigContext, ConfigResult, StoredItem};
 use super::section::GROUP_NAME;
@@ -42,7 +43,7 @@ fn describe_deletion(
 ) -> ConfigResult<Vec<String>> {
     let mut effects = Vec::new();
     let target = match step.section {
-        ConfigSection::Groups => GroupId::parse(&old.object).ok().map(ReferenceTarget::Group),
+        ConfigSection::Groups => GroupId::parse(&old.audit_object).ok().map(ReferenceTarget::Group),
         ConfigSection::IdentityManagers => Some(ReferenceTarget::IdentitySource(step.name.clone())),
         ConfigSection::Scopes => Some(ReferenceTarget::Scope(step.name.clone())),
         ConfigSection::Clients => {
@@ -178,7 +179,7 @@ fn describe_aup(tx: &Tx<'_>, context: &ConfigContext) -> ConfigResult<Option<Str
     let Some(after) = aup::get(tx, &context.realm)?.map(|rules| rules.terms) else { return Ok(None) };
     let users = match before {
         None => "all users must sign",
-        Some(before) if before.since_ms != after.since_ms => "all users must sign again",
+        Some(before) if before.effective_at_ms != after.effective_at_ms => "all users must sign again",
         Some(before) if after.validity_days != 0 && !(1..=after.validity_days).contains(&before.validity_days) => {
             "users with an older signature must sign again"
         }

@@ -4,7 +4,7 @@ use raft_store_core::{Freshness, View};
 use woad_admin_api::configuration::{ConfigSection, ConfigSectionPage};
 use woad_http::Problem;
 use woad_identity::access::Permission;
-use woad_identity::step;
+use woad_identity::transaction_step;
 
 use super::item::{ConfigContext, ConfigResult};
 use super::section;
@@ -33,7 +33,7 @@ pub(super) async fn export_page(
     context
         .services
         .store
-        .view(&context.request, Freshness::Linearizable, |view| step::split_abort(read(view)))
+        .view(&context.request, Freshness::Linearizable, |view| transaction_step::split_abort(read(view)))
         .await?
         .value
 }

@@ -9,9 +9,9 @@ use serde_json::Value;
 use woad_admin_api::configuration::{FieldDifference, ItemFields};
 use woad_http::{Problem, Services};
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::applied_config::{self, AppliedItem};
-use woad_identity::realm::{self, Realms};
-use woad_identity::step::HandlerError;
+use woad_identity::realms::applied_config::{self, AppliedItem};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::transaction_step::HandlerError;
 use woad_identity::{Caller, RealmId};
 
 use crate::call::{bad_request, realm_not_found};
@@ -59,7 +59,7 @@ impl ConfigContext {
 pub(super) struct StoredItem {
     pub(super) fields: ItemFields,
     /// The item's identifier in audit events.
-    pub(super) object: String,
+    pub(super) audit_object: String,
     /// The time at which the item's secrets were set.
     pub(super) secrets_ms: u64,
 }
@@ -67,9 +67,9 @@ pub(super) struct StoredItem {
 /// The results of writing an item that reading it back does not show.
 #[derive(Default)]
 pub(super) struct WriteReport {
-    pub(super) secrets: Vec<String>,
+    pub(super) changed_secrets: Vec<String>,
     /// The differences that were not applied, because only operators may change those fields.
-    pub(super) operator_only: Vec<FieldDifference>,
+    pub(super) operator_only_changes: Vec<FieldDifference>,
 }
 
 pub(super) fn compute_digest(value: &impl Serialize) -> u64 {
@@ -81,7 +81,7 @@ pub(super) fn compute_digest(value: &impl Serialize) -> u64 {
 pub(super) fn compute_fingerprint(item: Option<&StoredItem>) -> String {
     format!(
         "{:016x}",
-        compute_digest(&item.map(StoredItem::to_applied).map(|item| (item.field_digests, item.secrets_ms)))
+        compute_digest(&item.map(StoredItem::to_applied).map(|item| (item.field_digests, item.secrets_set_at_ms)))
     )
 }
 
@@ -114,11 +114,15 @@ pub(super) fn parse_fields<T: DeserializeOwned>(fields: &ItemFields) -> Result<T
 
 impl StoredItem {
     pub(super) fn new(object: &impl ToString, fields: ItemFields) -> Self {
-        Self { fields, object: object.to_string(), secrets_ms: 0 }
+        Self { fields, audit_object: object.to_string(), secrets_ms: 0 }
     }
 
     pub(super) fn to_applied(&self) -> AppliedItem {
         let fields = self.fields.iter().map(|(name, value)| (name.clone(), compute_digest(value))).collect();
-        AppliedItem { field_digests: fields, secrets_ms: self.secrets_ms, object: self.object.clone() }
+        AppliedItem {
+            field_digests: fields,
+            secrets_set_at_ms: self.secrets_ms,
+            audit_object: self.audit_object.clone(),
+        }
     }
 }

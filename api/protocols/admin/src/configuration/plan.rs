@@ -11,8 +11,8 @@ use woad_admin_api::configuration::{
 };
 use woad_http::Problem;
 use woad_identity::access::Permission;
-use woad_identity::applied_config::{self, AppliedItem};
-use woad_identity::step::{self, HandlerError};
+use woad_identity::realms::applied_config::{self, AppliedItem};
+use woad_identity::transaction_step::{self, HandlerError};
 
 use super::author::{self, AuthorLookup};
 use super::effects;
@@ -88,7 +88,7 @@ pub(super) fn reverts_manual_change(step: &PlanStep, stored: Option<&StoredItem>
     let differs =
         |field: &String| stored.fields.get(field).map(compute_digest).as_ref() != applied.field_digests.get(field);
     step.changes.iter().any(|difference| differs(&difference.field))
-        || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_ms)
+        || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_set_at_ms)
 }
 
 /// Computes the plan step for an item, and the item's identifier in audit events. Returns `None` if nothing differs.
@@ -113,7 +113,7 @@ pub(super) fn simulate_step(
             let secrets = desired.secrets.keys().cloned().collect();
             (
                 desired.fields.clone(),
-                WriteReport { secrets, ..WriteReport::default() },
+                WriteReport { changed_secrets: secrets, ..WriteReport::default() },
                 Some(to_rejection(desired, &problem)),
             )
         }
@@ -138,8 +138,8 @@ pub(super) fn simulate_step(
     let action = match (&old, &new) {
         (None, Some(_)) => PlanAction::Create,
         (Some(_), None) => PlanAction::Delete,
-        _ if !changes.is_empty() || !written.secrets.is_empty() || rejection.is_some() => PlanAction::Update,
-        _ if written.operator_only.is_empty() => return Ok(None),
+        _ if !changes.is_empty() || !written.changed_secrets.is_empty() || rejection.is_some() => PlanAction::Update,
+        _ if written.operator_only_changes.is_empty() => return Ok(None),
         _ => PlanAction::Compare,
     };
     let removed_entries =
@@ -150,9 +150,9 @@ pub(super) fn simulate_step(
         action,
         deletions: removed_entries + usize::from(action == PlanAction::Delete),
         changes,
-        secrets: written.secrets,
+        secrets: written.changed_secrets,
         effects: Vec::new(),
-        compared: written.operator_only,
+        compared: written.operator_only_changes,
         by_hand: false,
         applied: applied.is_some(),
         author: None,
@@ -165,7 +165,7 @@ pub(super) fn simulate_step(
     step.by_hand = applied.as_ref().is_some_and(|applied| reverts_manual_change(&step, old.as_ref(), applied));
     Ok(Some((
         step,
-        old.map(|old| old.object).or(applied.map(|applied| applied.object)).unwrap_or_else(|| name.clone()),
+        old.map(|old| old.audit_object).or(applied.map(|applied| applied.audit_object)).unwrap_or_else(|| name.clone()),
     )))
 }
 
@@ -185,7 +185,7 @@ pub(super) async fn attribute_authors(
         .iter()
         .map(|(step, object)| AuthorLookup {
             section: step.section,
-            object: object.clone(),
+            audit_object: object.clone(),
             changes: step.changes.clone(),
             last_change: None,
         })
@@ -213,13 +213,16 @@ pub(super) async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) ->
         let warnings = items.items.iter().map(|desired| section::list_warnings(view, context, desired));
         Ok((unchanged.collect::<ConfigResult<Vec<bool>>>()?, warnings.collect::<ConfigResult<Vec<_>>>()?.concat()))
     };
-    let (unchanged, warnings) =
-        store.view(&context.request, Freshness::Linearizable, |view| step::split_abort(unchanged(view))).await?.value?;
+    let (unchanged, warnings) = store
+        .view(&context.request, Freshness::Linearizable, |view| transaction_step::split_abort(unchanged(view)))
+        .await?
+        .value?;
     let mut steps = Vec::new();
     for (desired, _) in items.items.iter().zip(unchanged).filter(|(_, unchanged)| !unchanged) {
         let (prepared, request) = (section::prepare(context, desired).await, context.renewed_request());
         let simulated = store.transact(&request, |tx| {
-            step::split_abort(simulate_step(tx, context, desired, prepared.as_ref())).map(TxDecision::NoWrite)
+            transaction_step::split_abort(simulate_step(tx, context, desired, prepared.as_ref()))
+                .map(TxDecision::NoWrite)
         });
         steps.extend(simulated.await?.value?);
     }

@@ -25,7 +25,7 @@ use crate::operations::OperationRegistry;
 use crate::path::SectionPath;
 
 fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> {
-    let (services, caller, request) = (call.running.services.clone(), call.caller.clone(), call.request.clone());
+    let (services, caller, request) = (call.node.services.clone(), call.caller.clone(), call.request.clone());
     Ok(ConfigContext { services, realm: call.realm_id()?, caller, request })
 }
 

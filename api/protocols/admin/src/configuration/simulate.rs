@@ -12,7 +12,9 @@ use woad_admin_api::configuration::{
 };
 use woad_http::{Problem, run_blocking};
 use woad_identity::access::Permission;
-use woad_identity::{GroupId, applied_config, client, step};
+use woad_identity::clients::client;
+use woad_identity::realms::applied_config;
+use woad_identity::{GroupId, transaction_step};
 
 use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
 use super::plan::{attribute_authors, find_unchanged, reverts_manual_change, simulate_step};
@@ -25,7 +27,7 @@ struct SimulatedItem<'a> {
     /// The plan step, and the item's identifier in audit events.
     step: Option<(PlanStep, String)>,
     /// The item immediately after its step.
-    result: Option<StoredItem>,
+    item_after_step: Option<StoredItem>,
 }
 
 impl SimulatedItem<'_> {
@@ -34,7 +36,7 @@ impl SimulatedItem<'_> {
     }
 
     fn read(&self, view: &View<'_>, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
-        Ok(step::split_abort(section::read(view, context, self.desired.section, &self.desired.name))?
+        Ok(transaction_step::split_abort(section::read(view, context, self.desired.section, &self.desired.name))?
             .unwrap_or_default())
     }
 
@@ -53,19 +55,20 @@ impl SimulatedItem<'_> {
             applied: true,
             author: None,
             refusal: None,
-            seen: compute_fingerprint(self.result.as_ref()),
+            seen: compute_fingerprint(self.item_after_step.as_ref()),
         };
         self.step.get_or_insert_with(|| (unchanged(), name.clone())).0.refusal =
             Some(PlanRejection { detail, may_pass: false });
     }
 
     fn apply(&mut self, sandbox: &mut Sandbox<'_>, context: &ConfigContext) -> ConfigResult<()> {
-        (self.step, self.result) = (None, find_unchanged(&sandbox.view()?, context, self.desired)?);
-        if self.result.is_some() {
+        (self.step, self.item_after_step) = (None, find_unchanged(&sandbox.view()?, context, self.desired)?);
+        if self.item_after_step.is_some() {
             return Ok(());
         }
         let planned = sandbox.transact(|tx| {
-            let planned = step::split_abort(simulate_step(tx, context, self.desired, self.prepared.as_ref()))?;
+            let planned =
+                transaction_step::split_abort(simulate_step(tx, context, self.desired, self.prepared.as_ref()))?;
             let succeeds = matches!(&planned, Ok(Some((step, _))) if step.refusal.is_none());
             Ok(if succeeds && tx.has_written() { TxDecision::Commit(planned) } else { TxDecision::NoWrite(planned) })
         });
@@ -75,7 +78,7 @@ impl SimulatedItem<'_> {
             }
             planned => self.step = planned??,
         }
-        self.result = self.read(&sandbox.view()?, context)?;
+        self.item_after_step = self.read(&sandbox.view()?, context)?;
         Ok(())
     }
 
@@ -87,8 +90,9 @@ impl SimulatedItem<'_> {
         context: &ConfigContext,
         listed: &BTreeSet<&str>,
     ) -> ConfigResult<()> {
-        let stored = step::split_abort(section::read_existing(first, context, self.desired))?.unwrap_or_default();
-        let Some(id) = stored.and_then(|group| GroupId::parse(&group.object).ok()) else { return Ok(()) };
+        let stored =
+            transaction_step::split_abort(section::read_existing(first, context, self.desired))?.unwrap_or_default();
+        let Some(id) = stored.and_then(|group| GroupId::parse(&group.audit_object).ok()) else { return Ok(()) };
         let Some(name) = context.authorize_read(last)?.full_name(id)? else { return Ok(()) };
         match &self.desired.fields {
             None if !listed.contains(name.as_str()) => {
@@ -112,7 +116,7 @@ impl SimulatedItem<'_> {
                 self.reject(format!("role_audiences: there is no client {audience}"));
             }
         }
-        if item.map(|item| item.fields).as_ref() != self.result.as_ref().map(|item| &item.fields) {
+        if item.map(|item| item.fields).as_ref() != self.item_after_step.as_ref().map(|item| &item.fields) {
             self.reject("A later step renames or deletes this item or something that it refers to".to_owned());
         }
         Ok(())
@@ -139,7 +143,7 @@ fn run(
     let mut all: Vec<_> = items
         .iter()
         .zip(prepared)
-        .map(|(desired, prepared)| SimulatedItem { desired, prepared, step: None, result: None })
+        .map(|(desired, prepared)| SimulatedItem { desired, prepared, step: None, item_after_step: None })
         .collect();
     for deletes in [false, true] {
         let mut pending: Vec<_> = all.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
@@ -179,14 +183,15 @@ fn run(
 
 pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
     let (store, deadline) = (&context.services.store, Instant::now() + SIMULATION_TIMEOUT);
-    let authorize = |view: &View<'_>| step::split_abort(context.authorize(view, Permission::Administer));
+    let authorize = |view: &View<'_>| transaction_step::split_abort(context.authorize(view, Permission::Administer));
     store.view(&context.request, Freshness::Linearizable, authorize).await?.value?;
     let mut prepared = Vec::new();
     for desired in &items.items {
         prepared.push(section::prepare(context, desired).await);
     }
-    let simulate =
-        |view: &View<'_>| run_blocking(|| step::split_abort(run(view, context, &items.items, &prepared, deadline)));
+    let simulate = |view: &View<'_>| {
+        run_blocking(|| transaction_step::split_abort(run(view, context, &items.items, &prepared, deadline)))
+    };
     let mut steps = store.view(&context.renewed_request(), Freshness::Linearizable, simulate).await?.value?;
     attribute_authors(context, &mut steps, items.exported_at).await?;
     Ok(ConfigPlan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings: Vec::new() })
@@ -214,7 +219,10 @@ mod tests {
         let items = [serde_json::from_value(json!({ "section": "groups", "name": "cms", "fields": {} })).unwrap()];
         let prepared = [section::prepare(&context, &items[0]).await];
         let run_until = |deadline| {
-            realm.memory.with_view(|view| step::split_abort(run(view, &context, &items, &prepared, deadline))).unwrap()
+            realm
+                .memory
+                .with_view(|view| transaction_step::split_abort(run(view, &context, &items, &prepared, deadline)))
+                .unwrap()
         };
         assert_eq!(run_until(Instant::now() + SIMULATION_TIMEOUT).unwrap().len(), 1);
         assert_eq!(run_until(Instant::now()).unwrap_err().status(), SIMULATION_TIMEOUT_STATUS);

@@ -8,9 +8,9 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::group::MembershipPeriod as WireMembershipPeriod;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::group::{self, MembershipPeriod, Memberships};
-use woad_identity::step::TransactionStep;
-use woad_identity::user::{Provenance, User};
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::group::{self, MembershipPeriod, Memberships};
+use woad_identity::users::user::{Provenance, User};
 use woad_identity::{GroupId, UserId};
 
 use super::{change_group, read_group};
@@ -107,7 +107,7 @@ pub(crate) async fn add_member(
 ) -> Result<Json<AddMemberResponse>, Problem> {
     // Without a body, an existing membership keeps its start and end.
     let WireMembershipPeriod { starts_ms, ends_ms } = call.body;
-    let validity = (!call.bytes.is_empty()).then_some(MembershipPeriod { starts_ms, ends_ms });
+    let validity = (!call.raw_body.is_empty()).then_some(MembershipPeriod { starts_ms, ends_ms });
     let user_ref = UserRef::parse(&call.path.user)?;
     let added = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;

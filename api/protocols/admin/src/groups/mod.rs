@@ -11,9 +11,9 @@ use woad_admin_api::{EmptyBody, JsonObject, user as wire};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
-use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::Label;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
+use woad_identity::users::user::Label;
 use woad_identity::{DomainError, GroupId, RealmId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};

@@ -1,9 +1,9 @@
 //! Imports application roles and their holders.
 
 use woad_authorization::role::{self, RoleSettings};
-use woad_identity::group::MembershipPeriod;
-use woad_identity::role::RoleHolder;
 use woad_identity::text::to_single_line;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::group::MembershipPeriod;
 
 use super::{ImportError, ImportedRecord, Importer, reject};
 

@@ -2,9 +2,9 @@
 
 use woad_admin_api::import::ImportedClient;
 use woad_identity::ClientId;
-use woad_identity::client::{self, registration};
-use woad_identity::import::{self, ImportedSecret, LedgerEntry};
-use woad_identity::step::TransactionStep as _;
+use woad_identity::clients::client::{self, registration};
+use woad_identity::lifecycle::import::{self, ImportedSecret, LedgerEntry};
+use woad_identity::transaction_step::TransactionStep as _;
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, describe_differences, reject};
 

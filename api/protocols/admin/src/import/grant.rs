@@ -2,9 +2,9 @@
 
 use woad_admin_api::import::ImportedGrant;
 use woad_identity::UserId;
-use woad_identity::import::{self, ImportedRefreshToken};
-use woad_identity::scope::ScopeList;
-use woad_identity::step::TransactionStep as _;
+use woad_identity::lifecycle::import::{self, ImportedRefreshToken};
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::transaction_step::TransactionStep as _;
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, note_if_missing, reject};
 

@@ -2,9 +2,9 @@
 
 use woad_admin_api::import::ImportedGroup;
 use woad_identity::GroupId;
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::Provenance;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::Provenance;
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, describe_differences, reject};
 use crate::users::to_record_parts;

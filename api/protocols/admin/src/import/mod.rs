@@ -20,9 +20,9 @@ use woad_admin_api::import::{
     ImportStatus, MAX_BATCH_SIZE, client_key,
 };
 use woad_http::Problem;
-use woad_identity::import::{self, ImportLedger, LedgerEntry};
-use woad_identity::realm::Realms;
-use woad_identity::step::{self, HandlerError, OperationError};
+use woad_identity::lifecycle::import::{self, ImportLedger, LedgerEntry};
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{self, HandlerError, OperationError};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
@@ -190,10 +190,10 @@ impl Importer<'_, '_, '_> {
             }
             ImportRecordKind::Manager { person: user, group } => self.import_manager(user, group),
             ImportRecordKind::Administrator { person: user } => {
-                self.import_authority(user, woad_identity::user::Authority::Administrator)
+                self.import_authority(user, woad_identity::users::user::Authority::Administrator)
             }
             ImportRecordKind::Reader { person: user } => {
-                self.import_authority(user, woad_identity::user::Authority::Reader)
+                self.import_authority(user, woad_identity::users::user::Authority::Reader)
             }
             ImportRecordKind::Client(imported) => self.import_client(imported),
             ImportRecordKind::Owner { person: user, client } => self.import_owner(user, client),
@@ -257,7 +257,7 @@ impl Importer<'_, '_, '_> {
             });
         }
         let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.thing, password)?;
-        let entry = LedgerEntry { at_ms: self.tx.now().0, id, suspended };
+        let entry = LedgerEntry { imported_at_ms: self.tx.now().0, id, suspended };
         self.ledger.record(self.tx, &record.key, entry)?;
         Ok(ImportOutcome { state: if already_existed { ImportStatus::There } else { ImportStatus::Carried }, notes })
     }
@@ -293,9 +293,9 @@ pub(crate) async fn import_records(
         Ok(outcomes)
     };
     let decide = |tx: &mut Tx<'_>| {
-        let decided = step::run_all(tx, import_all)?;
+        let decided = transaction_step::run_all(tx, import_all)?;
         Ok(if call.body.dry_run { TxDecision::NoWrite(decided.into_inner()) } else { decided })
     };
-    let outcomes = call.running.services.store.transact(&call.request, decide).await?.value?;
+    let outcomes = call.node.services.store.transact(&call.request, decide).await?.value?;
     Ok(Json(ImportRecordsResponse { outcomes }))
 }

@@ -2,13 +2,13 @@
 
 use woad_admin_api::import::ImportedRegistration;
 use woad_enrolment::{group_request, registration};
-use woad_identity::registration::{ProfileFieldValue, RegistrationRequest};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::Certificate;
+use woad_identity::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::user::Certificate;
 use woad_identity::{RequestId, UserId};
 
 use super::{ImportError, ImportedRecord, Importer, reject};
-use crate::users::{identity, to_record_parts};
+use crate::users::{linked_identities, to_record_parts};
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_registration_request(
@@ -20,11 +20,12 @@ impl Importer<'_, '_, '_> {
         if self.call.authorize_read(self.tx, &self.realm.key)?.user(account)?.is_some() {
             return Err(reject("an existing user already has the ID of the requested account"));
         }
-        let certificate = imported.certificate.as_ref().map(identity::parse_certificate).transpose()?.map(|new| {
-            let names = new.identity.normalised();
-            let (subject, issuer) = (names.subject.as_str().to_owned(), names.issuer.as_str().to_owned());
-            Certificate { subject, issuer, pem: names.pem, ..Certificate::default() }
-        });
+        let certificate =
+            imported.certificate.as_ref().map(linked_identities::parse_certificate).transpose()?.map(|new| {
+                let names = new.identity.normalised();
+                let (subject, issuer) = (names.subject.as_str().to_owned(), names.issuer.as_str().to_owned());
+                Certificate { subject, issuer, pem: names.pem, ..Certificate::default() }
+            });
         let affiliation = ProfileFieldValue { field: "affiliation".to_owned(), value: imported.affiliation.clone() };
         let row = RegistrationRequest {
             user_name: imported.user_name.clone(),
@@ -34,7 +35,7 @@ impl Importer<'_, '_, '_> {
             notes: imported.notes.clone(),
             values: Some(affiliation).filter(|item| !item.value.is_empty()).into_iter().collect(),
             certificate,
-            account_elsewhere: imported.linked.as_ref().map(identity::to_linked_identity),
+            account_elsewhere: imported.linked.as_ref().map(linked_identities::to_linked_identity),
             labels: to_record_parts(&imported.labels),
             account: account.0.to_vec(),
             created_ms: imported.created_ms,

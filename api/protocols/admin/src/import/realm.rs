@@ -6,13 +6,14 @@ use woad_admin_api::exchange::ExchangePolicy;
 use woad_admin_api::identity_source::SourceSettingValues;
 use woad_admin_api::scope::RealmScope;
 use woad_admin_api::scope_policy::ScopePolicyRequest;
-use woad_identity::exchange::policy as exchange;
-use woad_identity::keys::{self, GeneratedKey};
-use woad_identity::policy::{self, PolicyFields};
-use woad_identity::realm_scope::{self, NewRealmScope};
-use woad_identity::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::{SourceId, aup, import, text};
+use woad_identity::lifecycle::{aup, import};
+use woad_identity::protocols::oauth::exchange::policy as exchange;
+use woad_identity::tokens::keys::{self, GeneratedKey};
+use woad_identity::tokens::realm_scope::{self, NewRealmScope};
+use woad_identity::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
+use woad_identity::tokens::scope_policy::{self, PolicyFields};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::{SourceId, text};
 use zeroize::Zeroizing;
 
 use super::{ImportError, ImportedRecord, Importer, decode_base64, reject};
@@ -106,7 +107,7 @@ impl Importer<'_, '_, '_> {
             let fields =
                 PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.to_fields()? };
             if fields == PolicyFields::permit_all() {
-                policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).into_result()?;
+                scope_policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).into_result()?;
                 break;
             }
         }
@@ -120,7 +121,9 @@ impl Importer<'_, '_, '_> {
             &ScopePolicyRequest { user, group, ..input.clone() },
             self.call.authorize_read(self.tx, &self.realm.key)?,
         )?;
-        ImportedRecord::from_create_result(policy::create(self.tx, &self.realm.key, &fields, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            scope_policy::create(self.tx, &self.realm.key, &fields, self.caller).into_result(),
+        )
     }
 
     pub(super) fn import_exchange_policy(&mut self, input: &ExchangePolicy) -> Result<ImportedRecord, ImportError> {

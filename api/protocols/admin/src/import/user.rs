@@ -6,17 +6,17 @@ use serde_json::{Map, Value};
 use woad_admin_api::import::{ImportRecordKind, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey, UserFields};
 use woad_http::{Problem, UnavailableError};
-use woad_identity::factor::{Passkey, TotpSecret};
-use woad_identity::import::{self, ImportedFactors, LedgerEntry};
-use woad_identity::password::{self, PasswordHash};
-use woad_identity::realm::Realm;
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{self, Authority, Provenance, UserPatch};
+use woad_identity::authentication::factor::{Passkey, TotpSecret};
+use woad_identity::authentication::password::{self, PasswordHash};
+use woad_identity::lifecycle::import::{self, ImportedFactors, LedgerEntry};
+use woad_identity::realms::realm::Realm;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::user::{self, Authority, Provenance, UserPatch};
 use woad_identity::{SourceId, UserId};
 
 use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base64, describe_differences, reject};
 use crate::call::ClusterCall;
-use crate::users::{self, UserRef, identity};
+use crate::users::{self, UserRef, linked_identities};
 
 const PROVENANCE: Provenance = Provenance::Import;
 
@@ -49,8 +49,8 @@ impl PreparedPassword {
             (None, None) => return Ok(Self::default()),
         };
         if let Some(known) = &imported.known_password {
-            let verified = call.running.services.passwords.verify(hash.clone(), known.0.clone()).await;
-            if verified.map_err(UnavailableError::from)?.ok {
+            let verified = call.node.services.passwords.verify(hash.clone(), known.0.clone()).await;
+            if verified.map_err(UnavailableError::from)?.matches {
                 return without_password(&"it is still the publicly known default password");
             }
         }
@@ -97,10 +97,15 @@ fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatc
 /// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
 /// have PEM text and no issuer.
 fn parse_certificate(input: &Certificate) -> Result<user::NewCertificate, Problem> {
-    let by_names = || identity::parse_certificate(&Certificate { pem: String::new(), ..input.clone() });
-    let by_pem =
-        || identity::parse_certificate(&Certificate { subject: String::new(), issuer: String::new(), ..input.clone() });
-    identity::parse_certificate(input).or_else(|_| if input.issuer.is_empty() { by_pem() } else { by_names() })
+    let by_names = || linked_identities::parse_certificate(&Certificate { pem: String::new(), ..input.clone() });
+    let by_pem = || {
+        linked_identities::parse_certificate(&Certificate {
+            subject: String::new(),
+            issuer: String::new(),
+            ..input.clone()
+        })
+    };
+    linked_identities::parse_certificate(input).or_else(|_| if input.issuer.is_empty() { by_pem() } else { by_names() })
 }
 
 fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {
@@ -162,7 +167,9 @@ impl Importer<'_, '_, '_> {
             Some(UserRef::Name(name)) => found.extend(access.user_by_name(&name)?),
             None => {}
         }
-        for certificate in imported.same_as_holder_of.iter().filter_map(|item| identity::parse_certificate(item).ok()) {
+        for certificate in
+            imported.same_as_holder_of.iter().filter_map(|item| linked_identities::parse_certificate(item).ok())
+        {
             found.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
         if found.iter().map(|item| item.key.1).collect::<BTreeSet<_>>().len() > 1 {
@@ -241,7 +248,7 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn import_ssh_key(&mut self, user: &str, key: &SshKey) -> Result<ImportedRecord, ImportError> {
-        let (id, new) = (self.resolve_user(user)?, identity::parse_ssh_key(key)?);
+        let (id, new) = (self.resolve_user(user)?, linked_identities::parse_ssh_key(key)?);
         ImportedRecord::from_create_result(
             user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
         )
@@ -252,7 +259,7 @@ impl Importer<'_, '_, '_> {
         user: &str,
         account: &LinkedAccount,
     ) -> Result<ImportedRecord, ImportError> {
-        let (id, new) = (self.resolve_user(user)?, identity::to_linked_identity(account));
+        let (id, new) = (self.resolve_user(user)?, linked_identities::to_linked_identity(account));
         ImportedRecord::from_create_result(
             user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
         )
@@ -285,12 +292,13 @@ impl Importer<'_, '_, '_> {
                 parse_certificate(certificate)?.identity.normalised().identity_key(),
             )?,
             ImportRecordKind::SshKey { person: user, ssh_key } => {
-                let key = identity::parse_ssh_key(ssh_key)?.key;
+                let key = linked_identities::parse_ssh_key(ssh_key)?.key;
                 row(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
             }
-            ImportRecordKind::LinkedAccount { person: user, account } => {
-                self.has_identity(self.resolve_user(user)?, identity::to_linked_identity(account).identity_key())?
-            }
+            ImportRecordKind::LinkedAccount { person: user, account } => self.has_identity(
+                self.resolve_user(user)?,
+                linked_identities::to_linked_identity(account).identity_key(),
+            )?,
             ImportRecordKind::Membership { person: user, group, .. } => {
                 access.membership(self.resolve_user(user)?, self.resolve_group(group)?)?.is_some()
             }

@@ -143,13 +143,13 @@ struct RestrictionCase {
     event: &'static str,
     request: &'static str,
     probe: &'static str,
-    listed: &'static str,
+    expected_reverted_text: &'static str,
 }
 
 fn parse_cases() -> Vec<RestrictionCase> {
     let change = |line: &'static str| {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
-        RestrictionCase { event: cells[0], request: cells[1], probe: cells[2], listed: cells[3] }
+        RestrictionCase { event: cells[0], request: cells[1], probe: cells[2], expected_reverted_text: cells[3] }
     };
     CHANGES.trim().lines().map(change).collect()
 }
@@ -166,7 +166,7 @@ impl TestNode {
     async fn restore(&self, last: &Self, has_events: bool) -> Self {
         let new = self.fork(Some(Revision(1 << 44))).await;
         let run = |past: &View<'_>, last: &View<'_>| {
-            let pruned = RawAuditEvent { chain: "vo", body: b"", revision: last.revision(), stamp: last.now() };
+            let pruned = RawAuditEvent { chain: "vo", body: b"", revision: last.revision(), timestamp: last.now() };
             let revocations = if has_events {
                 restore::revocations_since(past, last)?
             } else {
@@ -175,8 +175,8 @@ impl TestNode {
             let restored = RestoreInfo {
                 incarnation: 1,
                 tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
-                point: past.revision(),
-                point_time: past.now(),
+                restored_revision: past.revision(),
+                restore_point_time: past.now(),
                 backup: "backup-1".into(),
                 keeps_sessions: false,
                 excluded_authors: Vec::new(),
@@ -199,7 +199,7 @@ impl TestNode {
     /// Fails if the access of a change has returned in this restored state without being listed.
     async fn assert_repeated_or_listed(&self, change: &RestrictionCase, context: &str) {
         let reverted = json!(self.list_reverted().await).to_string();
-        let is_listed = !change.listed.is_empty() && reverted.contains(change.listed);
+        let is_listed = !change.expected_reverted_text.is_empty() && reverted.contains(change.expected_reverted_text);
         assert!(is_listed || !self.has_access(change).await, "{context}: {change:?} is not in {reverted}");
     }
 }
@@ -232,7 +232,7 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
         let new = past.restore(&last, true).await;
         new.assert_repeated_or_listed(&change, "alone").await;
         let reverted = new.list_reverted().await;
-        assert_eq!(reverted.is_empty(), change.listed.is_empty(), "{change:?}: {reverted:?}");
+        assert_eq!(reverted.is_empty(), change.expected_reverted_text.is_empty(), "{change:?}: {reverted:?}");
     }
 }
 

@@ -8,9 +8,9 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::aup::RecordSignatureRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
-use woad_identity::aup::{self, AupTerms};
-use woad_identity::step::TransactionStep as _;
-use woad_identity::user::{self, Users};
+use woad_identity::lifecycle::aup::{self, AupTerms};
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::user::{self, Users};
 
 use super::{MAX_PAGE, change_user};
 use crate::aup::aup_not_found;
@@ -48,7 +48,9 @@ impl AupSignatureView {
             user_name: user.row.user_name.clone(),
             signed_ms,
             is_present: signed_ms.is_some_and(|at| terms.is_current_version(at)),
-            stop_ms: terms.blocked_from_ms(&user.row).map(|at| if stopped { at.max(terms.since_ms) } else { at }),
+            stop_ms: terms
+                .blocked_from_ms(&user.row)
+                .map(|at| if stopped { at.max(terms.effective_at_ms) } else { at }),
             stopped,
         }
     }

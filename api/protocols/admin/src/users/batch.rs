@@ -7,7 +7,7 @@ use serde::Serialize;
 use woad_admin_api::user::{CreateUsersRequest, MAX_BATCH_SIZE};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 
 use super::create::UserCreationPlan;
 use super::read_realm;

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Tx};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::step::{HandlerError, OperationError};
-use woad_identity::user::UserPatch;
+use woad_identity::transaction_step::{HandlerError, OperationError};
+use woad_identity::users::user::UserPatch;
 use woad_identity::{DomainError, ErrorClass, UserId};
 
 /// A value that a request assigns to a user and that only one user may have.

@@ -8,16 +8,18 @@ use woad_admin_api::Secret;
 use woad_admin_api::user::{CreateAdministratorRequest, SHOW, UserFields};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::link::{LinkKind, MAX_LIFETIME};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::password::{self, PasswordHash};
-use woad_identity::realm::Realms;
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::{self, Authority, CreateUserError, Email, NameParts, NewUser, Provenance, User, UserPatch};
+use woad_identity::authentication::one_time_link::{LinkKind, MAX_LIFETIME};
+use woad_identity::authentication::password::{self, PasswordHash};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::{
+    self, Authority, CreateUserError, Email, NameParts, NewUser, Provenance, User, UserPatch,
+};
 use woad_identity::{DomainError, UserId};
 
 use super::conflicts::UniqueValue;
-use super::identity::NewIdentities;
+use super::linked_identities::NewIdentities;
 use super::password::PasswordLinkView;
 use super::{PROVENANCE, UserView, ZERO_END_TIME_ERROR, fields, load_view, read_realm, user_not_found};
 use crate::call::{AdminCall, ClusterCall, bad_request};
@@ -25,7 +27,7 @@ use crate::responses::CreatedResponse;
 
 /// A user to create, and the data to add to the user in the same transaction.
 pub(super) struct UserCreationPlan {
-    new: NewUser,
+    new_user: NewUser,
     authorities: Vec<Authority>,
     end_time_ms: Option<u64>,
     identities: NewIdentities,
@@ -86,7 +88,7 @@ impl UserCreationPlan {
         };
         let held = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
         Ok(Self {
-            new: NewUser { id, fields, provenance },
+            new_user: NewUser { id, fields, provenance },
             authorities: held
                 .into_iter()
                 .filter(|(_, held)| *held == Some(true))
@@ -105,7 +107,7 @@ impl UserCreationPlan {
         call: &ClusterCall,
     ) -> Result<Result<(), CreateUserError>, HandlerError<Problem>> {
         let realm = call.load_realm(tx)?;
-        match user::create(tx, &realm, &self.new, self.password.as_ref(), &call.caller)?.into_inner() {
+        match user::create(tx, &realm, &self.new_user, self.password.as_ref(), &call.caller)?.into_inner() {
             Ok(_) => self.add_related_records(tx, call, &realm).map(Ok),
             Err(error) => Ok(Err(error)),
         }
@@ -139,14 +141,14 @@ impl UserCreationPlan {
         call: &ClusterCall,
         realm: &StoredRecord<Realms>,
     ) -> Result<(), HandlerError<Problem>> {
-        let (id, caller) = (self.new.id, &call.caller);
+        let (id, caller) = (self.new_user.id, &call.caller);
         for authority in &self.authorities {
             user::set_authority(tx, &realm.key, id, *authority, true, caller).into_result()?;
         }
         if let Some(end) = self.end_time_ms {
             user::set_end_time(tx, &realm.key, id, Some(end), caller).into_result()?;
         }
-        self.identities.add(tx, call, &realm.key, id, self.new.provenance)
+        self.identities.add(tx, call, &realm.key, id, self.new_user.provenance)
     }
 
     /// Converts a creation error to a problem. Its kind is `exists` only if the requested user exists: see
@@ -165,11 +167,11 @@ impl UserCreationPlan {
         let realm = call.realm_id()?;
         let access = call.authorize_read(tx, &realm)?;
         if error == CreateUserError::IdInUse
-            && let Some(existing) = access.user(self.new.id)?
+            && let Some(existing) = access.user(self.new_user.id)?
         {
             return Ok(rejection.with_holder(&existing.row.user_name).into());
         }
-        Ok(UniqueValue::Fields(&self.new.fields).build_problem(rejection, access, self.new.id)?)
+        Ok(UniqueValue::Fields(&self.new_user.fields).build_problem(rejection, access, self.new_user.id)?)
     }
 
     /// Returns whether the requested user exists: a user has the requested ID and name, or the request has no ID and a
@@ -183,10 +185,10 @@ impl UserCreationPlan {
     ) -> Result<bool, HandlerError<Problem>> {
         let realm = call.realm_id()?;
         let access = call.authorize_read(tx, &realm)?;
-        let name = self.new.fields.user_name.as_deref().unwrap_or_default();
+        let name = self.new_user.fields.user_name.as_deref().unwrap_or_default();
         Ok(match error {
             CreateUserError::IdInUse => {
-                access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new.id)
+                access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new_user.id)
             }
             CreateUserError::NameTaken => !id_given && access.user_by_name(name)?.is_some(),
             CreateUserError::BeingRemoved
@@ -200,9 +202,9 @@ impl UserCreationPlan {
 /// Handles `POST /v1/realms/{realm}/users`.
 pub(crate) async fn create(call: AdminCall<UserFields>) -> Result<CreatedResponse<UserView>, Problem> {
     let (realm_id, realm) = read_realm(&call).await?;
-    let key = call.idempotency_key_for_body(realm_id.as_str(), &strip_password(&call.bytes))?;
+    let key = call.idempotency_key_for_body(realm_id.as_str(), &strip_password(&call.raw_body))?;
     let plan = UserCreationPlan::prepare(&call, &realm, &call.body).await?;
-    let (id, id_given) = (plan.new.id, call.body.id.is_some());
+    let (id, id_given) = (plan.new_user.id, call.body.id.is_some());
     let result =
         call.transact(|tx| create_once(tx, key.as_ref(), |()| id.to_string(), |tx| plan.execute(tx, &call, id_given)));
     let result = result.await?;

@@ -10,8 +10,8 @@ use woad_admin_api::erasure::ReadmitUserRequest;
 use woad_http::Problem;
 use woad_http::data_export::export_user_data;
 use woad_identity::UserId;
-use woad_identity::erasure::{self, ErasedUsers};
-use woad_identity::step::TransactionStep;
+use woad_identity::lifecycle::erasure::{self, ErasedUsers};
+use woad_identity::transaction_step::TransactionStep;
 
 use super::{UserRef, user_not_found};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
@@ -149,6 +149,6 @@ pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<
         Ok((realm, id))
     });
     let (realm, id) = found.await?;
-    let store = &call.running.services.store;
+    let store = &call.node.services.store;
     export_user_data(store, &call.request, (&realm, id), &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

@@ -5,8 +5,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_http::Problem;
-use woad_identity::factor;
-use woad_identity::step::TransactionStep;
+use woad_identity::authentication::factor;
+use woad_identity::transaction_step::TransactionStep;
 
 use super::{change_user, read_user};
 use crate::call::AdminCall;

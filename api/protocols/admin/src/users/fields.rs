@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_admin_api::JsonObject;
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, UserFields};
 use woad_identity::access::ReadAccess;
-use woad_identity::user::{self, User, UserPatch, UserStatus, Users};
+use woad_identity::users::user::{self, User, UserPatch, UserStatus, Users};
 
 use super::parts::{RecordPart, to_api_part, to_record_parts};
 

@@ -7,10 +7,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::group::ROOT;
 use woad_identity::restore::{self, HeldEndDates, HeldRoleEnds, HeldRoleKey};
-use woad_identity::role::{AnyRole, RoleHolder};
-use woad_identity::step::{OperationError, TransactionStep};
+use woad_identity::transaction_step::{OperationError, TransactionStep};
+use woad_identity::users::admin_role::{AnyRole, RoleHolder};
+use woad_identity::users::group::ROOT;
 use woad_identity::{Caller, GroupId, RealmId, UserId};
 
 use super::UserRef;

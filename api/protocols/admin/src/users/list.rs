@@ -10,7 +10,7 @@ use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::ListField;
 use woad_identity::listing::users::{PageCursor, UserListPage, UserListQuery};
-use woad_identity::user::Authority;
+use woad_identity::users::user::Authority;
 
 use super::{MAX_PAGE, UserView};
 use crate::call::{AdminCall, ClusterCall, bad_request};
@@ -64,7 +64,7 @@ async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>)
 async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = parse_query(call)?;
     let realm = call.read(|view| call.load_realm(view)).await?.key;
-    let (services, authorization) = (&call.running.services, (&realm, &call.caller, Permission::ReadUsers));
+    let (services, authorization) = (&call.node.services, (&realm, &call.caller, Permission::ReadUsers));
     let page = services.listings.view_complete_at(
         &services.store,
         &call.request,
@@ -79,7 +79,7 @@ async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
 /// Parses the search, filter, sort and paging parameters.
 fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
     let invalid_value = |name: &str, all: String| bad_request(format!("{name} must be one of {all}"));
-    let sort_field = match call.query_param("sort").map(UserOrder::by_name) {
+    let sort_field = match call.query_param("sort").map(UserOrder::from_name) {
         Some(None) => return Err(invalid_value("sort", UserOrder::names())),
         order => match order.flatten().unwrap_or_default() {
             UserOrder::UserName => ListField::UserName,
@@ -88,11 +88,11 @@ fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
             UserOrder::Modified => ListField::Modified,
         },
     };
-    let status = match call.query_param("status").map(UserStatus::by_name) {
+    let status = match call.query_param("status").map(UserStatus::from_name) {
         Some(None) => return Err(invalid_value("status", UserStatus::names())),
         status => status.flatten(),
     };
-    let authority = match call.query_param("authority").map(UserAuthority::by_name) {
+    let authority = match call.query_param("authority").map(UserAuthority::from_name) {
         Some(None) => return Err(invalid_value("authority", UserAuthority::names())),
         authority => authority.flatten(),
     };

@@ -10,7 +10,7 @@ pub(crate) mod fields;
 pub(crate) mod held_end_dates;
 #[cfg(test)]
 mod held_end_dates_test;
-pub(crate) mod identity;
+pub(crate) mod linked_identities;
 mod list;
 #[cfg(test)]
 mod list_test;
@@ -24,9 +24,9 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::user::{SetEndTimeRequest, SetValueRequest, UserFields};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::realm::Realms;
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::{self, Attribute, Authority, Label, Provenance, Users};
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::{self, Attribute, Authority, Label, Provenance, Users};
 use woad_identity::{RealmId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};

@@ -1,7 +1,7 @@
 //! Converts the parts of a user record, such as names and addresses, between API types and domain types.
 
 use woad_admin_api::{JsonObject, user as wire};
-use woad_identity::user;
+use woad_identity::users::user;
 
 /// An API type that has a counterpart in the domain's records.
 pub(crate) trait RecordPart: Sized {

@@ -8,11 +8,11 @@ use serde::Serialize;
 use woad_admin_api::Secret;
 use woad_admin_api::user::{CreatePasswordLinkRequest, SetPasswordRequest};
 use woad_http::{Problem, UnavailableError};
-use woad_identity::link::{self, LinkKind, MAX_LIFETIME};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::password::{self, PasswordHash, check_policy};
-use woad_identity::realm::Realms;
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::authentication::one_time_link::{self, LinkKind, MAX_LIFETIME};
+use woad_identity::authentication::password::{self, PasswordHash, check_policy};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::{Caller, DomainError, UserId};
 
 use super::{change_user, read_realm, read_user};
@@ -22,7 +22,7 @@ use crate::responses::CreatedResponse;
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
 pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
-    let hashed = call.running.services.passwords.hash(password.clone(), call.random_bytes()?).await;
+    let hashed = call.node.services.passwords.hash(password.clone(), call.random_bytes()?).await;
     let hashed = hashed.map_err(|error| Problem::from(UnavailableError::from(error)))?;
     Ok(hashed.map_err(DomainError::from)?)
 }
@@ -65,8 +65,9 @@ impl PasswordLinkView {
         (kind, token, lifetime): (LinkKind, &OpaqueToken, Duration),
         caller: &Caller,
     ) -> Result<Self, HandlerError<Problem>> {
-        let created = link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).into_result()?;
-        let base = woad_identity::discovery::endpoint_url(&realm.row.issuer, "");
+        let created =
+            one_time_link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).into_result()?;
+        let base = woad_identity::tokens::discovery::endpoint_url(&realm.row.issuer, "");
         Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires.0 })
     }
 }

@@ -5,8 +5,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::EmptyBody;
 use woad_http::{Problem, user_agent};
-use woad_identity::session::{self, SessionId};
-use woad_identity::step::TransactionStep;
+use woad_identity::authentication::session::{self, SessionId};
+use woad_identity::transaction_step::TransactionStep;
 
 use super::{change_user, read_user};
 use crate::call::{AdminCall, not_found};
@@ -42,8 +42,8 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
             id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
             last_seen_ms: session.row.last_seen_ms,
-            ends_ms: session.row.idle_end_ms.min(session.row.absolute_end_ms),
-            address: session.row.address,
+            ends_ms: session.row.idle_expires_ms.min(session.row.absolute_expires_ms),
+            address: session.row.ip,
             device: user_agent::display_name(&session.row.user_agent),
             user_agent: session.row.user_agent,
         });

@@ -8,9 +8,9 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::voms::MoveIssuerRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
-use woad_identity::step::{OperationError, TransactionStep};
-use woad_identity::user::{self, CertificateIdentity, DistinguishedName};
-use woad_identity::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
+use woad_identity::protocols::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
+use woad_identity::transaction_step::{OperationError, TransactionStep};
+use woad_identity::users::user::{self, CertificateIdentity, DistinguishedName};
 
 use super::{load_vo, parse_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};

@@ -14,8 +14,8 @@ use woad_admin_api::EmptyBody;
 use woad_admin_api::voms::{CreateVoRequest, SHOW, UpdateVoRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::voms::{self, VoSettings, Vos};
+use woad_identity::protocols::voms::{self, VoSettings, Vos};
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
 use woad_identity::{RealmId, VoName};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};

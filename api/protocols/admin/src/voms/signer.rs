@@ -9,8 +9,8 @@ use woad_admin_api::{EmptyBody, Secret};
 use woad_attribute_certificates::{SignerError, X500Name};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
-use woad_identity::step::TransactionStep;
-use woad_identity::voms::{self, NewSignerKey, SignerFiles, VoError};
+use woad_identity::protocols::voms::{self, NewSignerKey, SignerFiles, VoError};
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{DomainError, VoName};
 
 use super::view::VoView;

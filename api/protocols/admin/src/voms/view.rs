@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_admin_api::voms::VoSettings;
 use woad_attribute_certificates::{SignerWarning, format_lsc, format_vomses_line};
 use woad_identity::access::ReadAccess;
-use woad_identity::voms::{self, SignerSlot, Vos};
+use woad_identity::protocols::voms::{self, SignerSlot, Vos};
 
 /// How long before a certificate expires the operator is warned, in milliseconds.
 const EXPIRY_WARNING_MS: u64 = 30 * 24 * 3600 * 1000;
@@ -91,7 +91,7 @@ impl VoView {
             let Some(names) = stored.row.certificate_info()? else { return Ok(None) };
             if slot == SignerSlot::Current {
                 vomses = Some(format_vomses_line(name, &settings.host, settings.port, &names.subject));
-                match names.ends_ms.checked_sub(now) {
+                match names.not_after_ms.checked_sub(now) {
                     None | Some(0) => warnings.push("the signer's certificate has expired: renew it".to_owned()),
                     Some(remaining_ms) if remaining_ms < EXPIRY_WARNING_MS => {
                         let days = remaining_ms / (24 * 3600 * 1000);
@@ -109,7 +109,7 @@ impl VoView {
             Ok::<_, AbortError>(Some(VoSignerView {
                 subject: names.subject.to_openssl(),
                 issuer: names.issuer.to_openssl(),
-                ends_ms: names.ends_ms,
+                ends_ms: names.not_after_ms,
                 lsc: format_lsc(&names.subject, &names.issuer),
                 replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
             }))

@@ -3,11 +3,11 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::step::TransactionStep;
-use woad_identity::user::{self, Provenance};
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::user::{self, Provenance};
 
 use super::load_user;
-use crate::fields::{SetAttributeRequest, parse_account_id};
+use crate::labels_and_attributes::{SetAttributeRequest, parse_account_id};
 use crate::objects::AttributeObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;

@@ -6,14 +6,14 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::role::{self, Role, RoleError};
-use woad_identity::user::Users;
+use woad_identity::users::admin_role::{self, Role, RoleError};
+use woad_identity::users::user::Users;
 use woad_identity::{DomainError, GroupId};
 
 use super::load_user;
-use crate::fields::parse_account_id;
+use crate::labels_and_attributes::parse_account_id;
 use crate::objects;
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;
 
 /// Maximum length of an authority in characters: the size of INDIGO IAM's database column.
@@ -53,7 +53,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<AuthoritiesView>, IamErr
 }
 
 /// Returns the role in the request and its original text. The role is `None` for `ROLE_USER`, which every user has.
-fn parse_role(call: &MemberCall) -> Result<(Option<Role>, &str), IamError> {
+fn parse_role(call: &AuthenticatedCall) -> Result<(Option<Role>, &str), IamError> {
     let text = call.param("authority").unwrap_or_default();
     let unknown = || IamError::bad_request(format!("Invalid authority: '{text}'"));
     if text.trim().is_empty() {
@@ -72,7 +72,7 @@ fn parse_role(call: &MemberCall) -> Result<(Option<Role>, &str), IamError> {
     Ok((role, text))
 }
 
-async fn set_authority(call: &MemberCall, path: &IdPath, grant: bool) -> Result<EmptyResponse<200>, IamError> {
+async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> Result<EmptyResponse<200>, IamError> {
     let id = parse_account_id(&path.id)?;
     let requested = parse_role(call);
     let done = call.transact(|tx| {
@@ -86,7 +86,7 @@ async fn set_authority(call: &MemberCall, path: &IdPath, grant: bool) -> Result<
             // `ROLE_USER` is implied by the account, and cannot be granted or revoked.
             return if grant { Err(already_granted().into()) } else { Ok(()) };
         };
-        let change = if grant { role::grant_permanently } else { role::revoke_if_held };
+        let change = if grant { admin_role::grant_permanently } else { admin_role::revoke_if_held };
         let changed = change(tx, call.realm_id(), role, id, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
             RoleError::HeldPermanently => already_granted(),

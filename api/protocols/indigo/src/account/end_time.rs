@@ -4,11 +4,11 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::step::TransactionStep;
-use woad_identity::user;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::user;
 
 use super::load_user;
-use crate::fields::parse_account_id;
+use crate::labels_and_attributes::parse_account_id;
 use crate::objects::TimestampInput;
 use crate::operation::{EmptyResponse, IamCall};
 use crate::path::IdPath;

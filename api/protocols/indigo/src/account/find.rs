@@ -5,13 +5,13 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::{RealmLists, SearchResults};
-use woad_identity::step::HandlerError;
-use woad_identity::user::{Authority, DistinguishedName, Users};
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::user::{Authority, DistinguishedName, Users};
 use woad_identity::{GroupId, UserId};
 
 use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{
-    IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse, load_each,
+    AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, ScimResponse, load_each,
 };
 use crate::path::{GroupPath, IdPath};
 
@@ -44,7 +44,7 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
 
 /// Returns the user that `find` finds. If several users share an email address, all of them are returned.
 async fn find_exact(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     mut find: impl FnMut(ReadAccess<'_, View<'_>>) -> Result<Vec<StoredRecord<Users>>, AbortError> + Send,
 ) -> UserListResult {
     let found = call.read(|view| {
@@ -86,7 +86,7 @@ async fn find_by_subject(call: IamCall) -> UserListResult {
 
 /// Returns a page of the users that `find` selects from the in-memory listings.
 async fn find_page(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     page: PageRange,
     find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
 ) -> UserListResult {

@@ -6,14 +6,15 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::step::TransactionStep;
-use woad_identity::user::Provenance;
-use woad_identity::{GroupId, UserId, group};
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::group;
+use woad_identity::users::user::Provenance;
+use woad_identity::{GroupId, UserId};
 
 use super::load_user;
-use crate::fields::{parse_account_id, parse_group_id};
+use crate::labels_and_attributes::{parse_account_id, parse_group_id};
 use crate::objects::{LabelObject, format_timestamp};
-use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, ListResponse, Operation, OperationTable, PageRange};
 use crate::path::{AccountGroupPath, IdPath};
 
 const PATH: &str = "/iam/account/{id}/groups";
@@ -70,7 +71,7 @@ fn load_membership<R: Read>(
     }))
 }
 
-async fn list_page(call: &MemberCall, id: UserId) -> Result<Json<ListResponse<MembershipView>>, IamError> {
+async fn list_page(call: &AuthenticatedCall, id: UserId) -> Result<Json<ListResponse<MembershipView>>, IamError> {
     let (page, permission) =
         (PageRange::parse_strict(call, "Invalid pagination request")?, Permission::ReadUserGroups(id));
     call.read(|view| {
@@ -129,10 +130,10 @@ async fn remove_member(call: IamCall<(), AccountGroupPath>) -> Result<(), IamErr
 
 /// Returns the user and the group, if both exist. Callers who may not manage the group do not learn whether they exist.
 fn require_user_and_group(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &impl Read,
     ids: &Result<(UserId, GroupId), IamError>,
-) -> Result<(UserId, GroupId), woad_identity::step::HandlerError<IamError>> {
+) -> Result<(UserId, GroupId), woad_identity::transaction_step::HandlerError<IamError>> {
     let permission = ids.as_ref().map_or(Permission::Provision, |(_, group)| Permission::ManageGroup(*group));
     let access = call.authorize_read(read, permission)?;
     let (user, group) = ids.clone()?;

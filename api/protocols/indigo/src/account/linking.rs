@@ -3,7 +3,7 @@
 use woad_http::IamError;
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
-use woad_identity::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
+use woad_identity::users::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
 
 use super::load_user;
 use crate::operation::{IamCall, Operation, OperationTable};

@@ -5,12 +5,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::role::{self, Role, RoleError};
+use woad_identity::users::admin_role::{self, Role, RoleError};
 use woad_identity::{DomainError, GroupId, UserId};
 
 use super::groups::not_found_to_bad_request;
-use crate::fields::parse_account_id;
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::labels_and_attributes::parse_account_id;
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::{AccountGroupPath, IdPath};
 
 const PATH: &str = "/iam/account/{id}/managed-groups";
@@ -67,7 +67,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
     result.await.map(Json)
 }
 
-async fn set_manager(call: &MemberCall, path: &AccountGroupPath, grant: bool) -> Result<(), IamError> {
+async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: bool) -> Result<(), IamError> {
     let user = parse_account_id(&path.account).map_err(not_found_to_bad_request);
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
@@ -77,7 +77,7 @@ async fn set_manager(call: &MemberCall, path: &AccountGroupPath, grant: bool) ->
         let text = path.group.as_str();
         let no_group = || IamError::bad_request(format!("Group '{text}' not found"));
         let group = GroupId::parse(text).map_err(|_| no_group())?;
-        let change = if grant { role::grant_permanently } else { role::revoke_if_held };
+        let change = if grant { admin_role::grant_permanently } else { admin_role::revoke_if_held };
         let changed = change(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
             RoleError::HeldPermanently => {

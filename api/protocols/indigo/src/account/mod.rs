@@ -15,11 +15,11 @@ use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::step::HandlerError;
-use woad_identity::user::Users;
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::user::Users;
 
-use crate::fields::account_not_found;
-use crate::operation::{MemberCall, Operation, OperationTable};
+use crate::labels_and_attributes::account_not_found;
+use crate::operation::{AuthenticatedCall, Operation, OperationTable};
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     [authorities::add_operations, attributes::add_operations, labels::add_operations, groups::add_operations]
@@ -32,7 +32,7 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
 
 /// Loads a user, if the caller has this permission.
 fn load_user(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &impl Read,
     permission: Permission,
     id: UserId,

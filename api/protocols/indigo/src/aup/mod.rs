@@ -1,14 +1,14 @@
 //! `/iam/aup…`: the acceptable use policy (AUP) and its signatures.
 
-mod object;
 mod policy;
 mod signature;
+mod view;
 
 #[cfg(test)]
 mod tests;
 
 use woad_http::IamError;
-use woad_identity::aup::{AupError, SignAupError};
+use woad_identity::lifecycle::aup::{AupError, SignAupError};
 use woad_identity::{DomainError, UserId};
 
 use crate::operation::{Operation, OperationTable};

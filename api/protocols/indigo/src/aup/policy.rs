@@ -4,9 +4,9 @@ use axum::Json;
 use raft_store_core::Freshness;
 use woad_http::{IamError, PublicCall, Services};
 use woad_identity::access::Permission;
-use woad_identity::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
+use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
 
-use super::object::{AupView, SetAupRequest};
+use super::view::{AupView, SetAupRequest};
 use super::{aup_not_defined, map_aup_error};
 use crate::operation::{EmptyResponse, IamCall};
 

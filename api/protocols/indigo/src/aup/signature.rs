@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::aup;
-use woad_identity::step::HandlerError;
+use woad_identity::lifecycle::aup;
+use woad_identity::transaction_step::HandlerError;
 
-use super::object::AupView;
+use super::view::AupView;
 use super::{account_not_found, aup_not_defined, map_signature_error};
 use crate::objects::{ObjectRenderer, TimestampInput, format_timestamp};
-use crate::operation::{CreatedResponse, EmptyResponse, IamCall, MemberCall};
+use crate::operation::{AuthenticatedCall, CreatedResponse, EmptyResponse, IamCall};
 use crate::path::IdPath;
 
 /// The user who signed.
@@ -51,7 +51,7 @@ fn parse_account_id(path: &IdPath) -> Result<UserId, IamError> {
 }
 
 fn load_signature(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &impl Read,
     permission: Permission,
     id: UserId,

@@ -1,7 +1,7 @@
 //! Tests of `/iam/aup…`, as INDIGO IAM's clients use it.
 
 use serde_json::{Value, json};
-use woad_identity::aup::{self, AupPatch};
+use woad_identity::lifecycle::aup::{self, AupPatch};
 use woad_identity::{Caller, UserId};
 use woad_test_realm::vo;
 
@@ -56,7 +56,7 @@ async fn aup_on_builtin_page_keeps_no_external_url() {
     assert_eq!((&shown["url"], &shown["text"]), (&json!("https://iam.example.org/rules"), &json!("Be kind.")));
     assert_eq!(fixture.send_change("PATCH", AUP, shown.clone()).await, (200, shown));
     let kept = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
-    assert_eq!(kept.row.url, "");
+    assert_eq!(kept.document.url, "");
 }
 
 #[tokio::test]

@@ -3,11 +3,11 @@
 use schemars::JsonSchema;
 use serde::de::{Deserializer, Error};
 use serde::{Deserialize, Serialize};
-use woad_identity::client::{Client, ClientPatch};
-use woad_identity::realm::Realm;
+use woad_identity::clients::client::{Client, ClientPatch};
+use woad_identity::realms::realm::Realm;
 
 use super::view::TokenLifetimes;
-use crate::fields::LenientString;
+use crate::labels_and_attributes::LenientString;
 
 /// The scope that requests a refresh token, and the grant type that it needs.
 const OFFLINE_SCOPE_AND_GRANT: (&str, &str) = ("offline_access", "refresh_token");

@@ -4,7 +4,7 @@ use axum::Json;
 use woad_http::IamError;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
+use woad_identity::clients::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
 
 use super::body::SaveClientRequest;
 use super::search::{parse_base_search, scan_clients, search_page};
@@ -57,7 +57,7 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
             created => created.map_err(|error| IamError::from(woad_identity::DomainError::from(error)))?,
         };
         let view = ClientView::from_client(&realm.row, &id, &created.client)?;
-        Ok(if created.with_secret { view.with_secret(&secret) } else { view })
+        Ok(if created.uses_secret { view.with_secret(&secret) } else { view })
     });
     done.await.map(|done| CreatedResponse(done.value))
 }

@@ -1,7 +1,7 @@
 //! Tests of the client representation, and that saving an unchanged client changes nothing.
 
 use serde_json::{Value, json};
-use woad_identity::client::{AuthMethod, ClientProof, PresentedCredentials, authenticate};
+use woad_identity::clients::client::{AuthMethod, ClientProof, PresentedCredentials, authenticate};
 use woad_test_realm::vo;
 
 use crate::testing::{ADMIN, Fixture, TestCaller};

@@ -3,8 +3,8 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::client;
-use woad_identity::step::TransactionStep;
+use woad_identity::clients::client;
+use woad_identity::transaction_step::TransactionStep;
 
 use super::body::SaveClientRequest;
 use super::view::ClientView;

@@ -3,7 +3,7 @@
 mod body;
 mod collection;
 mod item;
-mod owned;
+mod list_by_owner;
 mod owners;
 mod search;
 mod secret;
@@ -19,10 +19,10 @@ use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::Clients;
-use woad_identity::step::HandlerError;
+use woad_identity::clients::client::Clients;
+use woad_identity::transaction_step::HandlerError;
 
-use crate::operation::{MemberCall, OperationTable};
+use crate::operation::{AuthenticatedCall, OperationTable};
 
 const CLIENT_PATH: &str = "/iam/api/clients/{client}";
 
@@ -35,13 +35,13 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
         owners::add_operations,
     ]
     .into_iter()
-    .chain([search::add_operations, owned::add_operations])
+    .chain([search::add_operations, list_by_owner::add_operations])
     .fold(all, |all, add| add(all))
 }
 
 /// Loads the client in the path, if the caller has this permission.
 fn load_client(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     text: &str,
     read: &impl Read,
     permission: Permission,

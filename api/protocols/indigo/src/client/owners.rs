@@ -4,15 +4,15 @@ use axum::Json;
 use raft_store_core::{AbortError, Read};
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::client::registration;
-use woad_identity::step::TransactionStep;
+use woad_identity::clients::client::registration;
+use woad_identity::transaction_step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
 use super::load_client;
-use crate::fields::account_not_found;
+use crate::labels_and_attributes::account_not_found;
 use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{
-    DEFAULT_PAGE_SIZE, EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange,
+    AuthenticatedCall, DEFAULT_PAGE_SIZE, EmptyResponse, IamCall, ListResponse, Operation, OperationTable, PageRange,
     load_each,
 };
 use crate::path::{ClientOwnerPath, ClientPath};
@@ -28,7 +28,7 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
 
 /// Returns whether the caller may read users. Client administrators may not, and could otherwise read any user by
 /// making them an owner.
-fn can_read_users(call: &MemberCall, read: &impl Read) -> Result<bool, AbortError> {
+fn can_read_users(call: &AuthenticatedCall, read: &impl Read) -> Result<bool, AbortError> {
     match call.authorize(read, Permission::ReadUsers) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
@@ -55,7 +55,7 @@ async fn list(call: IamCall<(), ClientPath>) -> Result<Json<ListResponse<UserObj
     owners.await.map(Json)
 }
 
-async fn set_owner(call: &MemberCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
+async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         let (id, text) = (load_client(call, &path.client, tx, Permission::ManageClients)?.key.1, path.account.as_str());
         let user = UserId::parse(text).map_err(|_| account_not_found(text))?;

@@ -4,11 +4,11 @@ use axum::Json;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::client::{ClientOrder, ClientSearch, Clients, MAX_PAGE, SearchField};
+use woad_identity::clients::client::{ClientOrder, ClientSearch, Clients, MAX_PAGE, SearchField};
 use woad_identity::{ClientId, UserId};
 
 use super::view::ClientView;
-use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, load_each};
+use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, load_each};
 
 const TOO_MANY: &str = "clients, too many to list: name one at /iam/api/clients/<client_id>";
 /// Maximum length of the search text in characters.
@@ -24,7 +24,7 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
 
 /// Applies `map_client` to every client of the realm, in ID order, and returns the results.
 pub(super) async fn scan_clients<K: Send>(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     map_client: impl Fn(ReadAccess<'_, View<'_>>, StoredRecord<Clients>) -> Result<Option<K>, AbortError> + Send + Sync,
 ) -> Result<Vec<K>, IamError> {
     let page = |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
@@ -34,12 +34,12 @@ pub(super) async fn scan_clients<K: Send>(
 }
 
 /// Returns a search for all clients or, if the request sets `drOnly`, only for dynamically registered ones.
-pub(super) fn parse_base_search(call: &MemberCall) -> ClientSearch {
+pub(super) fn parse_base_search(call: &AuthenticatedCall) -> ClientSearch {
     let registered = call.param("drOnly").is_some_and(|only| only.eq_ignore_ascii_case("true"));
     ClientSearch { registered_only: registered, ..ClientSearch::default() }
 }
 
-fn parse_search(call: &MemberCall) -> Result<ClientSearch, IamError> {
+fn parse_search(call: &AuthenticatedCall) -> Result<ClientSearch, IamError> {
     let parameter = |name: &str| call.param(name).unwrap_or_default();
     let text = parameter("search").to_lowercase();
     if text.chars().count() > MAX_SEARCH_CHARS {
@@ -71,7 +71,7 @@ fn parse_search(call: &MemberCall) -> Result<ClientSearch, IamError> {
 
 /// Returns a page of the clients that match a search.
 pub(super) async fn search_page(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     page: PageRange,
     search: &ClientSearch,
 ) -> Result<ListResponse<ClientView>, IamError> {

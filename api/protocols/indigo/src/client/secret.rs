@@ -3,9 +3,9 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::client::{self, ClientSecret, RevocationScope, registration};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::step::TransactionStep;
+use woad_identity::clients::client::{self, ClientSecret, RevocationScope, registration};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::transaction_step::TransactionStep;
 
 use super::load_client;
 use super::view::ClientView;

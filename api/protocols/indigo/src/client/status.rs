@@ -3,11 +3,11 @@
 use raft_store_core::Read;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::client;
-use woad_identity::step::TransactionStep;
+use woad_identity::clients::client;
+use woad_identity::transaction_step::TransactionStep;
 
 use super::load_client;
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::ClientPath;
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
@@ -21,7 +21,7 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         )
 }
 
-async fn set_active(call: &MemberCall, path: &ClientPath, active: bool) -> Result<EmptyResponse<200>, IamError> {
+async fn set_active(call: &AuthenticatedCall, path: &ClientPath, active: bool) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
         let id = load_client(call, &path.client, tx, Permission::ManageClients)?.key.1;
         client::set_active(tx, call.realm_id(), &id, active, &call.caller).into_result()?;

@@ -3,11 +3,12 @@
 use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::client::{Client, ClientObject, ClientSecret, to_object};
-use woad_identity::discovery::{REGISTRATION_PATH, endpoint_url};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::realm::Realm;
-use woad_identity::{ClientId, device};
+use woad_identity::ClientId;
+use woad_identity::clients::client::{Client, ClientObject, ClientSecret, to_object};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::oauth::device;
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::discovery::{REGISTRATION_PATH, endpoint_url};
 
 /// The lifetimes of a client's tokens and device codes, in seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

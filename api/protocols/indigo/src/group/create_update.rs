@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::group::{self, CreateGroupError, GroupPatch, MAX_FULL_NAME, NewGroup};
-use woad_identity::step::{HandlerError, TransactionStep};
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::group::{self, CreateGroupError, GroupPatch, MAX_FULL_NAME, NewGroup};
 
 use super::load_group;
-use crate::fields::{NAME_PATTERN, is_valid_name, parse_group_id};
+use crate::labels_and_attributes::{NAME_PATTERN, is_valid_name, parse_group_id};
 use crate::operation::{CreatedResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;
 
@@ -88,7 +88,7 @@ fn load_view<R: Read>(
     requested_id: &str,
     id: GroupId,
 ) -> Result<GroupView, HandlerError<IamError>> {
-    let group = access.group(id)?.ok_or_else(|| crate::fields::group_not_found(requested_id))?;
+    let group = access.group(id)?.ok_or_else(|| crate::labels_and_attributes::group_not_found(requested_id))?;
     let parent =
         group.row.parent().map(|id| Ok::<_, HandlerError<IamError>>((id, access.full_name(id)?))).transpose()?;
     Ok(GroupView {

@@ -5,11 +5,11 @@ use raft_store_core::View;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::{RealmLists, SearchResults};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 use woad_identity::{GroupId, UserId};
 
 use crate::objects::{GroupObject, ObjectRenderer};
-use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse};
+use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, ScimResponse};
 use crate::path::AccountPath;
 
 /// Default page size when finding groups by label.
@@ -41,7 +41,7 @@ async fn find_by_name(call: IamCall) -> GroupListResult {
 
 /// Returns a page of the groups that `find` selects from the in-memory listings.
 async fn find_page(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     page: PageRange,
     find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
 ) -> GroupListResult {

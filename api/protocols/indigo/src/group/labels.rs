@@ -4,11 +4,11 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::group;
-use woad_identity::step::TransactionStep;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::group;
 
 use super::load_group;
-use crate::fields::{LabelView, SetLabelRequest, parse_group_id};
+use crate::labels_and_attributes::{LabelView, SetLabelRequest, parse_group_id};
 use crate::objects::LabelObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;

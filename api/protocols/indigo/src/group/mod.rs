@@ -11,11 +11,11 @@ use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::Groups;
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::group::Groups;
 
-use crate::fields::group_not_found;
-use crate::operation::{MemberCall, OperationTable};
+use crate::labels_and_attributes::group_not_found;
+use crate::operation::{AuthenticatedCall, OperationTable};
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     [create_update::add_operations, attributes::add_operations, labels::add_operations, managers::add_operations]
@@ -26,7 +26,7 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
 
 /// Loads a group, if the caller has this permission.
 fn load_group(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &impl Read,
     permission: Permission,
     id: GroupId,

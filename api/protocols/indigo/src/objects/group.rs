@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::group::Groups;
+use woad_identity::users::group::Groups;
 
 use super::reference::{LabelObject, ResourceMeta, ResourceReference};
 use super::{GROUP_EXTENSION_SCHEMA, ObjectRenderer};

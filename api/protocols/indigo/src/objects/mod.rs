@@ -15,8 +15,8 @@ pub(crate) use user::{UserObject, is_placeholder_email};
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::access::ReadAccess;
-use woad_identity::discovery::endpoint_url;
-use woad_identity::realm::{Realm, ScimInclude};
+use woad_identity::realms::realm::{Realm, ScimInclude};
+use woad_identity::tokens::discovery::endpoint_url;
 
 /// The schema of INDIGO IAM's user extension.
 const USER_EXTENSION_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
@@ -45,7 +45,7 @@ impl<'a, R: Read> ObjectRenderer<'a, R> {
 
     /// Returns a reference to a user, for member lists and elsewhere.
     #[must_use]
-    pub(crate) fn user_reference(&self, user: &StoredRecord<woad_identity::user::Users>) -> ResourceReference {
+    pub(crate) fn user_reference(&self, user: &StoredRecord<woad_identity::users::user::Users>) -> ResourceReference {
         let id = user.key.1.to_string();
         let at = format!("{}/Users/{id}", self.base_url);
         ResourceReference { display: user::format_full_name(&user.row), value: id, at }

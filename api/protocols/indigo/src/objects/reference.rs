@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::GroupId;
-use woad_identity::role::{EffectiveRole, Role};
-use woad_identity::user::{Attribute, Label};
+use woad_identity::users::admin_role::{EffectiveRole, Role};
+use woad_identity::users::user::{Attribute, Label};
 
 use super::timestamp::format_timestamp;
 

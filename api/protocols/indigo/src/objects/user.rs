@@ -4,8 +4,8 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::UserId;
-use woad_identity::aup;
-use woad_identity::user::{Certificate, LinkedIdentity, PostalAddress, SshKey, User, UserStatus, Users};
+use woad_identity::lifecycle::aup;
+use woad_identity::users::user::{Certificate, LinkedIdentity, PostalAddress, SshKey, User, UserStatus, Users};
 
 use super::reference::{AttributeObject, LabelObject, ResourceMeta, ResourceReference, to_authorities};
 use super::timestamp::format_timestamp;

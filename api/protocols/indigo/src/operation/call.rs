@@ -22,16 +22,16 @@ use woad_http::{
 };
 use woad_identity::access::{self, AccountPart, Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
-use woad_identity::realm::{self, Realms};
-use woad_identity::scope::ScopeList;
-use woad_identity::step::{self, HandlerError};
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::transaction_step::{self, HandlerError};
 use woad_identity::{Caller, RealmId, UserId};
 
 use crate::limits::MAX_SCANNED_RECORDS;
 
 /// A request with an access token, or from one of our own pages in a browser with a session. [`woad_identity::access`]
 /// authorizes the caller in the transaction that performs the action.
-pub(crate) struct MemberCall {
+pub(crate) struct AuthenticatedCall {
     /// The caller.
     pub(crate) caller: Caller,
     /// The realm for the request's host. An operation reads it again in its own transaction.
@@ -46,7 +46,7 @@ pub(crate) struct MemberCall {
     body: Bytes,
 }
 
-impl RouteRequirement<Services> for MemberCall {
+impl RouteRequirement<Services> for AuthenticatedCall {
     const KIND: RequirementKind = RequirementKind::TokenOrSession;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
@@ -54,18 +54,18 @@ impl RouteRequirement<Services> for MemberCall {
     }
 }
 
-/// A [`MemberCall`] for which authentication is optional. Without credentials, the caller is anonymous.
-pub(crate) struct OptionalMemberCall(pub(super) MemberCall);
+/// A [`AuthenticatedCall`] for which authentication is optional. Without credentials, the caller is anonymous.
+pub(crate) struct MaybeAuthenticatedCall(pub(super) AuthenticatedCall);
 
-impl RouteRequirement<Services> for OptionalMemberCall {
+impl RouteRequirement<Services> for MaybeAuthenticatedCall {
     const KIND: RequirementKind = RequirementKind::OptionalAuth;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        MemberCall::authenticate(services, incoming, true).await.map(Self)
+        AuthenticatedCall::authenticate(services, incoming, true).await.map(Self)
     }
 }
 
-impl MemberCall {
+impl AuthenticatedCall {
     async fn authenticate(
         services: &Services,
         incoming: IncomingRequest,
@@ -241,7 +241,8 @@ impl MemberCall {
         mut read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<T, IamError> {
         let request = self.store_request();
-        let done = self.services.store.view(&request, freshness, |view| step::split_abort(read_fn(view))).await;
+        let done =
+            self.services.store.view(&request, freshness, |view| transaction_step::split_abort(read_fn(view))).await;
         done.map_err(|error| self.map_store_error(error))?.value
     }
 
@@ -281,7 +282,7 @@ impl MemberCall {
         let (request, services) = (self.store_request(), &self.services);
         let subject = (&self.realm.key, &self.caller, permission);
         let found = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
-            step::split_abort(read_fn(access, lists))
+            transaction_step::split_abort(read_fn(access, lists))
         });
         found.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
     }
@@ -319,7 +320,8 @@ impl MemberCall {
         &self,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<StoreResponse<T>, IamError> {
-        let done = self.services.store.transact(&self.store_request(), |tx| step::run_all(tx, &mut steps)).await;
+        let done =
+            self.services.store.transact(&self.store_request(), |tx| transaction_step::run_all(tx, &mut steps)).await;
         let done = done.map_err(|error| self.map_store_error(error))?;
         Ok(StoreResponse { value: done.value?, revision: done.revision, age: done.age })
     }
@@ -337,25 +339,25 @@ impl MemberCall {
     }
 }
 
-/// A [`MemberCall`] whose body has type `B` and whose path parameters have type `P`. With `()`, it needs no body.
+/// A [`AuthenticatedCall`] whose body has type `B` and whose path parameters have type `P`. With `()`, it needs no body.
 pub(crate) struct IamCall<B = (), P = NoPath> {
     /// The path parameters.
     pub(crate) path: P,
-    member: MemberCall,
+    inner: AuthenticatedCall,
     body_type: PhantomData<fn() -> B>,
 }
 
 impl<B, P> IamCall<B, P> {
-    pub(super) const fn new(member: MemberCall, path: P) -> Self {
-        Self { path, member, body_type: PhantomData }
+    pub(super) const fn new(member: AuthenticatedCall, path: P) -> Self {
+        Self { path, inner: member, body_type: PhantomData }
     }
 }
 
 impl<B, P> Deref for IamCall<B, P> {
-    type Target = MemberCall;
+    type Target = AuthenticatedCall;
 
-    fn deref(&self) -> &MemberCall {
-        &self.member
+    fn deref(&self) -> &AuthenticatedCall {
+        &self.inner
     }
 }
 
@@ -374,6 +376,6 @@ impl<B: DeserializeOwned, P> IamCall<B, P> {
     /// # Errors
     /// When the body is missing, or is not a valid `B`.
     pub(crate) fn public_body(&self) -> Result<B, IamError> {
-        json::parse(&self.member.body).map_err(|error| IamError::bad_request(error.to_string()))
+        json::parse(&self.inner.body).map_err(|error| IamError::bad_request(error.to_string()))
     }
 }

@@ -5,7 +5,7 @@ mod pagination;
 mod response;
 mod table;
 
-pub(crate) use call::{IamCall, MemberCall};
+pub(crate) use call::{AuthenticatedCall, IamCall};
 pub(crate) use pagination::{DEFAULT_PAGE_SIZE, ListResponse, PageRange, load_each};
 pub(crate) use response::{CreatedResponse, EmptyResponse, RedirectResponse, ScimResponse};
 pub(crate) use table::{Operation, OperationTable};

@@ -9,9 +9,9 @@ use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::{RealmLists, ResourceId, SearchResults};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 
-use super::MemberCall;
+use super::AuthenticatedCall;
 use crate::objects::ObjectRenderer;
 
 /// The page size if the request specifies none.
@@ -33,7 +33,7 @@ impl PageRange {
     ///
     /// # Errors
     /// When a parameter is not a number.
-    pub(crate) fn parse_lenient(call: &MemberCall, default_count: i64) -> Result<Self, IamError> {
+    pub(crate) fn parse_lenient(call: &AuthenticatedCall, default_count: i64) -> Result<Self, IamError> {
         let count = call.integer_param("count")?.map_or(default_count, |count| count.max(0));
         Ok(Self::from_start_index(call.integer_param("startIndex")?.unwrap_or(1).max(1), count.min(MAX_PAGE_SIZE)))
     }
@@ -42,7 +42,7 @@ impl PageRange {
     ///
     /// # Errors
     /// When a parameter is not a number, or is too small.
-    pub(crate) fn parse_strict(call: &MemberCall, prefix: &str) -> Result<Self, IamError> {
+    pub(crate) fn parse_strict(call: &AuthenticatedCall, prefix: &str) -> Result<Self, IamError> {
         let (start, count) =
             (call.integer_param("startIndex")?.unwrap_or(1), call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE));
         let messages = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
@@ -59,7 +59,7 @@ impl PageRange {
     ///
     /// # Errors
     /// When a parameter is not a number.
-    pub(crate) fn parse_for_search(call: &MemberCall) -> Result<Self, IamError> {
+    pub(crate) fn parse_for_search(call: &AuthenticatedCall) -> Result<Self, IamError> {
         let count = call.integer_param("count")?.filter(|count| *count >= 0).unwrap_or(DEFAULT_PAGE_SIZE);
         Ok(Self::from_start_index(call.integer_param("startIndex")?.unwrap_or(1).max(1), count.min(MAX_PAGE_SIZE)))
     }
@@ -175,7 +175,7 @@ pub(crate) fn load_each<I, T>(
     ids.into_iter().filter_map(|id| load(id).transpose()).collect()
 }
 
-impl MemberCall {
+impl AuthenticatedCall {
     /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by
     /// `render`.
     ///

@@ -70,7 +70,7 @@ pub(crate) struct ScimResponse<A>(pub(crate) A);
 
 impl<A: OperationResponse> OperationResponse for ScimResponse<A> {
     const STATUS: StatusCode = A::STATUS;
-    const MEDIA: &'static str = "application/scim+json";
+    const MEDIA_TYPE: &'static str = "application/scim+json";
 
     fn into_http_response(self) -> Response {
         let mut response = self.0.into_http_response();

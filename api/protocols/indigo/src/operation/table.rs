@@ -12,8 +12,8 @@ use serde_json::json;
 use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
 use woad_http::{ErrorFormat, IamError, PublicCall, Route, Routes, Services, WithPath};
 
-use super::call::OptionalMemberCall;
-use super::{IamCall, MemberCall};
+use super::call::MaybeAuthenticatedCall;
+use super::{AuthenticatedCall, IamCall};
 
 /// An operation's method, path, parameters and summary.
 #[derive(Clone, Debug)]
@@ -21,8 +21,8 @@ pub(crate) struct Operation {
     method: Method,
     path: &'static str,
     summary: &'static str,
-    query: &'static [&'static str],
-    scim: bool,
+    query_params: &'static [&'static str],
+    is_scim: bool,
 }
 
 macro_rules! methods {
@@ -30,7 +30,7 @@ macro_rules! methods {
         #[doc = concat!("A `", stringify!($method), "` operation with a short `summary` of what it does.")]
         #[must_use]
         pub(crate) const fn $name(path: &'static str, summary: &'static str) -> Self {
-            Self { method: Method::$method, path, summary, query: &[], scim: false }
+            Self { method: Method::$method, path, summary, query_params: &[], is_scim: false }
         }
     )*};
 }
@@ -41,19 +41,19 @@ impl Operation {
     /// Declares the parameters that the operation accepts in the query or as form fields.
     #[must_use]
     pub(crate) const fn query(mut self, names: &'static [&'static str]) -> Self {
-        self.query = names;
+        self.query_params = names;
         self
     }
 
     /// Uses SCIM's media type for bodies and errors.
     #[must_use]
     pub(crate) const fn scim(mut self) -> Self {
-        self.scim = true;
+        self.is_scim = true;
         self
     }
 
     const fn error_format(&self) -> ErrorFormat {
-        if self.scim { ErrorFormat::Scim } else { ErrorFormat::Iam }
+        if self.is_scim { ErrorFormat::Scim } else { ErrorFormat::Iam }
     }
 }
 
@@ -84,7 +84,7 @@ impl OperationTable {
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
         let format = operation.error_format();
-        let serve = move |_: Services, WithPath(call, path): WithPath<MemberCall, P>| {
+        let serve = move |_: Services, WithPath(call, path): WithPath<AuthenticatedCall, P>| {
             let handler = handler.clone();
             async move { to_http_response(handler(IamCall::new(call, path)).await, format) }
         };
@@ -104,10 +104,11 @@ impl OperationTable {
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
         let format = operation.error_format();
-        let serve = move |_: Services, WithPath(OptionalMemberCall(call), path): WithPath<OptionalMemberCall, P>| {
-            let handler = handler.clone();
-            async move { to_http_response(handler(IamCall::new(call, path)).await, format) }
-        };
+        let serve =
+            move |_: Services, WithPath(MaybeAuthenticatedCall(call), path): WithPath<MaybeAuthenticatedCall, P>| {
+                let handler = handler.clone();
+                async move { to_http_response(handler(IamCall::new(call, path)).await, format) }
+            };
         self.describe::<B, A>(operation);
         let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();
         Self { routes: self.routes.with(route), ..self }
@@ -132,9 +133,9 @@ impl OperationTable {
     }
 
     fn describe<B: JsonSchema + 'static, A: OperationResponse>(&mut self, operation: &Operation) {
-        let media = if operation.scim { "application/scim+json" } else { "application/json" };
+        let media = if operation.is_scim { "application/scim+json" } else { "application/json" };
         let body = (TypeId::of::<B>() != TypeId::of::<()>()).then_some((media, true));
-        let Operation { method, path, summary, query, .. } = operation;
+        let Operation { method, path, summary, query_params: query, .. } = operation;
         self.document.add::<B, A>(&OperationSpec { method, path, summary, query, body });
     }
 

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::exchange::policy::{
+use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
-use woad_identity::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule};
-use woad_identity::scope::Scope;
+use woad_identity::tokens::scope::Scope;
+use woad_identity::tokens::scope_policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule};
 
 use crate::objects::format_timestamp;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};

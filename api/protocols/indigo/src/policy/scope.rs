@@ -6,15 +6,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::policy::{
+use woad_identity::tokens::scope_policy::{
     self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UpdatePolicyError,
     UserSelector,
 };
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 use woad_identity::{DomainError, GroupId, UserId};
 
 use crate::objects::{ObjectRenderer, format_timestamp};
-use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::IdPath;
 
 const PATH: &str = "/iam/scope_policies";
@@ -99,7 +99,7 @@ struct PolicySubject {
 
 fn render_policy<R: Read>(
     access: ReadAccess<'_, R>,
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     stored: &StoredRecord<ScopePolicies>,
 ) -> Result<ScopePolicyView, AbortError> {
     let (fields, renderer) = (stored.row.to_fields()?, ObjectRenderer::new(access, &call.realm.row));
@@ -178,12 +178,12 @@ impl SaveScopePolicyRequest {
         }
         let scopes: Option<Option<Vec<String>>> = scopes.map(|scopes| scopes.into_iter().collect());
         let scopes = scopes.map(|scopes| scopes.ok_or_else(|| invalid_policy("null scope found"))).transpose()?;
-        let is_invalid = |scope: &String| scope.is_empty() || scope.len() > policy::MAX_POLICY_SCOPE_BYTES;
+        let is_invalid = |scope: &String| scope.is_empty() || scope.len() > scope_policy::MAX_POLICY_SCOPE_BYTES;
         if scopes.iter().flatten().any(is_invalid) {
             return Err(invalid_policy("scope length must be >= 1 and < 255 characters"));
         }
         let description = self.description.unwrap_or_default();
-        if description.chars().count() > policy::MAX_DESCRIPTION {
+        if description.chars().count() > scope_policy::MAX_DESCRIPTION {
             return Err(invalid_policy("The description string must be at most 512 characters long"));
         }
         Ok(PolicyFields { description, rule, matching, selector, attribute: None, scopes, block_parents: false })
@@ -214,7 +214,7 @@ async fn parse_fields<P>(call: &IamCall<SaveScopePolicyRequest, P>) -> Result<Po
         .into_fields()
 }
 
-async fn load_policies(call: &MemberCall) -> Result<Vec<ScopePolicyView>, IamError> {
+async fn load_policies(call: &AuthenticatedCall) -> Result<Vec<ScopePolicyView>, IamError> {
     call.read(|read| {
         let access = call.authorize_read(read, Permission::ReadRealm)?;
         Ok(access.policies()?.iter().map(|policy| render_policy(access, call, policy)).collect::<Result<_, _>>()?)
@@ -239,7 +239,7 @@ async fn create(call: IamCall<SaveScopePolicyRequest>) -> Result<EmptyResponse<2
     let fields = parse_fields(&call).await;
     let created = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let created = policy::create(tx, call.realm_id(), &fields.clone()?, &call.caller)?;
+        let created = scope_policy::create(tx, call.realm_id(), &fields.clone()?, &call.caller)?;
         Ok(created.into_inner().map(drop).map_err(|error| map_create_error(&error))?)
     });
     created.await?;
@@ -262,7 +262,8 @@ async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), Ia
             fields.attribute = stored.attribute;
             fields.block_parents = stored.block_parents && fields.denies_paths();
         }
-        let done = policy::update(tx, call.realm_id(), parse_policy_id(&call.path)?, &fields, None, &call.caller)?;
+        let done =
+            scope_policy::update(tx, call.realm_id(), parse_policy_id(&call.path)?, &fields, None, &call.caller)?;
         let map_error = |error| -> HandlerError<IamError> {
             match error {
                 UpdatePolicyError::NotFound => policy_not_found(&call.path.id).into(),
@@ -278,7 +279,7 @@ async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), Ia
 async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let done = policy::delete(tx, call.realm_id(), parse_policy_id(&call.path)?, None, &call.caller)?;
+        let done = scope_policy::delete(tx, call.realm_id(), parse_policy_id(&call.path)?, None, &call.caller)?;
         Ok(done.into_inner().map_err(|_| policy_not_found(&call.path.id))?)
     });
     done.await.map(drop)

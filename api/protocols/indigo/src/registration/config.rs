@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::{IamError, PublicCall, Services};
-use woad_identity::realm::{FieldRequirement, ProfileField, Realm, RegistrationMode};
+use woad_identity::realms::realm::{FieldRequirement, ProfileField, Realm, RegistrationMode};
 
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

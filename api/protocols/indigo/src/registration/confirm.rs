@@ -3,7 +3,7 @@
 
 use woad_enrolment::registration::confirm as confirm_email;
 use woad_http::IamError;
-use woad_identity::opaque::TokenHash;
+use woad_identity::opaque_token::TokenHash;
 
 use crate::operation::{IamCall, RedirectResponse};
 use crate::path::TokenPath;

@@ -11,7 +11,7 @@ use woad_http::IamError;
 use woad_identity::{DomainError, RequestId, UserId};
 
 use super::view::RegistrationView;
-use crate::fields::SetLabelRequest;
+use crate::labels_and_attributes::SetLabelRequest;
 use crate::operation::IamCall;
 
 /// A new registration request. It has no password: the user chooses one through an emailed link after approval.

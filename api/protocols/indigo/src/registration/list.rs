@@ -3,13 +3,13 @@
 use axum::Json;
 use woad_enrolment::registration;
 use woad_http::IamError;
-use woad_identity::registration::RequestStatus;
+use woad_identity::lifecycle::registration::RequestStatus;
 
 use super::view::{RegistrationView, status_name};
-use crate::operation::{IamCall, MemberCall};
+use crate::operation::{AuthenticatedCall, IamCall};
 
 async fn list_by_status(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     requested: &[RequestStatus],
 ) -> Result<Json<Vec<RegistrationView>>, IamError> {
     call.read(|view| {

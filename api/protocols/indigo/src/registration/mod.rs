@@ -3,11 +3,11 @@
 //! These endpoints do not reveal to anonymous callers who has an account. That information is sent only to the email
 //! address.
 
-mod available;
+mod approve_reject;
+mod availability;
 mod config;
 mod confirm;
 mod create;
-mod decide;
 mod list;
 mod view;
 
@@ -22,8 +22,8 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     let reject = post("/registration/reject/{uuid}", "Reject a registration request");
     all.with(&get("/registration/list", "Registrations").query(&["status"]), list::list_all)
         .with(&get("/registration/list/pending", "List pending registration requests"), list::list_pending)
-        .with(&approve, decide::approve)
-        .with(&reject.query(&["motivation", "doNotSendEmail"]), decide::reject)
+        .with(&approve, approve_reject::approve)
+        .with(&reject.query(&["motivation", "doNotSendEmail"]), approve_reject::reject)
         .with_optional_auth(&post("/registration/create", "Submit a registration request"), create::handle)
         .with_optional_auth(
             &get("/registration/verify/{token}", "Redirect to the page of a confirmation link"),
@@ -39,11 +39,11 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
         )
         .with_optional_auth(
             &get("/registration/username-available/{name}", "Check whether a user name is available"),
-            available::check_user_name,
+            availability::check_user_name,
         )
         .with_optional_auth(
             &get("/registration/email-available/{email}", "Check whether an email address is available"),
-            available::check_email,
+            availability::check_email,
         )
         .with_public(&get("/registration/config", "Get the configuration of the registration form"), config::show)
 }

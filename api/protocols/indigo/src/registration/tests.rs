@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 use woad_identity::Caller;
-use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::events::outbox::{self, MessageContent, MessageKind, MessageState};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
 use crate::testing::{Fixture, MANAGER, READER, TestCaller, USER};
@@ -13,7 +13,7 @@ const APPROVER_SCOPES: &str = "registration:read registration:write";
 fn new_fixture() -> Fixture {
     let fixture = Fixture::new();
     let scopes = "openid scim:read scim:write iam:admin.read iam:admin.write registration:read registration:write";
-    let patch = woad_identity::client::ClientPatch { scope: Some(scopes.into()), ..Default::default() };
+    let patch = woad_identity::clients::client::ClientPatch { scope: Some(scopes.into()), ..Default::default() };
     fixture.patch_client("robot", &patch);
     let (registration, fields) = (Some("approval".into()), Some("affiliation=optional".into()));
     let settings = SettingsPatch { registration, profile_fields: fields, ..SettingsPatch::default() };
@@ -120,8 +120,8 @@ async fn rejection_reason_is_accepted_as_form_or_json() {
         let response = fixture.send(TestCaller::ClientToken(APPROVER_SCOPES), "POST", &path, &headers, body).await;
         assert_eq!((response.status, &response.json()["status"]), (200, &json!("REJECTED")));
         let reasons = fixture.memory.with_view(|view| {
-            let error = woad_identity::registration::RequestStatus::Rejected;
-            woad_identity::registration::list(view, &vo(), error)
+            let error = woad_identity::lifecycle::registration::RequestStatus::Rejected;
+            woad_identity::lifecycle::registration::list(view, &vo(), error)
         });
         assert!(reasons.unwrap().iter().all(|request| request.row.reason == "Not here"));
     }

@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::registration::{RegistrationRequests, RequestStatus};
+use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
 
-use crate::fields::LabelView;
+use crate::labels_and_attributes::LabelView;
 use crate::objects::LabelObject;
 
 /// A registration request. Unset fields are omitted.

@@ -21,7 +21,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::{IamError, Routes, Services};
 
-use crate::operation::{MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{AuthenticatedCall, Operation, OperationTable, PageRange};
 
 /// The page size if the request specifies none.
 const DEFAULT_PAGE_SIZE: i64 = 100;
@@ -39,7 +39,7 @@ pub fn routes() -> Routes<Services> {
 const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
 /// Parses the paging parameters of a request.
-fn parse_page(call: &MemberCall) -> Result<PageRange, IamError> {
+fn parse_page(call: &AuthenticatedCall) -> Result<PageRange, IamError> {
     PageRange::parse_lenient(call, DEFAULT_PAGE_SIZE)
 }
 

@@ -4,14 +4,14 @@ use raft_store_core::AbortError;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::operation::MemberCall;
+use crate::operation::AuthenticatedCall;
 
 /// The members to return, or `None` for all.
 pub(super) struct AttributeProjection(Option<Vec<String>>);
 
 impl AttributeProjection {
     /// Parses names separated by commas or dots. For `name.givenName`, all of `name` is returned.
-    pub(super) fn from_call(call: &MemberCall) -> Self {
+    pub(super) fn from_call(call: &AuthenticatedCall) -> Self {
         Self(call.param("attributes").map(|text| {
             // An extension's name may itself contain dots.
             let full_names = text.split(',').map(str::trim);

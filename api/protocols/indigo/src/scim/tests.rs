@@ -4,9 +4,10 @@ use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
 use woad_http::{ErrorFormat, Metrics, Services, middleware};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::user::{self, Authority, NewUser, Provenance, UserPatch};
-use woad_identity::{Caller, UserId, realm};
+use woad_identity::realms::realm;
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::user::{self, Authority, NewUser, Provenance, UserPatch};
+use woad_identity::{Caller, UserId};
 use woad_test_realm::{TestRealm, TestResponse, call, cheap_password_hash, vo};
 
 const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
@@ -509,13 +510,15 @@ async fn user_administrator_cannot_change_more_privileged_users() {
     let [ada, pia] = [UserId([0x4c; 16]), UserId([0x4d; 16])];
     for (id, name, role) in [(ada, "ada", Role::Administrator), (pia, "pia", Role::UserAdministrator)] {
         fixture.realm.insert_user(id, name, "", Some(&cheap_password_hash()));
-        fixture.realm.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(id), None, &Caller::system()));
+        fixture
+            .realm
+            .run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(id), None, &Caller::system()));
     }
     let ben = fixture.create_user("ben").await;
     let (_, staff) = fixture.call("POST", "/scim/Groups", json!({ "displayName": "staff" })).await;
     let staff = staff["id"].as_str().unwrap().to_owned();
     let auditors = RoleHolder::Group(woad_identity::GroupId::parse(&staff).unwrap());
-    fixture.realm.run_operation(|tx| role::grant(tx, &vo(), Role::Auditor, auditors, None, &Caller::system()));
+    fixture.realm.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Auditor, auditors, None, &Caller::system()));
     let administrator = format!("/scim/Users/{ada}");
     let address = || patch_body("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
     let key = || patch_body("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));

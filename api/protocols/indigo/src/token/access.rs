@@ -4,7 +4,7 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::token;
+use woad_identity::tokens::token;
 
 use super::token_not_found;
 use crate::operation::{DEFAULT_PAGE_SIZE, IamCall, ListResponse, Operation, OperationTable, PageRange};
@@ -12,7 +12,7 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/api/access-tokens";
 
-pub(super) fn operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
     let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes an access token by its `jti`");
     all.with(

@@ -1,19 +1,21 @@
 //! Endpoints for the tokens that clients hold, one file per path. Token values are never returned.
 
 mod access;
-mod own;
+mod own_tokens;
 mod refresh;
 mod view;
 
 #[cfg(test)]
-mod shapes_test;
+mod format_test;
 
 use woad_http::IamError;
 
 use crate::operation::OperationTable;
 
-pub(crate) fn operations(all: OperationTable) -> OperationTable {
-    [access::operations, refresh::operations, own::operations].into_iter().fold(all, |all, more| more(all))
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    [access::add_operations, refresh::add_operations, own_tokens::add_operations]
+        .into_iter()
+        .fold(all, |all, more| more(all))
 }
 
 fn token_not_found(id: &str) -> IamError {

@@ -4,12 +4,12 @@ use axum::Json;
 use raft_store_core::{AbortError, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::refresh::{self, MAX_PAGE, RefreshFamilies};
-use woad_identity::token::{self, GrantId};
+use woad_identity::protocols::oauth::refresh::{self, MAX_PAGE, RefreshFamilies};
+use woad_identity::tokens::token::{self, GrantId};
 
 use super::token_not_found;
 use super::view::RefreshTokenView;
-use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, load_each};
+use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, load_each};
 use crate::path::IdPath;
 
 const TOO_MANY: &str = "refresh tokens, too many to list: specify a user with userId";
@@ -19,7 +19,7 @@ const DEFAULT_PAGE_SIZE: i64 = 20;
 const PATH: &str = "/iam/api/refresh-tokens";
 const ITEM_PATH: &str = "/iam/api/refresh-tokens/{id}";
 
-pub(super) fn operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
     all.with(
         &Operation::get(PATH, "Lists the refresh tokens that clients hold, without their values").query(list_query),
@@ -31,7 +31,7 @@ pub(super) fn operations(all: OperationTable) -> OperationTable {
 }
 
 /// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
-async fn find_grant_ids(call: &MemberCall) -> Result<Vec<GrantId>, IamError> {
+async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamError> {
     let parameter = |name| call.param(name).filter(|value| !value.is_empty());
     let (user, client) = (parameter("userId"), parameter("clientId"));
     let matches_client = |client_id: &str| client.is_none_or(|client| client == client_id);
@@ -52,7 +52,7 @@ async fn find_grant_ids(call: &MemberCall) -> Result<Vec<GrantId>, IamError> {
         if !matches_client(&family.row.grant()?.client_id) {
             return Ok(None);
         }
-        Ok(reader.live_refresh(family)?.map(|token| token.family.key.1))
+        Ok(reader.active_refresh_token(family)?.map(|token| token.family.key.1))
     })
     .await
 }

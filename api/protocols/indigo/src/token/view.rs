@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::client::Clients;
-use woad_identity::discovery::endpoint_url;
-use woad_identity::grant::GrantSubject;
-use woad_identity::realm::Realm;
-use woad_identity::refresh::ActiveRefreshToken;
-use woad_identity::user::Users;
+use woad_identity::clients::client::Clients;
+use woad_identity::protocols::oauth::refresh::ActiveRefreshToken;
+use woad_identity::realms::realm::Realm;
+use woad_identity::tokens::discovery::endpoint_url;
+use woad_identity::tokens::grant::GrantSubject;
+use woad_identity::users::user::Users;
 
 /// A refresh token. Fields that are not set are omitted.
 #[derive(Debug, Serialize, JsonSchema)]

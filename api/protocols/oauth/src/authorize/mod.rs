@@ -5,7 +5,7 @@
 //! back here, and to `/consent`. It is evaluated in the transaction that issues the code, so that nothing can change in
 //! between.
 
-mod source;
+mod request_source;
 
 #[cfg(test)]
 mod tests;
@@ -17,15 +17,15 @@ use raft_store_core::{AbortError, Freshness, Read, StoreError, StoredRecord, Tx,
 use woad_http::page::redirect_to_client;
 use woad_http::services::RandomError;
 use woad_http::{PageErrorKind, RawParametersCall, Services, cookie, render_error_page};
-use woad_identity::authorize::{
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::session;
+use woad_identity::protocols::oauth::authorize::{
     self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, AuthorizeRequestError, CodeSeed, ConsentSource,
-    MAX_WAIT, RedirectUrl,
+    REQUEST_LIFETIME, RedirectUrl,
 };
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::realm::{self, Realms};
-use woad_identity::session;
+use woad_identity::realms::realm::{self, Realms};
 
-use source::RequestSource;
+use request_source::RequestSource;
 
 /// The maximum number of characters of a parameter that are logged.
 const MAX_LOGGED_CHARS: usize = 256;
@@ -107,7 +107,8 @@ impl ResolvedRequest {
         call: &RawParametersCall,
         text: &str,
     ) -> Result<Option<Self>, AbortError> {
-        let Some(opened) = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)?
+        let Some(opened) =
+            continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?
         else {
             return Ok(None);
         };
@@ -221,7 +222,7 @@ fn evaluate(
 /// Handles `POST /authorize` by redirecting to the same request with `GET`. A browser does not send the session cookie
 /// with a cross-site form post, but does when it follows the redirect.
 pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> Response {
-    if let Some(query) = source::pushed_request_query(&call.parameters) {
+    if let Some(query) = request_source::pushed_request_query(&call.parameters) {
         return see_other(&format!("{PATH}?{query}"));
     }
     let source = match RequestSource::load(&services, &call, &mut None).await {

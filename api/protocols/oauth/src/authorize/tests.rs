@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use http::header::{CONTENT_TYPE, COOKIE};
 use url::form_urlencoded::Serializer;
-use woad_identity::consent::ConsentDuration;
+use woad_identity::tokens::consent::ConsentDuration;
 
 use crate::testing::{FORM_CONTENT_TYPE, Fixture};
 use crate::user_testing::{APP, WEB, WEB_SCOPES};

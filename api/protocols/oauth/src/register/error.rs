@@ -7,7 +7,7 @@ use woad_http::services::RandomError;
 use woad_http::{
     BearerError, ErrorFormat, HttpRequestError, OAuthError, OAuthErrorCode, RegistrationOutcome, UnavailableError,
 };
-use woad_identity::client::registration::RegistrationError;
+use woad_identity::clients::client::registration::RegistrationError;
 
 /// The reason why a client registration or management request failed.
 #[derive(Debug, thiserror::Error)]
@@ -62,7 +62,7 @@ fn domain_error_response(error: &RegistrationError) -> Response {
         LoginRequired => OAuthErrorCode::Unauthorized,
         InvalidToken => return BearerError::Invalid.respond(ErrorFormat::OAuth),
         Closed | NotOwner | Privileged | Suspended | TooManyClients | TooManyOwners => OAuthErrorCode::AccessDenied,
-        RateLimited { seconds } => {
+        RateLimited { retry_after_seconds: seconds } => {
             let error = OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, error.to_string());
             return error.with_status(http::StatusCode::TOO_MANY_REQUESTS).with_retry_after(*seconds).into_response();
         }

@@ -1,7 +1,7 @@
 //! Tests of which client metadata is accepted and which is rejected.
 
 use serde_json::{Value, json};
-use woad_identity::realm::ClientRegistrationPolicy;
+use woad_identity::realms::realm::ClientRegistrationPolicy;
 
 use super::tests::PATH;
 use crate::testing::{Fixture, OAuthErrorExt};

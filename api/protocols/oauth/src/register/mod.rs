@@ -20,10 +20,13 @@ use woad_http::{
     ClientPath, IncomingRequest, OptionalAuthCall, RegistrationOutcome, Rejection, RequirementKind, RouteRequirement,
     Services,
 };
-use woad_identity::client::registration::{self, ClientMetadata, ManagementRequest, NewCredentials, RegistrationError};
-use woad_identity::client::{ClientSecret, to_object};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::{ClientId, realm};
+use woad_identity::ClientId;
+use woad_identity::clients::client::registration::{
+    self, ClientMetadata, ManagementRequest, NewCredentials, RegistrationError,
+};
+use woad_identity::clients::client::{ClientSecret, to_object};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
 
 use error::RegistrationEndpointError;
 use response::{for_new_client, with_new_secrets, without_secrets};

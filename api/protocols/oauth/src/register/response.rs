@@ -4,10 +4,10 @@ use axum::Json;
 use raft_store_core::StoredRecord;
 use serde::Serialize;
 use serde_json::Value;
-use woad_identity::client::ClientObject;
-use woad_identity::client::registration::{NewCredentials, RegisteredClient};
-use woad_identity::discovery::{REGISTRATION_PATH, endpoint_url};
-use woad_identity::realm::Realms;
+use woad_identity::clients::client::ClientObject;
+use woad_identity::clients::client::registration::{NewCredentials, RegisteredClient};
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::discovery::{REGISTRATION_PATH, endpoint_url};
 
 /// INDIGO's client object plus the fields that only the RFCs define. Secrets are included only once, when they are new.
 #[derive(Serialize)]
@@ -78,8 +78,8 @@ pub(super) fn with_new_secrets(
     let warning =
         || format!("These scopes were omitted because only an operator can assign them to a client: {rejected_scopes}");
     Json(ClientInformationResponse {
-        client_secret: registered.with_secret.then(|| credentials.secret.reveal().to_owned()),
-        client_secret_expires_at: registered.with_secret.then_some(0),
+        client_secret: registered.uses_secret.then(|| credentials.secret.reveal().to_owned()),
+        client_secret_expires_at: registered.uses_secret.then_some(0),
         registration_access_token: with_token.then(|| credentials.token.reveal().to_owned()),
         warning: (!rejected_scopes.is_empty()).then(warning),
         ..build_response(realm, &registered.client)

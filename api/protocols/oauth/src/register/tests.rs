@@ -3,9 +3,9 @@
 use http::header::{AUTHORIZATION, CONTENT_TYPE, COOKIE};
 use serde_json::{Value, json};
 use url::form_urlencoded::byte_serialize;
-use woad_identity::client::registration::{self, IDLE_LIFETIME_MS, UNUSED_LIFETIME_MS};
-use woad_identity::consent::ConsentDuration;
-use woad_identity::realm::{self, ClientRegistrationPolicy, RealmPatch, SettingsPatch};
+use woad_identity::clients::client::registration::{self, IDLE_LIFETIME_MS, UNUSED_LIFETIME_MS};
+use woad_identity::realms::realm::{self, ClientRegistrationPolicy, RealmPatch, SettingsPatch};
+use woad_identity::tokens::consent::ConsentDuration;
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::{ANNA, vo};
 
@@ -330,7 +330,7 @@ async fn user_token_may_register_clients_if_it_may_update_the_account() {
     assert_eq!(rejected.error(), (403, "insufficient_scope".to_owned()));
     assert_eq!(rejected.json()["scope"], "iam:self.write");
 
-    let fields = woad_identity::client::ClientPatch {
+    let fields = woad_identity::clients::client::ClientPatch {
         scope: Some("openid profile email offline_access iam:self.write".into()),
         ..Default::default()
     };

@@ -4,13 +4,13 @@
 use axum::response::Response;
 use raft_store_core::Timestamp;
 use woad_http::{ClientCall, Services};
-use woad_identity::client::GrantType;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::direct::{DirectGrantRequest, PresentedCertificate, redeem_certificate};
-use woad_identity::scope::ScopeList;
-use woad_identity::token::GrantId;
-use woad_identity::user::CertificateIdentity;
-use woad_identity::voms;
+use woad_identity::clients::client::GrantType;
+use woad_identity::protocols::oauth::direct::{DirectGrantRequest, PresentedCertificate, redeem_certificate};
+use woad_identity::protocols::voms;
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::GrantId;
+use woad_identity::users::user::CertificateIdentity;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -63,9 +63,9 @@ pub(super) async fn grant(
             scopes: scopes.as_ref(),
             audience: &request.audience,
             expires_in: request.expires_in,
-            grant: GrantId(services.random()?),
+            grant_id: GrantId(services.random()?),
             // This grant never issues a refresh token.
-            secret: &[0; 32],
+            refresh_secret: &[0; 32],
         },
     };
     let randoms = [services.random()?, services.random()?];

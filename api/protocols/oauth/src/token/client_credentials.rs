@@ -9,13 +9,13 @@ use raft_store_core::{AbortError, Freshness, Read, StoreError, StoreRequest, Sto
 use woad_connectors::refresh_user;
 use woad_http::{ClientCall, Services};
 use woad_identity::ClientId;
-use woad_identity::client::GrantType;
-use woad_identity::client::registration::{self, should_record_use};
-use woad_identity::credential::{PresentedCredential, list_external_owners};
-use woad_identity::keys::Signer;
-use woad_identity::realm;
-use woad_identity::scope::ScopeList;
-use woad_identity::token::{IssueTokenRequest, PreparedToken, TokenSubject, decide, issue};
+use woad_identity::clients::client::GrantType;
+use woad_identity::clients::client::registration::{self, should_record_use};
+use woad_identity::realms::realm;
+use woad_identity::tokens::credential_holder::{PresentedCredential, list_external_owners};
+use woad_identity::tokens::keys::Signer;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::{IssueTokenRequest, PreparedToken, TokenSubject, decide, issue};
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -40,7 +40,7 @@ fn evaluate(
     let issue_request = IssueTokenRequest {
         client,
         subject: TokenSubject::Client,
-        grant: GrantType::ClientCredentials,
+        grant_type: GrantType::ClientCredentials,
         scopes,
         audience: &params.audience,
         expires_in: params.expires_in,
@@ -100,14 +100,14 @@ pub(super) async fn grant(
     }
     let token = prepared.sign(&signer)?;
     let issued = IssuedTokens {
-        grant: GrantType::ClientCredentials,
-        prepared: &prepared,
+        grant_type: GrantType::ClientCredentials,
+        prepared_token: &prepared,
         signer: &signer,
         access_token: &token,
         user: None,
         refresh_token: None,
         id_token: None,
-        token_type: None,
+        issued_token_type: None,
     };
     Ok(issued.respond(call))
 }

@@ -3,9 +3,9 @@
 use axum::response::Response;
 use raft_store_core::{Freshness, StoreError};
 use woad_http::{ClientCall, Services};
-use woad_identity::client::GrantType;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::device::{self, PollError, PresentedDeviceCode};
+use woad_identity::clients::client::GrantType;
+use woad_identity::protocols::oauth::device::{self, PollError, PresentedDeviceCode};
+use woad_identity::tokens::credential_holder::PresentedCredential;
 
 use super::TokenRequest;
 use super::error::TokenError;

@@ -8,18 +8,18 @@ use woad_http::{
     AUTH_FAILURE_EVENT, CertificateAuthError, ClientCertError, OAuthError, OAuthErrorCode, PasswordPoolError,
     RateLimitError, UnavailableError,
 };
-use woad_identity::audience::AudienceError;
-use woad_identity::client::ClientAuthError;
-use woad_identity::code::RedeemCodeError;
-use woad_identity::device::{INTERVAL_SECONDS, PollError};
-use woad_identity::direct::{CertificateGrantError, PasswordAttemptError, PasswordGrantError};
-use woad_identity::exchange::ExchangeError;
-use woad_identity::grant::{GrantError, InactiveGrantReason};
-use woad_identity::keys::{KeyUnavailableError, SignError};
-use woad_identity::refresh::RefreshGrantError;
-use woad_identity::scope::{InvalidScopeError, ScopeRequestError};
-use woad_identity::signin::ThrottledError;
-use woad_identity::token::{IdTokenError, InvalidExpiresInError, IssueTokenError};
+use woad_identity::authentication::signin::ThrottledError;
+use woad_identity::clients::client::ClientAuthError;
+use woad_identity::protocols::oauth::code::RedeemCodeError;
+use woad_identity::protocols::oauth::device::{INTERVAL_SECONDS, PollError};
+use woad_identity::protocols::oauth::direct::{CertificateGrantError, PasswordAttemptError, PasswordGrantError};
+use woad_identity::protocols::oauth::exchange::ExchangeError;
+use woad_identity::protocols::oauth::refresh::RefreshGrantError;
+use woad_identity::tokens::audience::AudienceError;
+use woad_identity::tokens::grant::{GrantError, InactiveGrantReason};
+use woad_identity::tokens::keys::{KeyUnavailableError, SignError};
+use woad_identity::tokens::scope::{InvalidScopeError, ScopeRequestError};
+use woad_identity::tokens::token::{IdTokenError, InvalidExpiresInError, IssueTokenError};
 
 use super::certificate::CertificateExchangeError;
 use crate::client_auth::ClientCheckError;
@@ -28,9 +28,9 @@ use crate::client_auth::ClientCheckError;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum TokenError {
     #[error("Missing grant type")]
-    GrantMissing,
+    MissingGrantType,
     #[error("Unsupported grant type")]
-    GrantUnsupported,
+    UnsupportedGrantType,
     #[error("Missing parameter: {0}")]
     MissingParameter(&'static str),
     #[error(transparent)]
@@ -60,7 +60,7 @@ pub(super) enum TokenError {
     #[error("The result is not known yet, poll again")]
     PollResultUnknown,
     #[error(transparent)]
-    Attempt(#[from] PasswordAttemptError),
+    PasswordAttempt(#[from] PasswordAttemptError),
     #[error(transparent)]
     Password(#[from] PasswordGrantError),
     #[error(transparent)]
@@ -71,7 +71,7 @@ pub(super) enum TokenError {
     Certificate(#[from] CertificateGrantError),
     /// The password was not checked.
     #[error(transparent)]
-    Busy(#[from] PasswordPoolError),
+    PasswordPool(#[from] PasswordPoolError),
     #[error(transparent)]
     IdentitySource(#[from] UserRefreshError),
     #[error(transparent)]
@@ -79,7 +79,7 @@ pub(super) enum TokenError {
     #[error(transparent)]
     IdToken(#[from] IdTokenError),
     #[error(transparent)]
-    NoKey(#[from] KeyUnavailableError),
+    KeyUnavailable(#[from] KeyUnavailableError),
     #[error(transparent)]
     Sign(#[from] SignError),
     #[error(transparent)]
@@ -95,9 +95,9 @@ impl TokenError {
             self,
             Self::PollResultUnknown
                 | Self::Store(_)
-                | Self::Busy(_)
+                | Self::PasswordPool(_)
                 | Self::IdentitySource(UserRefreshError::Connector(_))
-                | Self::NoKey(_)
+                | Self::KeyUnavailable(_)
                 | Self::Sign(_)
                 | Self::Random(_)
                 | Self::IdToken(IdTokenError::Sign(_))
@@ -112,26 +112,26 @@ impl TokenError {
     pub(super) fn into_oauth_error(self, client_id: &str) -> OAuthError {
         let description = self.to_string();
         match self {
-            Self::GrantMissing
+            Self::MissingGrantType
             | Self::MissingParameter(_)
             | Self::ExpiresIn(_)
             | Self::UnsupportedTokenType(_)
             | Self::CertificateExchange(_)
             | Self::Audience(AudienceError::Malformed)
             | Self::IdToken(IdTokenError::TooLarge) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
-            Self::GrantUnsupported => OAuthError::new(OAuthErrorCode::UnsupportedGrantType, description),
+            Self::UnsupportedGrantType => OAuthError::new(OAuthErrorCode::UnsupportedGrantType, description),
             Self::Audience(_) => OAuthError::new(OAuthErrorCode::InvalidTarget, description),
             Self::Scope(_) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
             Self::Client(ClientCheckError::Auth(ClientAuthError::Suspended)) => suspended_client_error(client_id),
             Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
-            Self::Denied(denial) | Self::Attempt(PasswordAttemptError::Denied(denial)) => {
+            Self::Denied(denial) | Self::PasswordAttempt(PasswordAttemptError::Denied(denial)) => {
                 map_issue_denial(&denial, client_id)
             }
             Self::Code(error) => map_code_error(&error, client_id),
             Self::Refresh(error) => map_refresh_error(&error, client_id),
             Self::Exchange(error) => map_exchange_error(&error, client_id),
             Self::Device(error) => map_device_error(&error, client_id),
-            Self::Attempt(PasswordAttemptError::Throttled(ThrottledError { retry_after })) => {
+            Self::PasswordAttempt(PasswordAttemptError::Throttled(ThrottledError { retry_after })) => {
                 rate_limit_error(&description, retry_after.as_secs().max(1))
             }
             Self::NoCertificate(CertificateAuthError::Throttled { seconds }) => rate_limit_error(&description, seconds),
@@ -162,11 +162,13 @@ impl TokenError {
             | Self::Certificate(CertificateGrantError::Grant(denial)) => map_grant_denial(&denial, client_id)
                 .unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description)),
             Self::RateLimited(error) => error.into(),
-            Self::Busy(error) => UnavailableError::from(error).into(),
+            Self::PasswordPool(error) => UnavailableError::from(error).into(),
             Self::IdentitySource(UserRefreshError::Connector(failure)) => UnavailableError::from(failure).into(),
             Self::PollingTooFast => OAuthError::new(OAuthErrorCode::SlowDown, description),
             Self::PollResultUnknown => OAuthError::new(OAuthErrorCode::AuthorizationPending, description),
-            Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_)) | Self::NoKey(_) | Self::Sign(_) => {
+            Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_))
+            | Self::KeyUnavailable(_)
+            | Self::Sign(_) => {
                 tracing::error!(reason = %description, "failed to sign a token");
                 OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Tokens can't be signed now")
             }

@@ -2,11 +2,11 @@
 
 use axum::response::Response;
 use woad_http::{ClientCall, Services};
-use woad_identity::client::GrantType;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::exchange::{self, PresentedExchange};
-use woad_identity::scope::ScopeList;
-use woad_identity::token::GrantId;
+use woad_identity::clients::client::GrantType;
+use woad_identity::protocols::oauth::exchange::{self, PresentedExchange};
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::GrantId;
 
 use super::error::TokenError;
 use super::redeem::{LoggedSubject, TokenIssuance, redeem_credential};
@@ -50,8 +50,8 @@ pub(super) async fn grant(
         wants_refresh_token,
         audience: &request.audience,
         expires_in: request.expires_in,
-        grant: GrantId(services.random()?),
-        secret: &secret,
+        grant_id: GrantId(services.random()?),
+        refresh_secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
     let outcome = redeem_credential(
@@ -64,12 +64,12 @@ pub(super) async fn grant(
     let outcome = outcome.await?;
     let (exchanged, signers) = outcome.value?;
     let redeemed = TokenIssuance {
-        grant: GrantType::TokenExchange,
+        grant_type: GrantType::TokenExchange,
         permit: &exchanged.permit,
         subject: LoggedSubject { sub: exchanged.subject.to_string(), name: exchanged.user_name.as_deref() },
         refresh_token: exchanged.refresh.as_ref(),
         nonce: None,
-        auth_time: false,
+        include_auth_time: false,
         issued_token_type: Some(JWT),
     };
     redeemed.respond(call, &signers, outcome.revision, randoms)

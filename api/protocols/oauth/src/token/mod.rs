@@ -1,8 +1,8 @@
 //! The token endpoint, `POST /token` (RFC 6749 §3.2), with one file per grant type.
 
+mod authorization_code;
 mod certificate;
 mod client_credentials;
-mod code;
 mod device;
 mod error;
 mod exchange;
@@ -13,9 +13,9 @@ mod response;
 
 use axum::response::Response;
 use woad_http::{ClientCall, OAuthError, Services, TokenCall, TokenOutcome};
-use woad_identity::audience::Audience;
-use woad_identity::client::SupportedGrant;
-use woad_identity::token::parse_expires_in;
+use woad_identity::clients::client::SupportedGrant;
+use woad_identity::tokens::audience::Audience;
+use woad_identity::tokens::token::parse_expires_in;
 
 use error::TokenError;
 pub(crate) use error::map_issue_denial;
@@ -40,8 +40,8 @@ impl TokenRequest {
 }
 
 async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Response, TokenError> {
-    let name = call.form.get("grant_type").ok_or(TokenError::GrantMissing)?;
-    let grant = SupportedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
+    let name = call.form.get("grant_type").ok_or(TokenError::MissingGrantType)?;
+    let grant = SupportedGrant::from_name(name).ok_or(TokenError::UnsupportedGrantType)?;
     let request = TokenRequest::from_call(call)?;
     woad_connectors::federation::register_automatically(
         services,
@@ -52,7 +52,7 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
     match grant {
         SupportedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
         // Boxed, so that requests for other grants do not reserve space for these futures.
-        SupportedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
+        SupportedGrant::AuthorizationCode => Box::pin(authorization_code::grant(services, call, &request)).await,
         SupportedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
         SupportedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
         SupportedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
@@ -63,7 +63,7 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
 /// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
 pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
     let result = dispatch_grant(&services, &call).await;
-    let served = call.form.get("grant_type").and_then(SupportedGrant::by_name);
+    let served = call.form.get("grant_type").and_then(SupportedGrant::from_name);
     let label = served.map_or(UNKNOWN_GRANT, |served| served.grant_type().name());
     let outcome = match &result {
         Ok(_) => TokenOutcome::Issued,

@@ -5,15 +5,16 @@ use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_connectors::{SourceRequestContext, UserRefreshError};
 use woad_http::{ClientCall, Services};
-use woad_identity::client::GrantType;
-use woad_identity::direct::{
+use woad_identity::clients::client::GrantType;
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::protocols::oauth::direct::{
     DirectGrantRequest, PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt,
     redeem_password,
 };
-use woad_identity::rejection::RejectionKind;
-use woad_identity::scope::ScopeList;
-use woad_identity::token::GrantId;
-use woad_identity::{Caller, UserId, realm, text};
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::GrantId;
+use woad_identity::{Caller, UserId, text};
 use zeroize::Zeroizing;
 
 use super::TokenRequest;
@@ -36,8 +37,8 @@ pub(super) async fn grant(
         scopes: scopes.as_ref(),
         audience: &request.audience,
         expires_in: request.expires_in,
-        grant: GrantId(services.random()?),
-        secret: &secret,
+        grant_id: GrantId(services.random()?),
+        refresh_secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
 
@@ -48,7 +49,7 @@ pub(super) async fn grant(
         Ok(started.map(|attempt| attempt.map(|attempt| (attempt, client.clone())).map_err(TokenError::from)))
     });
     let started = started.await?.value;
-    if matches!(started, Err(TokenError::Attempt(PasswordAttemptError::Throttled(_)))) {
+    if matches!(started, Err(TokenError::PasswordAttempt(PasswordAttemptError::Throttled(_)))) {
         record_rejection(services, call, RejectionKind::SignInDelayed, None);
     }
     let (mut attempt, client) = started?;

@@ -6,16 +6,16 @@ use axum::response::Response;
 use raft_store_core::{AbortError, Read, Revision, StoreResponse, StoredRecord, Tx, TxDecision};
 use woad_connectors::{ConnectorError, UserRefreshError, refresh_user};
 use woad_http::{ClientCall, Services};
-use woad_identity::client::{AuthenticatedClient, GrantType, registration};
-use woad_identity::code;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::expiry::LifecycleSubject;
-use woad_identity::grant::GrantSubject;
-use woad_identity::keys::{IdTokenSigner, Signer};
-use woad_identity::realm::Realms;
-use woad_identity::refresh::RefreshToken;
-use woad_identity::token::{IdTokenRequest, TokenPermit, issue, issue_id_token};
-use woad_identity::user::Users;
+use woad_identity::clients::client::{AuthenticatedClient, GrantType, registration};
+use woad_identity::lifecycle::expiry::LifecycleSubject;
+use woad_identity::protocols::oauth::code;
+use woad_identity::protocols::oauth::refresh::RefreshToken;
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::tokens::grant::GrantSubject;
+use woad_identity::tokens::keys::{IdTokenSigner, Signer};
+use woad_identity::tokens::token::{IdTokenRequest, TokenPermit, issue, issue_id_token};
+use woad_identity::users::user::Users;
 use woad_identity::{Caller, TxResult};
 
 use super::error::TokenError;
@@ -24,8 +24,8 @@ use crate::client_auth::{RealmClient, transact_as_client};
 
 /// The keys that sign the access token and the ID token.
 pub(super) struct TokenSigners {
-    access: Arc<Signer>,
-    id: IdTokenSigner,
+    access_token: Arc<Signer>,
+    id_token: IdTokenSigner,
 }
 
 /// The redeemed credential and the keys that sign its tokens, or the error.
@@ -75,7 +75,7 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
 ) -> Result<TxDecision<RedeemResult<T>>, AbortError> {
     let access = services.keys.signer(tx, &realm.key, realm.row.access_token_alg()?)?;
     let signers = match (access, services.keys.id_token_signer(tx, &realm.row, client.stored())?) {
-        (Ok(access), Ok(id)) => TokenSigners { access, id },
+        (Ok(access), Ok(id)) => TokenSigners { access_token: access, id_token: id },
         (Err(no_key), _) | (_, Err(no_key)) => return Ok(TxDecision::NoWrite(Err(no_key.into()))),
     };
     let caller = Caller::client(client.id(), call.context.client_ip(), call.context.id.as_ref());
@@ -84,15 +84,19 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
     let due = is_granted && registration::should_record_use(client.record(), tx.now());
     let use_recorded = due && registration::record_use(tx, realm, client.id())?;
     Ok(match redeemed {
-        TxDecision::Commit(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {
-            Ok(()) => TxDecision::Commit(Ok((redeemed, signers))),
-            Err(rejection) => TxDecision::NoWrite(Err(rejection)),
-        },
+        TxDecision::Commit(Ok(redeemed)) => {
+            match check_issuable(services, call, permit(&redeemed), &signers.access_token) {
+                Ok(()) => TxDecision::Commit(Ok((redeemed, signers))),
+                Err(rejection) => TxDecision::NoWrite(Err(rejection)),
+            }
+        }
         TxDecision::Commit(Err(error)) => TxDecision::Commit(Err(error.into())),
-        TxDecision::NoWrite(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {
-            Ok(()) if use_recorded => TxDecision::Commit(Ok((redeemed, signers))),
-            check => TxDecision::NoWrite(check.map(|()| (redeemed, signers))),
-        },
+        TxDecision::NoWrite(Ok(redeemed)) => {
+            match check_issuable(services, call, permit(&redeemed), &signers.access_token) {
+                Ok(()) if use_recorded => TxDecision::Commit(Ok((redeemed, signers))),
+                check => TxDecision::NoWrite(check.map(|()| (redeemed, signers))),
+            }
+        }
         TxDecision::NoWrite(Err(error)) => TxDecision::NoWrite(Err(error.into())),
     })
 }
@@ -140,7 +144,7 @@ impl<'a> LoggedSubject<'a> {
 /// A redeemed grant, for which tokens are to be returned.
 pub(super) struct TokenIssuance<'a> {
     /// The grant type.
-    pub(super) grant: GrantType,
+    pub(super) grant_type: GrantType,
     /// Permission to issue the access token.
     pub(super) permit: &'a TokenPermit,
     /// The subject of the tokens.
@@ -150,7 +154,7 @@ pub(super) struct TokenIssuance<'a> {
     /// The authorization request's `nonce`, for its first ID token.
     pub(super) nonce: Option<&'a str>,
     /// Whether that ID token includes `auth_time`, the time when the user signed in.
-    pub(super) auth_time: bool,
+    pub(super) include_auth_time: bool,
     /// The `issued_token_type` of the access token, in the response to a token exchange.
     pub(super) issued_token_type: Option<&'static str>,
 }
@@ -159,12 +163,12 @@ impl<'a> TokenIssuance<'a> {
     /// Describes the first tokens of a grant that a user authorized.
     pub(super) fn initial(grant: GrantType, redeemed: &'a code::RedeemedGrant) -> Self {
         Self {
-            grant,
+            grant_type: grant,
             permit: &redeemed.permit,
             subject: LoggedSubject::from_user(&redeemed.user),
             refresh_token: redeemed.refresh.as_ref(),
             nonce: redeemed.nonce.as_deref(),
-            auth_time: redeemed.auth_time_requested,
+            include_auth_time: redeemed.auth_time_requested,
             issued_token_type: None,
         }
     }
@@ -178,23 +182,26 @@ impl<'a> TokenIssuance<'a> {
         revision: Revision,
         [access_random, id_random]: [[u8; 16]; 2],
     ) -> Result<Response, TokenError> {
-        let prepared = issue(self.permit, &signers.access, access_random, Some(revision))?;
-        let access_token = prepared.sign(&signers.access)?;
-        let id_token_request =
-            IdTokenRequest { nonce: self.nonce, auth_time: self.auth_time, access_token: &access_token };
+        let prepared = issue(self.permit, &signers.access_token, access_random, Some(revision))?;
+        let access_token = prepared.sign(&signers.access_token)?;
+        let id_token_request = IdTokenRequest {
+            nonce: self.nonce,
+            auth_time_requested: self.include_auth_time,
+            access_token: &access_token,
+        };
         let with_id_token = self.permit.has_id_token();
         let id_token = with_id_token
-            .then(|| issue_id_token(self.permit, &id_token_request, &signers.id, id_random))
+            .then(|| issue_id_token(self.permit, &id_token_request, &signers.id_token, id_random))
             .transpose()?;
         let issued = IssuedTokens {
-            grant: self.grant,
-            prepared: &prepared,
-            signer: &signers.access,
+            grant_type: self.grant_type,
+            prepared_token: &prepared,
+            signer: &signers.access_token,
             access_token: &access_token,
             user: Some(&self.subject),
             refresh_token: self.refresh_token,
             id_token: id_token.as_deref(),
-            token_type: self.issued_token_type,
+            issued_token_type: self.issued_token_type,
         };
         Ok(issued.respond(call))
     }

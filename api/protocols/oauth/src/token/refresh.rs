@@ -2,10 +2,10 @@
 
 use axum::response::Response;
 use woad_http::{ClientCall, Services};
-use woad_identity::client::GrantType;
-use woad_identity::credential::PresentedCredential;
-use woad_identity::refresh::{self, PresentedRefresh};
-use woad_identity::scope::ScopeList;
+use woad_identity::clients::client::GrantType;
+use woad_identity::protocols::oauth::refresh::{self, PresentedRefresh};
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::tokens::scope::ScopeList;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -39,13 +39,13 @@ pub(super) async fn grant(
     let outcome = outcome.await?;
     let (refreshed, signers) = outcome.value?;
     let redeemed = TokenIssuance {
-        grant: GrantType::RefreshToken,
+        grant_type: GrantType::RefreshToken,
         permit: &refreshed.permit,
         subject: LoggedSubject::from_grant_subject(&refreshed.subject),
         refresh_token: Some(&refreshed.token),
         // Only the first ID token has the request's `nonce` (OpenID Connect Core §12.2).
         nonce: None,
-        auth_time: false,
+        include_auth_time: false,
         issued_token_type: None,
     };
     redeemed.respond(call, &signers, outcome.revision, randoms)

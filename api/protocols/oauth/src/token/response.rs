@@ -6,11 +6,11 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 use woad_http::ClientCall;
-use woad_identity::client::GrantType;
-use woad_identity::keys::Signer;
-use woad_identity::refresh::RefreshToken;
-use woad_identity::scope::{Scope, ScopeList};
-use woad_identity::token::PreparedToken;
+use woad_identity::clients::client::GrantType;
+use woad_identity::protocols::oauth::refresh::RefreshToken;
+use woad_identity::tokens::keys::Signer;
+use woad_identity::tokens::scope::{Scope, ScopeList};
+use woad_identity::tokens::token::PreparedToken;
 
 use super::redeem::LoggedSubject;
 
@@ -42,9 +42,9 @@ impl fmt::Debug for JsonScopeList<'_> {
 /// The tokens issued for one request.
 pub(super) struct IssuedTokens<'a> {
     /// The grant type used.
-    pub(super) grant: GrantType,
+    pub(super) grant_type: GrantType,
     /// The access token's claims.
-    pub(super) prepared: &'a PreparedToken,
+    pub(super) prepared_token: &'a PreparedToken,
     /// The key that signed the access token.
     pub(super) signer: &'a Signer,
     /// The access token.
@@ -56,7 +56,7 @@ pub(super) struct IssuedTokens<'a> {
     /// The ID token.
     pub(super) id_token: Option<&'a str>,
     /// The type of the access token, in the response to a token exchange (RFC 8693 §2.2.1).
-    pub(super) token_type: Option<&'static str>,
+    pub(super) issued_token_type: Option<&'static str>,
 }
 
 impl IssuedTokens<'_> {
@@ -70,19 +70,19 @@ impl IssuedTokens<'_> {
             category = "TOKEN",
             "@type" = "AccessTokenIssuedEvent",
             principal = client_id,
-            "json.scopes" = ?JsonScopeList(&self.prepared.scopes),
+            "json.scopes" = ?JsonScopeList(&self.prepared_token.scopes),
             subject = self.user.and_then(|token_subject| token_subject.name).unwrap_or(client_id),
-            "grantType" = self.grant.name(),
+            "grantType" = self.grant_type.name(),
             "json.header" = %format_args!(r#"{{"kid":"{kid}","alg":"{alg}"}}"#),
             source = "token.issue",
             realm = %call.realm.key,
             client_id,
             sub = self.user.map_or(client_id, |token_subject| &token_subject.sub),
             username = self.user.and_then(|token_subject| token_subject.name),
-            grant_type = self.grant.name(),
-            scope = %self.prepared.scopes,
-            jti = %self.prepared.jti,
-            exp = self.prepared.exp,
+            grant_type = self.grant_type.name(),
+            scope = %self.prepared_token.scopes,
+            jti = %self.prepared_token.jti,
+            exp = self.prepared_token.exp,
             %kid,
             refresh_token = self.refresh_token.is_some(),
             id_token = self.id_token.is_some(),
@@ -92,12 +92,12 @@ impl IssuedTokens<'_> {
         );
         let body = TokenResponse {
             access_token: self.access_token,
-            token_type: self.prepared.token_type,
+            token_type: self.prepared_token.token_type,
             refresh_token: self.refresh_token.map(RefreshToken::reveal),
-            expires_in: self.prepared.expires_in,
-            scope: self.prepared.scopes.to_string(),
+            expires_in: self.prepared_token.expires_in,
+            scope: self.prepared_token.scopes.to_string(),
             id_token: self.id_token,
-            issued_token_type: self.token_type,
+            issued_token_type: self.issued_token_type,
         };
         Json(body).into_response()
     }

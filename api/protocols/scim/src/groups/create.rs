@@ -5,8 +5,8 @@ use serde_json::Value;
 use woad_http::Services;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::{self, NewGroup};
-use woad_identity::step::TransactionStep;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::group::{self, NewGroup};
 use woad_scim_resources::schema::GROUPS;
 
 use super::fields::{self, GroupFields};

@@ -3,10 +3,10 @@
 
 use axum::response::Response;
 use woad_http::{Services, WithPath};
-use woad_identity::group;
-use woad_identity::step::TransactionStep;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::group;
 
-use super::change::{effective_caller, load_for_update};
+use super::update::{effective_caller, load_for_update};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::path::ResourcePath;

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value};
 use woad_identity::GroupId;
-use woad_identity::group::GroupPatch;
+use woad_identity::users::group::GroupPatch;
 use woad_scim_resources::schema::INDIGO_GROUP;
 
 use crate::error::ScimApiError;

@@ -8,9 +8,9 @@ use raft_store_core::{AbortError, EvaluatedTx, Read, Tx, TxDecision};
 use serde_json::{Map, Value};
 use woad_http::ScimType;
 use woad_identity::access::WriteAccess;
-use woad_identity::group::{self, MembershipError};
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::Provenance;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::group::{self, MembershipError};
+use woad_identity::users::user::Provenance;
 use woad_identity::{GroupId, UserId};
 use woad_scim_resources::filter::{Filter, IndexLookup, index_lookups};
 use woad_scim_resources::limits::MAX_MEMBER_CHANGES;
@@ -71,7 +71,8 @@ pub(super) fn parse_limited_ids(values: &[Value]) -> Result<Vec<UserId>, ScimApi
 impl MemberChange {
     /// Converts a PATCH operation on `members`.
     pub(super) fn from_operation(operation: PatchOperation) -> Result<Self, ScimApiError> {
-        let PatchOperation { op: change, target: PatchTarget { slot: place, filter, sub }, value } = operation;
+        let PatchOperation { op: change, target: PatchTarget { slot: place, filter, sub_attribute: sub }, value } =
+            operation;
         if sub.is_some() {
             // The sub-attributes of a membership are immutable.
             return Err(PatchError::Mutability(place.attribute.name).into());

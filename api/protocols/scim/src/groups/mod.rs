@@ -1,12 +1,12 @@
 //! Group endpoints, with one file per operation.
 
-mod change;
 mod create;
 mod delete;
 mod fields;
 mod members;
 mod patch;
 mod replace;
+mod update;
 
 pub(crate) use create::handle as create;
 pub(crate) use delete::handle as handle_delete;

@@ -7,9 +7,9 @@ use woad_identity::access::Permission;
 use woad_scim_resources::render::group_fields;
 use woad_scim_resources::schema::GROUPS;
 
-use super::change::{load_for_update, write_group};
 use super::fields;
 use super::members::MemberChange;
+use super::update::{load_for_update, write_group};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::patch;

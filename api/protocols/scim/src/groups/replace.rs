@@ -7,9 +7,9 @@ use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_scim_resources::schema::GROUPS;
 
-use super::change::{load_for_update, write_group};
 use super::fields::{self, GroupFields};
 use super::members::{self, MemberChange};
+use super::update::{load_for_update, write_group};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::path::ResourcePath;

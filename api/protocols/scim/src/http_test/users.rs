@@ -217,7 +217,7 @@ async fn repeated_create_with_idempotency_key_creates_one_user() {
 /// A client that sends the record back does not thereby verify an unverified email address.
 #[tokio::test]
 async fn unverified_email_stays_unverified() {
-    use woad_identity::user::{self, Email, Provenance, UserPatch};
+    use woad_identity::users::user::{self, Email, Provenance, UserPatch};
     let fixture = Fixture::new();
     let created = fixture.create_user("alice", json!({ "emails": [{ "value": "a@x.example" }] })).await;
     let (id, path) = (woad_identity::UserId::parse(&created.id()).unwrap(), format!("/Users/{}", created.id()));
@@ -229,7 +229,7 @@ async fn unverified_email_stays_unverified() {
     let doubted = Email { value: "b@x.example".into(), ..Email::default() };
     let fields = UserPatch { emails: Some(vec![doubted]), ..UserPatch::default() };
     fixture.run_operation(|tx| {
-        let realm = woad_identity::realm::get(tx, &vo())?.unwrap();
+        let realm = woad_identity::realms::realm::get(tx, &vo())?.unwrap();
         user::update(tx, &realm, id, &fields, None, Provenance::Administrator, &woad_identity::Caller::system())
     });
     assert_eq!(verified(&fixture), [false]);

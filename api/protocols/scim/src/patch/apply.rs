@@ -6,10 +6,10 @@ use woad_scim_resources::schema::{Attribute, AttributeType};
 
 use super::PatchError;
 use super::operation::{PatchOpKind, PatchOperation, PatchTarget};
-use crate::ignored::IgnoredAttributes;
+use crate::ignored_attributes::IgnoredAttributes;
 use crate::input::{self, InputError};
 use crate::limits::MAX_VALUES;
-use crate::normalize::{self, is_blank};
+use crate::normalise::{self, is_blank};
 
 /// Applies the operations in order. After an error the resource must not be used.
 ///
@@ -65,7 +65,7 @@ fn apply_to_single_valued(
         Some(Value::Object(fields)) => fields,
         _ => Map::new(),
     };
-    match (change, target.sub) {
+    match (change, target.sub_attribute) {
         (PatchOpKind::Remove, None) => return Ok(None),
         (PatchOpKind::Remove, Some(sub)) => {
             fields.remove(sub.name);
@@ -108,7 +108,7 @@ fn apply_to_multi_valued(
     old: Vec<Value>,
 ) -> Result<Vec<Value>, PatchError> {
     let attribute = target.slot.attribute;
-    if target.filter.is_none() && target.sub.is_none() {
+    if target.filter.is_none() && target.sub_attribute.is_none() {
         return apply_to_all_values(change, attribute, value, old);
     }
     let selected = |value: &Value| match (&target.filter, value) {
@@ -119,7 +119,7 @@ fn apply_to_multi_valued(
     if !selection.contains(&true) {
         let new = build_implied_value(change, target, value).ok_or(PatchError::NoTarget(attribute.name))?;
         // Normalise the values from the filter like client input. They cannot name undeclared attributes.
-        let new = normalize::single_value(attribute, new, &mut IgnoredAttributes::default());
+        let new = normalise::single_value(attribute, new, &mut IgnoredAttributes::default());
         return apply_to_all_values(PatchOpKind::Add, attribute, new, old);
     }
     let mut out = Vec::with_capacity(old.len());
@@ -151,7 +151,7 @@ fn apply_to_multi_valued(
 fn build_implied_value(change: PatchOpKind, target: &PatchTarget, value: Value) -> Option<Value> {
     let (PatchOpKind::Add, Some(filter)) = (change, &target.filter) else { return None };
     let mut fields = filter.to_implied_value()?;
-    let given = match (target.sub, value) {
+    let given = match (target.sub_attribute, value) {
         (Some(sub), value) => Map::from_iter([(sub.name.to_owned(), value)]),
         (None, Value::Object(given)) => given,
         (None, _) => return None,
@@ -171,7 +171,7 @@ fn apply_to_selected_value(
     mut fields: Map<String, Value>,
 ) -> Result<Option<Value>, PatchError> {
     let attribute = target.slot.attribute;
-    match (change, target.sub) {
+    match (change, target.sub_attribute) {
         (PatchOpKind::Remove, None) => return Ok(None),
         (PatchOpKind::Remove, Some(sub)) => {
             fields.remove(sub.name);
@@ -182,7 +182,7 @@ fn apply_to_selected_value(
     }
     // Clearing a required sub-attribute removes the whole entry: a cleared phone number leaves no empty entry behind.
     let cleared = |sub: &Attribute| sub.required && fields.get(sub.name).is_none_or(|value| value == "");
-    if target.sub.is_some_and(cleared) || is_blank(attribute, &Value::Object(fields.clone())) {
+    if target.sub_attribute.is_some_and(cleared) || is_blank(attribute, &Value::Object(fields.clone())) {
         return Ok(None);
     }
     Ok(Some(input::parse_value(attribute, Value::Object(fields))?))

@@ -24,7 +24,7 @@ pub(crate) struct PatchTarget {
     /// Selects values of the attribute; `None` selects all.
     pub(crate) filter: Option<Filter>,
     /// The sub-attribute of the selected values; `None` targets the values themselves.
-    pub(crate) sub: Option<&'static Attribute>,
+    pub(crate) sub_attribute: Option<&'static Attribute>,
 }
 
 /// A PATCH operation on an attribute that clients may change.

@@ -8,9 +8,9 @@ use woad_scim_resources::schema::{Attribute, Mutability, ResourceType, Schema};
 
 use super::PatchError;
 use super::operation::{PatchOpKind, PatchOperation, PatchTarget};
-use crate::ignored::IgnoredAttributes;
+use crate::ignored_attributes::IgnoredAttributes;
 use crate::input::InputError;
-use crate::normalize;
+use crate::normalise;
 
 const PATCH_OP_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
@@ -41,11 +41,11 @@ pub(crate) fn parse(
     if !(1..=MAX_OPERATIONS).contains(&operations.len()) {
         return Err(PatchError::InvalidOperations);
     }
-    let mut parser = PatchParser { kind, out: Vec::new(), ignored };
+    let mut parser = PatchParser { resource_type: kind, operations: Vec::new(), ignored };
     for operation in operations {
         parser.parse_operation(operation)?;
     }
-    Ok(parser.out)
+    Ok(parser.operations)
 }
 
 fn parse_op(op: &str) -> Result<PatchOpKind, PatchError> {
@@ -63,8 +63,8 @@ fn is_common_attribute(slot: &AttributeSlot) -> bool {
 }
 
 struct PatchParser<'i> {
-    kind: &'static ResourceType,
-    out: Vec<PatchOperation>,
+    resource_type: &'static ResourceType,
+    operations: Vec<PatchOperation>,
     ignored: &'i mut IgnoredAttributes,
 }
 
@@ -116,11 +116,11 @@ impl PatchParser<'_> {
                 self.parse_with_path(change, &name, value)?;
                 continue;
             }
-            match (path::find_schema(self.kind, &name), path::resolve(self.kind, &name)) {
+            match (path::find_schema(self.resource_type, &name), path::resolve(self.resource_type, &name)) {
                 (Some(schema), _) => self.parse_without_path(change, value, Some(schema))?,
-                (None, Ok(ResolvedPath::Attribute { slot, sub: None })) if is_common_attribute(&slot) => {}
-                (None, Ok(ResolvedPath::Attribute { slot, sub })) => {
-                    self.push(change, PatchTarget { slot, filter: None, sub }, value)?;
+                (None, Ok(ResolvedPath::Attribute { slot, sub_attribute: None })) if is_common_attribute(&slot) => {}
+                (None, Ok(ResolvedPath::Attribute { slot, sub_attribute: sub })) => {
+                    self.push(change, PatchTarget { slot, filter: None, sub_attribute: sub }, value)?;
                 }
                 (None, Ok(ResolvedPath::Extension(_)) | Err(_)) => self.ignored.add(&name),
             }
@@ -133,7 +133,7 @@ impl PatchParser<'_> {
         if text.len() > MAX_PATH_BYTES {
             return Err(malformed());
         }
-        if let Some(schema) = path::find_schema(self.kind, text) {
+        if let Some(schema) = path::find_schema(self.resource_type, text) {
             return if change == PatchOpKind::Remove {
                 self.remove_all(schema)
             } else {
@@ -142,8 +142,8 @@ impl PatchParser<'_> {
         }
         // Paths use the filter grammar, but only the expression in brackets reports filter errors.
         let (name, filter, sub) = parse_value_path(text).map_err(|_| malformed())?;
-        let (slot, named_sub) = match path::resolve(self.kind, &name) {
-            Ok(ResolvedPath::Attribute { slot, sub }) => (slot, sub),
+        let (slot, named_sub) = match path::resolve(self.resource_type, &name) {
+            Ok(ResolvedPath::Attribute { slot, sub_attribute: sub }) => (slot, sub),
             Err(PathError::Unknown) => {
                 self.ignored.add(text);
                 return Ok(());
@@ -151,13 +151,13 @@ impl PatchParser<'_> {
             Ok(ResolvedPath::Extension(_)) | Err(PathError::Malformed) => return Err(malformed()),
         };
         let Some(filter) = filter else {
-            return self.push(change, PatchTarget { slot, filter: None, sub: named_sub }, value);
+            return self.push(change, PatchTarget { slot, filter: None, sub_attribute: named_sub }, value);
         };
         if named_sub.is_some() || !slot.attribute.multi_valued || slot.attribute.sub_attributes().is_empty() {
             return Err(malformed());
         }
-        let filter =
-            Filter::resolve_value_filter(&filter, self.kind, slot.attribute).map_err(PatchError::InvalidFilter)?;
+        let filter = Filter::resolve_value_filter(&filter, self.resource_type, slot.attribute)
+            .map_err(PatchError::InvalidFilter)?;
         let sub = match sub.as_deref().map(|sub| slot.attribute.sub_attribute(sub)) {
             Some(None) => {
                 self.ignored.add(text);
@@ -165,15 +165,15 @@ impl PatchParser<'_> {
             }
             sub => sub.flatten(),
         };
-        self.push(change, PatchTarget { slot, filter: Some(filter), sub }, value)
+        self.push(change, PatchTarget { slot, filter: Some(filter), sub_attribute: sub }, value)
     }
 
     /// Removes all writable attributes of a schema, which is what a bare URN as the path means.
     fn remove_all(&mut self, schema: &'static Schema) -> Result<(), PatchError> {
-        let extension = (schema.id != self.kind.core.id).then_some(schema.id);
+        let extension = (schema.id != self.resource_type.core.id).then_some(schema.id);
         for attribute in schema.attributes.iter().filter(|attribute| !attribute.is_read_only()) {
             let slot = AttributeSlot { extension, attribute };
-            self.push(PatchOpKind::Remove, PatchTarget { slot, filter: None, sub: None }, Value::Null)?;
+            self.push(PatchOpKind::Remove, PatchTarget { slot, filter: None, sub_attribute: None }, Value::Null)?;
         }
         Ok(())
     }
@@ -181,18 +181,19 @@ impl PatchParser<'_> {
     /// Adds an operation. Rejects changes to attributes that clients may not write, and the removal of required ones.
     fn push(&mut self, change: PatchOpKind, target: PatchTarget, value: Value) -> Result<(), PatchError> {
         let attribute = target.slot.attribute;
-        let subject = target.sub.unwrap_or(attribute);
+        let subject = target.sub_attribute.unwrap_or(attribute);
         let is_immutable =
             |candidate: &Attribute| candidate.is_read_only() || candidate.mutability == Mutability::Immutable;
-        if attribute.is_read_only() || target.slot.is_core("schemas") || target.sub.is_some_and(is_immutable) {
+        if attribute.is_read_only() || target.slot.is_core("schemas") || target.sub_attribute.is_some_and(is_immutable)
+        {
             return Err(PatchError::Mutability(subject.name));
         }
-        let value = match (&target.filter, target.sub) {
-            (Some(_), None) => normalize::single_value(attribute, value, self.ignored),
-            _ if change == PatchOpKind::Remove => normalize::partial_values(subject, value, self.ignored),
-            _ => normalize::all_values(subject, value, self.ignored),
+        let value = match (&target.filter, target.sub_attribute) {
+            (Some(_), None) => normalise::single_value(attribute, value, self.ignored),
+            _ if change == PatchOpKind::Remove => normalise::partial_values(subject, value, self.ignored),
+            _ => normalise::all_values(subject, value, self.ignored),
         };
-        if change != PatchOpKind::Remove && normalize::is_invalid_url(subject, &value) {
+        if change != PatchOpKind::Remove && normalise::is_invalid_url(subject, &value) {
             self.ignored.add(attribute.name);
             return Ok(());
         }
@@ -207,10 +208,10 @@ impl PatchParser<'_> {
         }
         // Replacing with `null` is a removal.
         let change = if change == PatchOpKind::Replace && value.is_null() { PatchOpKind::Remove } else { change };
-        if self.out.len() == MAX_OPERATIONS * 2 {
+        if self.operations.len() == MAX_OPERATIONS * 2 {
             return Err(PatchError::InvalidOperations);
         }
-        self.out.push(PatchOperation { op: change, target, value });
+        self.operations.push(PatchOperation { op: change, target, value });
         Ok(())
     }
 }

@@ -2,7 +2,7 @@ use serde_json::{Value, json};
 use woad_scim_resources::schema::USERS;
 
 use super::*;
-use crate::ignored::IgnoredAttributes;
+use crate::ignored_attributes::IgnoredAttributes;
 
 const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";

@@ -4,8 +4,8 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::step::TransactionStep;
-use woad_identity::user::{self, NewUser, Provenance};
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::user::{self, NewUser, Provenance};
 use woad_scim_resources::schema::USERS;
 
 use super::password::PasswordChange;

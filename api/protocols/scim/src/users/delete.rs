@@ -4,8 +4,8 @@
 
 use axum::response::Response;
 use woad_http::{Services, WithPath};
-use woad_identity::step::TransactionStep;
-use woad_identity::user;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::user;
 use woad_scim_resources::purge;
 
 use super::UserAccess;
@@ -32,6 +32,6 @@ pub(crate) async fn delete(services: &Services, call: &ScimCall, access: UserAcc
         Ok(user::delete(tx, &call.realm, access.id(), &caller).into_result()?)
     });
     deleted.await?;
-    purge(&services.store, &call.request(), &call.realm, access.id()).await;
+    purge(&services.store, &call.store_request(), &call.realm, access.id()).await;
     Ok(response::no_content())
 }

@@ -1,7 +1,7 @@
 //! Converts a validated SCIM resource into the fields of a user record.
 
 use serde_json::{Map, Value};
-use woad_identity::user::{
+use woad_identity::users::user::{
     Email, EnterpriseAttributes, ExternalRole, NameParts, Phone, Photo, PostalAddress, UserPatch,
 };
 use woad_scim_resources::schema::{ENTERPRISE_USER, INDIGO_USER};

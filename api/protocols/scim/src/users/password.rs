@@ -4,10 +4,10 @@ use raft_store_core::{Freshness, StoredRecord, Tx};
 use serde_json::Value;
 use woad_http::{ScimType, Services};
 use woad_identity::access::Permission;
-use woad_identity::password::{self, PasswordHash, RemovePasswordError, check_policy};
-use woad_identity::realm::Realms;
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::Users;
+use woad_identity::authentication::password::{self, PasswordHash, RemovePasswordError, check_policy};
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::Users;
 use woad_identity::{Caller, DomainError};
 use zeroize::Zeroizing;
 

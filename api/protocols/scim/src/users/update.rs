@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use woad_identity::Caller;
 use woad_identity::access::WriteAccess;
-use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::text::fold;
-use woad_identity::user::{self, Email, Provenance, User, UserPatch, Users};
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::{self, Email, Provenance, User, UserPatch, Users};
 
 use super::UserAccess;
 use super::password::PasswordChange;

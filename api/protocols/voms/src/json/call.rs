@@ -10,7 +10,7 @@ use woad_http::{
     RouteRequirement, Services, TokenLocation,
 };
 use woad_identity::access::{self, Permission, ReadAccess};
-use woad_identity::voms::{self, Vos};
+use woad_identity::protocols::voms::{self, Vos};
 use woad_identity::{Caller, RealmId, VoName};
 
 use super::error::JsonApiError;

@@ -4,8 +4,8 @@ use axum::Json;
 use http::StatusCode;
 use serde::Serialize;
 use woad_http::{Form, Problem, Services};
-use woad_identity::user::DistinguishedName;
-use woad_identity::voms::{self, FqanKind, FqanRequest, GroupExplanation, VomsDenial};
+use woad_identity::protocols::voms::{self, FqanKind, FqanRequest, GroupExplanation, VomsDenial};
+use woad_identity::users::user::DistinguishedName;
 
 use super::call::{VoCall, not_found};
 use super::error::JsonApiError;

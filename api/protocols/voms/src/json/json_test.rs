@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use woad_http::{ErrorFormat, middleware};
 use woad_identity::UserId;
-use woad_identity::client::ClientPatch;
+use woad_identity::clients::client::ClientPatch;
 use woad_test_realm::{TestResponse, call};
 
 use crate::testing::{ALICE, ALICE_SUBJECT, BEN, CA_NAME, Fixture};

@@ -5,7 +5,7 @@ use http::StatusCode;
 use serde::Serialize;
 use woad_http::{Problem, Services};
 use woad_identity::UserId;
-use woad_identity::voms::Fqan;
+use woad_identity::protocols::voms::Fqan;
 
 use super::call::{VoCall, not_found};
 use super::error::JsonApiError;

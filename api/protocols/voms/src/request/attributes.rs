@@ -1,6 +1,6 @@
 //! The parameters of an attribute certificate request.
 
-use woad_identity::voms::{Fqan, FqanRequest};
+use woad_identity::protocols::voms::{Fqan, FqanRequest};
 
 use super::limits;
 use crate::Dialect;
@@ -9,9 +9,9 @@ use crate::Dialect;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AttributeRequest {
     /// The requested groups and roles, as the client spelled them.
-    pub requested: FqanRequest,
+    pub fqans: FqanRequest,
     /// The requested lifetime in seconds; `None` for the longest that the VO allows.
-    pub lifetime: Option<u64>,
+    pub lifetime_seconds: Option<u64>,
     /// The only hosts that may accept the certificate.
     pub targets: Vec<String>,
     /// Whether the client wants a list of groups and roles instead of a certificate.
@@ -23,22 +23,22 @@ pub struct AttributeRequest {
 impl AttributeRequest {
     pub(super) const fn empty(dialect: Dialect) -> Self {
         let requested = FqanRequest { fqans: Vec::new(), all: false, order: Vec::new(), proxy_fqans: None };
-        Self { requested, lifetime: None, targets: Vec::new(), list_only: false, dialect }
+        Self { fqans: requested, lifetime_seconds: None, targets: Vec::new(), list_only: false, dialect }
     }
 
     pub(super) fn add_fqans(&mut self, list: &str) -> Result<(), String> {
         for item in split_list("fqans", list)? {
             if item.eq_ignore_ascii_case("all") {
-                self.requested.all = true;
+                self.fqans.all = true;
             } else {
-                push_item(&mut self.requested.fqans, validate_fqan(item)?)?;
+                push_item(&mut self.fqans.fqans, validate_fqan(item)?)?;
             }
         }
         Ok(())
     }
 
     pub(super) fn add_order(&mut self, list: &str) -> Result<(), String> {
-        split_list("order", list)?.try_for_each(|item| push_item(&mut self.requested.order, validate_fqan(item)?))
+        split_list("order", list)?.try_for_each(|item| push_item(&mut self.fqans.order, validate_fqan(item)?))
     }
 
     pub(super) fn add_targets(&mut self, list: &str) -> Result<(), String> {
@@ -58,7 +58,7 @@ impl AttributeRequest {
     pub(super) fn set_lifetime(&mut self, lifetime: &str) {
         let is_number = !lifetime.is_empty() && lifetime.bytes().all(|byte| byte.is_ascii_digit());
         let seconds = if is_number { lifetime.parse().unwrap_or(u64::MAX) } else { 0 };
-        self.lifetime = Some(seconds).filter(|seconds| *seconds > 0);
+        self.lifetime_seconds = Some(seconds).filter(|seconds| *seconds > 0);
     }
 }
 

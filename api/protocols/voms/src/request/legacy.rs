@@ -40,8 +40,8 @@ pub(super) fn parse(document: &[u8]) -> Result<AttributeRequest, RequestParseErr
 fn apply_command(request: &mut AttributeRequest, text: &str) -> Result<(), String> {
     for item in text.split(',').map(str::trim).filter(|item| !item.is_empty()) {
         match item.split_at_checked(1) {
-            Some(("A", "")) => request.requested.all = true,
-            Some(("N", "")) => (request.list_only, request.requested.all) = (true, true),
+            Some(("A", "")) => request.fqans.all = true,
+            Some(("N", "")) => (request.list_only, request.fqans.all) = (true, true),
             Some(("G" | "B", fqan)) => request.add_fqans(fqan)?,
             Some(("R", role)) => request.add_fqans(&format!("/Role={role}"))?,
             Some(("/", _)) => request.add_fqans(item)?,

@@ -10,7 +10,7 @@ mod parser;
 pub use self::attributes::AttributeRequest;
 pub use self::members::ListMembersRequest;
 pub use self::parser::RequestParser;
-use crate::{Dialect, VomsError, reply};
+use crate::{Dialect, VomsError, response};
 
 /// A parsed request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl RequestParseError {
     /// Renders the error response.
     #[must_use]
     pub fn to_response(&self) -> Vec<u8> {
-        reply::render_error(self.dialect, &self.error)
+        response::render_error(self.dialect, &self.error)
     }
 }
 

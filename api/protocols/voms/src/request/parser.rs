@@ -15,7 +15,7 @@ pub struct RequestParser {
     bytes: Vec<u8>,
     /// The number of bytes already scanned for the end of the request.
     scanned: usize,
-    stage: ParserState,
+    state: ParserState,
 }
 
 #[derive(Debug, Default)]
@@ -42,10 +42,10 @@ impl RequestParser {
     /// When the request is malformed or too long. The remaining bytes need not be read.
     pub fn push(&mut self, bytes: &[u8]) -> Result<Option<VomsRequest>, RequestParseError> {
         self.bytes.extend_from_slice(bytes);
-        if matches!(self.stage, ParserState::Start) {
+        if matches!(self.state, ParserState::Start) {
             self.detect_protocol()?;
         }
-        if matches!(self.stage, ParserState::Http)
+        if matches!(self.state, ParserState::Http)
             && let Some(end) = self.find_end_of_head()?
         {
             let head = RequestHead::parse(self.bytes.get(..end).unwrap_or_default())?;
@@ -57,9 +57,9 @@ impl RequestParser {
                 ));
             }
             self.bytes.drain(..end);
-            self.stage = ParserState::Body(head);
+            self.state = ParserState::Body(head);
         }
-        match &self.stage {
+        match &self.state {
             ParserState::Body(head) => {
                 self.bytes.get(..head.content_length).map(|body| parse_http_request(head, body)).transpose()
             }
@@ -71,7 +71,7 @@ impl RequestParser {
     /// Returns the error to send when no more bytes arrive, because the client stopped sending or timed out.
     #[must_use]
     pub fn incomplete_error(&self) -> RequestParseError {
-        let dialect = match &self.stage {
+        let dialect = match &self.state {
             ParserState::Start | ParserState::Http => Dialect::Rest,
             ParserState::Body(head) => head.dialect,
             ParserState::Xml => legacy::DEFAULT_DIALECT,
@@ -98,7 +98,7 @@ impl RequestParser {
                 Ok(())
             };
         }
-        self.stage = match self.bytes.get(skipped..).unwrap_or_default() {
+        self.state = match self.bytes.get(skipped..).unwrap_or_default() {
             [] => return Ok(()),
             [0 | 0xfe | 0xff, ..] | [_, 0, ..] => {
                 return Err(RequestParseError::bad_request(

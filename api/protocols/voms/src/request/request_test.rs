@@ -1,5 +1,5 @@
 use proptest::prelude::*;
-use woad_identity::voms::FqanRequest;
+use woad_identity::protocols::voms::FqanRequest;
 
 use super::*;
 use crate::{Base64Alphabet, VomsErrorCode};
@@ -49,8 +49,8 @@ fn http_get(target: &str) -> Vec<u8> {
 #[test]
 fn requests_of_real_clients_are_parsed() {
     let build_request = |fqans: &[&str], lifetime, dialect| AttributeRequest {
-        requested: fqan_request(fqans, false, &[]),
-        lifetime,
+        fqans: fqan_request(fqans, false, &[]),
+        lifetime_seconds: lifetime,
         ..AttributeRequest::empty(dialect)
     };
     let day = Some(43_200);
@@ -71,17 +71,13 @@ fn requests_of_real_clients_are_parsed() {
         (
             "legacy_bad_order_warning.request.xml",
             AttributeRequest {
-                requested: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]),
+                fqans: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]),
                 ..build_request(&[], day, XML)
             },
         ),
         (
             "legacy_list_N.request.xml",
-            AttributeRequest {
-                list_only: true,
-                requested: fqan_request(&[], true, &[]),
-                ..build_request(&[], day, XML)
-            },
+            AttributeRequest { list_only: true, fqans: fqan_request(&[], true, &[]), ..build_request(&[], day, XML) },
         ),
         (
             "legacy_no_base64_flag.request.xml",
@@ -107,8 +103,8 @@ fn arc_uses_the_legacy_protocol_without_a_version() {
     assert_eq!(
         parse_attribute_request(request),
         AttributeRequest {
-            requested: fqan_request(&["/Role=pilot"], false, &[]),
-            lifetime: Some(43_200),
+            fqans: fqan_request(&["/Role=pilot"], false, &[]),
+            lifetime_seconds: Some(43_200),
             ..AttributeRequest::empty(dialect)
         }
     );
@@ -121,19 +117,19 @@ fn parameters_are_parsed_in_every_spelling() {
         ("?principal=x&unknown", AttributeRequest::empty(Dialect::Rest)),
         (
             "?fqans=ALL",
-            AttributeRequest { requested: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) },
+            AttributeRequest { fqans: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) },
         ),
         (
             "?fqans=/lab,,/lab/a/Role=x/Capability=NULL&fqans=%2Flab%2Fb",
             AttributeRequest {
-                requested: fqan_request(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], false, &[]),
+                fqans: fqan_request(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], false, &[]),
                 ..AttributeRequest::empty(Dialect::Rest)
             },
         ),
         (
             "?order=/lab/a:x,/lab&targets=se.lab.example,",
             AttributeRequest {
-                requested: fqan_request(&[], false, &["/lab/a:x", "/lab"]),
+                fqans: fqan_request(&[], false, &["/lab/a:x", "/lab"]),
                 targets: to_strings(&["se.lab.example"]),
                 ..AttributeRequest::empty(Dialect::Rest)
             },
@@ -157,7 +153,7 @@ fn parameters_are_parsed_in_every_spelling() {
         ("", None),
     ] {
         assert_eq!(
-            parse_attribute_request(&http_get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime,
+            parse_attribute_request(&http_get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime_seconds,
             seconds,
             "{lifetime}"
         );
@@ -194,11 +190,11 @@ fn invalid_requests_are_rejected_with_the_cause() {
         (vec![b'a'; 20_000], "more than 16384 bytes"),
     ] {
         let error = expect_error(&bytes);
-        let dialect = (error.dialect, error.error.reason);
+        let dialect = (error.dialect, error.error.code);
         assert_eq!(dialect, (Dialect::Rest, VomsErrorCode::BadRequest), "{error:?}");
         assert!(error.error.message.contains(reason), "{reason}: {}", error.error.message);
     }
-    assert_eq!(expect_error(&http_get("/")).error.reason, VomsErrorCode::UnknownPath);
+    assert_eq!(expect_error(&http_get("/")).error.code, VomsErrorCode::UnknownPath);
     let cpp = b"0GET /generate-ac?fqans=x HTTP/1.0\nUser-Agent: voms APIs 2.0\n\n";
     assert_eq!(expect_error(cpp).dialect, Dialect::RestForCpp);
 }

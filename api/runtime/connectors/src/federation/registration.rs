@@ -8,12 +8,12 @@ use raft_store_core::{Freshness, Read as _, StoreError, StoredRecord};
 use serde_json::{Value, json};
 use woad_http::services::RandomError;
 use woad_http::{RequestContext, Services};
-use woad_identity::client::ClientSecret;
-use woad_identity::client::registration::{
+use woad_identity::clients::client::ClientSecret;
+use woad_identity::clients::client::registration::{
     FederationMember, RegisteredClient, RegistrationError, is_chain_due, register_member,
 };
-use woad_identity::openid_federation::{TrustAnchor, is_entity_id};
-use woad_identity::realm::Realms;
+use woad_identity::protocols::openid_federation::{TrustAnchor, is_entity_id};
+use woad_identity::realms::realm::Realms;
 use woad_identity::{Caller, ClientId};
 use woad_identity_sources::federation::{EntityStatement, RELYING_PARTY_ENTITY_TYPE};
 use woad_outgoing::RequestPurpose;
@@ -163,7 +163,7 @@ pub async fn register_explicitly(
     metadata.extend(
         assigned
             .into_iter()
-            .chain(secret_claims.into_iter().filter(|_| registered.with_secret))
+            .chain(secret_claims.into_iter().filter(|_| registered.uses_secret))
             .map(|(name, value)| (name.to_owned(), value)),
     );
     Ok(json!({

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
-use woad_identity::openid_federation::TrustAnchor;
+use woad_identity::protocols::openid_federation::TrustAnchor;
 use woad_identity::text::to_single_line;
 use woad_identity_sources::federation::{EntityStatement, JsonObject, TrustChain, configuration_url};
 use woad_outgoing::{OutgoingClient, OutgoingRequest, RequestPurpose, TlsOverrides};
@@ -48,13 +48,13 @@ struct ChainSearch {
     configuration: EntityStatement,
     /// Each path holds the statements collected so far and the next superior to query.
     paths: VecDeque<(Vec<EntityStatement>, String)>,
-    tried: usize,
+    paths_tried: usize,
 }
 
 impl ChainSearch {
     fn new(configuration: EntityStatement) -> Self {
         let paths = configuration.authority_hints().take(MAX_PATHS).map(|id| (Vec::new(), id.to_owned())).collect();
-        Self { configuration, paths, tried: 0 }
+        Self { configuration, paths, paths_tried: 0 }
     }
 }
 
@@ -63,16 +63,23 @@ pub(crate) struct TrustChainResolver<'a> {
     outgoing: &'a OutgoingClient,
     purpose: RequestPurpose,
     /// CA certificates in PEM that are trusted for HTTPS in addition to the node's.
-    certificates: &'a str,
+    ca_certificates_pem: &'a str,
     now: u64,
     fetched: HashMap<String, Result<String, String>>,
     /// The reasons that the paths tried so far failed.
-    reasons: Vec<String>,
+    failure_reasons: Vec<String>,
 }
 
 impl<'a> TrustChainResolver<'a> {
     pub(crate) fn new(outgoing: &'a OutgoingClient, purpose: RequestPurpose, certificates: &'a str, now: u64) -> Self {
-        Self { outgoing, purpose, certificates, now, fetched: HashMap::new(), reasons: Vec::new() }
+        Self {
+            outgoing,
+            purpose,
+            ca_certificates_pem: certificates,
+            now,
+            fetched: HashMap::new(),
+            failure_reasons: Vec::new(),
+        }
     }
 
     async fn fetch(&mut self, url: &str) -> Result<String, String> {
@@ -84,14 +91,14 @@ impl<'a> TrustChainResolver<'a> {
         }
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/entity-statement+jwt, */*;q=0.5"))]);
-        let trust = TlsOverrides { certificates: self.certificates, identity: "" };
+        let trust = TlsOverrides { certificates: self.ca_certificates_pem, identity: "" };
         let call = OutgoingRequest {
             method: Method::GET,
             url,
             headers,
             body: Bytes::new(),
             max_response_bytes: MAX_DOCUMENT_BYTES,
-            trust,
+            tls_overrides: trust,
         };
         let result = match self.outgoing.request(self.purpose, call).await {
             Ok(response) if response.status == StatusCode::OK => {
@@ -131,7 +138,7 @@ impl<'a> TrustChainResolver<'a> {
         statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now)?);
         if statements.len() <= MAX_INTERMEDIATES {
             let is_new = |id: &&str| *id != superior && statements.iter().all(|below| below.subject() != *id);
-            let capacity = MAX_PATHS.saturating_sub(search.tried + search.paths.len());
+            let capacity = MAX_PATHS.saturating_sub(search.paths_tried + search.paths.len());
             search.paths.extend(
                 configuration
                     .authority_hints()
@@ -148,11 +155,11 @@ impl<'a> TrustChainResolver<'a> {
 
     async fn next_chain(&mut self, search: &mut ChainSearch, anchors: &[TrustAnchor]) -> Option<TrustChain> {
         while let Some(path) = search.paths.pop_front() {
-            search.tried += 1;
+            search.paths_tried += 1;
             match self.extend_path(search, path, anchors).await {
                 Ok(Some(chain)) => return Some(chain),
                 Ok(None) => {}
-                Err(reason) => self.reasons.push(reason),
+                Err(reason) => self.failure_reasons.push(reason),
             }
         }
         None
@@ -207,14 +214,14 @@ impl<'a> TrustChainResolver<'a> {
             while let Some(chain) = self.next_chain(&mut search, requirements.anchors).await {
                 match self.check_requirements(chain, requirements).await {
                     Ok(resolved) => return Ok(resolved),
-                    Err(reason) => self.reasons.insert(0, reason),
+                    Err(reason) => self.failure_reasons.insert(0, reason),
                 }
             }
-            self.reasons.truncate(MAX_REASONS);
-            Err(if self.reasons.is_empty() {
+            self.failure_reasons.truncate(MAX_REASONS);
+            Err(if self.failure_reasons.is_empty() {
                 "none of the entity's superiors leads to a trust anchor that is configured here".to_owned()
             } else {
-                self.reasons.join("; ")
+                self.failure_reasons.join("; ")
             })
         };
         let result = tokio::time::timeout(RESOLVE_TIMEOUT, Box::pin(resolution))

@@ -155,7 +155,7 @@ impl LdapConnection {
             let Some((name, next)) = entry.pending_ranges.pop() else { return Ok(()) };
             let attributes = [format!("{name};range={next}-*")];
             let (parts, _) = self.search((&entry.dn, Scope::Base), "(objectClass=*)", &attributes).await?;
-            let part = parts.into_iter().next().filter(|part| part.has(&name));
+            let part = parts.into_iter().next().filter(|part| part.has_attribute(&name));
             entry.extend(part.ok_or_else(|| {
                 ConnectorError::BadResponse(format!("the values of {name} from index {next} onwards are missing"))
             })?);
@@ -166,10 +166,10 @@ impl LdapConnection {
 
 /// A paged subtree search (RFC 2696).
 pub(crate) struct PagedSearch<'a> {
-    base: &'a str,
+    base_dn: &'a str,
     filter: &'a str,
     attributes: &'a [String],
-    size: i32,
+    page_size: i32,
     /// The paging cookie; `None` after the last page has been read.
     cookie: Option<Vec<u8>>,
 }
@@ -181,7 +181,7 @@ impl<'a> PagedSearch<'a> {
         attributes: &'a [String],
     ) -> Self {
         let size = i32::try_from(connector.source().number(setting::PAGE_SIZE)).unwrap_or(i32::MAX);
-        Self { base, filter, attributes, size, cookie: Some(Vec::new()) }
+        Self { base_dn: base, filter, attributes, page_size: size, cookie: Some(Vec::new()) }
     }
 
     /// Returns the next page, or `None` once the last page has completed successfully.
@@ -190,9 +190,9 @@ impl<'a> PagedSearch<'a> {
         connection: &mut LdapConnection,
     ) -> Result<Option<Vec<LdapEntry>>, ConnectorError> {
         let Some(cookie) = self.cookie.take() else { return Ok(None) };
-        connection.ldap.with_controls(PagedResults { size: self.size, cookie });
+        connection.ldap.with_controls(PagedResults { size: self.page_size, cookie });
         let (mut entries, controls) =
-            connection.search((self.base, Scope::Subtree), self.filter, self.attributes).await?;
+            connection.search((self.base_dn, Scope::Subtree), self.filter, self.attributes).await?;
         let paging = controls.iter().find(|control| matches!(control.0, Some(ControlType::PagedResults)));
         self.cookie =
             paging.map(|control| control.1.parse::<PagedResults>().cookie).filter(|cookie| !cookie.is_empty());

@@ -83,7 +83,7 @@ impl LdapEntry {
         }
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(super) fn has_attribute(&self, name: &str) -> bool {
         self.attributes.contains_key(&name.to_ascii_lowercase())
     }
 

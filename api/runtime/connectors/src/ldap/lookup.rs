@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tokio::time::timeout;
 use woad_identity::text::fold;
-use woad_identity::user::SourceLink;
+use woad_identity::users::user::SourceLink;
 use woad_identity_sources::{SourceAttributes, SourceConfig, SourceKind, setting};
 use zeroize::Zeroizing;
 

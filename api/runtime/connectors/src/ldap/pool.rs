@@ -25,13 +25,17 @@ const MAX_IDLE_CONNECTIONS: usize = 4;
 pub(crate) struct ConnectionPool {
     idle: Mutex<Vec<LdapConnection>>,
     /// The index, in the settings, of the server that responded last.
-    preferred: AtomicUsize,
+    preferred_server: AtomicUsize,
     pub(super) permits: Semaphore,
 }
 
 impl Default for ConnectionPool {
     fn default() -> Self {
-        Self { idle: Mutex::default(), preferred: AtomicUsize::new(0), permits: Semaphore::new(MAX_CONCURRENT_LOOKUPS) }
+        Self {
+            idle: Mutex::default(),
+            preferred_server: AtomicUsize::new(0),
+            permits: Semaphore::new(MAX_CONCURRENT_LOOKUPS),
+        }
     }
 }
 
@@ -59,7 +63,7 @@ async fn connect_to_server(connector: &SourceConnector, server: &str) -> Result<
 /// Connects to the server that responded last or, if that fails, to the next one that responds.
 pub(crate) async fn connect(connector: &SourceConnector) -> Result<LdapConnection, ConnectorError> {
     let servers: Vec<(usize, &str)> = connector.source().items(setting::SERVERS).enumerate().collect();
-    let (earlier, later) = servers.split_at(connector.pool.preferred.load(Ordering::Relaxed).min(servers.len()));
+    let (earlier, later) = servers.split_at(connector.pool.preferred_server.load(Ordering::Relaxed).min(servers.len()));
     let mut failure = ConnectorError::OutgoingDisabled;
     for (attempt, (index, server)) in later.iter().chain(earlier).enumerate() {
         let is_last = attempt + 1 == servers.len();
@@ -71,7 +75,7 @@ pub(crate) async fn connect(connector: &SourceConnector) -> Result<LdapConnectio
         .unwrap_or(Err(ConnectorError::Timeout))
         {
             Ok(connection) => {
-                connector.pool.preferred.store(*index, Ordering::Relaxed);
+                connector.pool.preferred_server.store(*index, Ordering::Relaxed);
                 return Ok(connection);
             }
             Err(error) => failure = ConnectorError::Server((*server).to_owned(), Box::new(error)),

@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use raft_store_core::{Freshness, View};
 use tokio::sync::Mutex;
-use woad_identity::realm::Realm;
+use woad_identity::realms::realm::Realm;
 use woad_identity_sources::saml_sp::{self, IdpSearchIndex, LocalSp, SamlKeyPairs, idps};
 use woad_identity_sources::setting;
 

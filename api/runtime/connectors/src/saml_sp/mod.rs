@@ -1,12 +1,12 @@
 //! Upstream SAML IdPs: fetches their metadata and handles the users who sign in through them.
 
-mod acs;
 mod cache;
-mod download;
-mod load;
+mod consume_response;
+mod download_metadata;
+mod load_metadata;
 
-pub use acs::handle_response;
-pub use load::load_metadata;
+pub use consume_response::handle_response;
+pub use load_metadata::load_metadata;
 
 pub(crate) use cache::SamlCache;
-pub(crate) use download::test_feeds;
+pub(crate) use download_metadata::test_feeds;

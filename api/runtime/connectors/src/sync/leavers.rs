@@ -1,7 +1,7 @@
 //! Suspends users who were removed from a directory or disabled there, once a search has completed successfully.
 
 use raft_store_core::{Freshness, StoredRecord, Tx};
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
 use woad_identity_sources::AccountChange;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 
@@ -28,8 +28,8 @@ async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorEr
             total += 1;
             // A user may have signed in for the first time while the directory was being read.
             let is_newer = managed.vouched_ms.max(managed.read_ms) > started_ms;
-            if writer.report.full && !is_newer && !writer.listed.contains(&id) {
-                writer.leaving.push(id);
+            if writer.report.full && !is_newer && !writer.listed_users.contains(&id) {
+                writer.users_to_suspend.push(id);
             }
         }
     }
@@ -37,11 +37,11 @@ async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorEr
 
 /// Suspends the leaving users, unless there are so many that approval is required first.
 pub(super) async fn suspend(writer: &mut SyncWriter<'_>, plan: &SyncPlan) -> Result<(), ConnectorError> {
-    if !writer.report.full && writer.leaving.is_empty() {
+    if !writer.report.full && writer.users_to_suspend.is_empty() {
         return Ok(());
     }
     let total = collect_leavers(writer).await?;
-    let leaving = std::mem::take(&mut writer.leaving);
+    let leaving = std::mem::take(&mut writer.users_to_suspend);
     if !plan.can_suspend(leaving.len() as u64, total) {
         writer.report.waiting = leaving.len() as u64;
         return Ok(());

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio::sync::mpsc;
-use woad_identity::identity_source::SyncReport;
+use woad_identity::users::identity_source::SyncReport;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 
 use crate::connector::SourceConnector;

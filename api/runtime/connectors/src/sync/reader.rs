@@ -19,7 +19,7 @@ pub(super) struct SyncPage {
     pub(super) groups: BTreeSet<GroupPath>,
     pub(super) users: Vec<MappedUser>,
     /// The number of entries that could not be mapped to users.
-    pub(super) unusable: u64,
+    pub(super) unmapped_entries: u64,
     pub(super) notes: Vec<String>,
 }
 
@@ -90,7 +90,7 @@ pub(super) async fn read_directory(
             match connector.mapping.map_user(&ldap::to_source_attributes(source, entry, groups, now_ms)) {
                 Ok(user) => page.users.push(user),
                 Err(reason) => {
-                    page.unusable += 1;
+                    page.unmapped_entries += 1;
                     page.notes.push(format!("an entry was skipped: {reason}"));
                 }
             }

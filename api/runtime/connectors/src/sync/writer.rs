@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::future::join_all;
 use raft_store_core::{StoreError, StoredRecord, Tx};
 use woad_identity::UserId;
-use woad_identity::identity_source::SyncReport;
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
+use woad_identity::users::identity_source::SyncReport;
 use woad_identity_sources::groups::{GroupPath, ResolvedGroup};
 use woad_identity_sources::{
     AccountChange, MappedUser, NoAccountReason, SourceConfig, UpsertOutcome, UpsertRequest, sync_runs, upsert_user,
@@ -31,24 +31,31 @@ pub(super) struct SyncWriter<'a> {
     resolved_groups: BTreeMap<GroupPath, Option<ResolvedGroup>>,
     batch_size: usize,
     /// The accounts of the users that the directory has listed.
-    pub(super) listed: BTreeSet<UserId>,
+    pub(super) listed_users: BTreeSet<UserId>,
     /// The listed users who are disabled in the directory and not yet suspended.
-    pub(super) leaving: Vec<UserId>,
+    pub(super) users_to_suspend: Vec<UserId>,
 }
 
 /// A user whose groups have been resolved.
 struct PreparedUser {
     user: MappedUser,
     groups: Option<Vec<ResolvedGroup>>,
-    fresh_id: UserId,
+    new_user_id: UserId,
     /// In a dry run, whether the user would join a group that does not exist yet.
     joins_new_group: bool,
 }
 
 impl PreparedUser {
     fn to_upsert(&self, read_ms: u64) -> UpsertRequest<'_> {
-        let (user, groups, fresh_id) = (&self.user, self.groups.as_deref(), Some(self.fresh_id));
-        UpsertRequest { user, groups, account: None, new_user_id: fresh_id, read_ms, allow_suspend: false }
+        let (user, groups, fresh_id) = (&self.user, self.groups.as_deref(), Some(self.new_user_id));
+        UpsertRequest {
+            user,
+            groups,
+            account: None,
+            new_user_id: fresh_id,
+            fetched_at_ms: read_ms,
+            allow_suspend: false,
+        }
     }
 }
 
@@ -65,8 +72,8 @@ impl<'a> SyncWriter<'a> {
             report,
             resolved_groups: resolved,
             batch_size: INITIAL_BATCH_SIZE,
-            listed,
-            leaving: Vec::new(),
+            listed_users: listed,
+            users_to_suspend: Vec::new(),
         }
     }
 
@@ -76,7 +83,7 @@ impl<'a> SyncWriter<'a> {
 
     /// Writes a page of groups and users.
     pub(super) async fn write_page(&mut self, page: SyncPage) -> Result<(), ConnectorError> {
-        let SyncPage { mut groups, users, unusable, notes } = page;
+        let SyncPage { mut groups, users, unmapped_entries: unusable, notes } = page;
         for note in &notes {
             sync_runs::add_note(&mut self.report, note);
         }
@@ -135,7 +142,7 @@ impl<'a> SyncWriter<'a> {
             user,
             groups,
             joins_new_group,
-            fresh_id: UserId::from_random(self.context.services.random()?),
+            new_user_id: UserId::from_random(self.context.services.random()?),
         })
     }
 
@@ -150,7 +157,7 @@ impl<'a> SyncWriter<'a> {
         let upserted = context.transact(source, self.mode(), upsert_all).await?;
         for (prepared, upserted) in batch.iter().zip(&upserted) {
             if upserted.has_more && self.mode() == WriteMode::Commit {
-                context.upsert_fully(source, &prepared.to_upsert(read_ms)).await?;
+                context.upsert_until_complete(source, &prepared.to_upsert(read_ms)).await?;
             }
         }
         Ok(upserted)
@@ -159,15 +166,15 @@ impl<'a> SyncWriter<'a> {
     fn record_outcome(&mut self, prepared: &PreparedUser, upserted: &UpsertOutcome) {
         let (report, mut skip_note) = (&mut self.report, None);
         report.read += 1;
-        self.listed.extend(upserted.user);
-        match upserted.outcome {
-            AccountChange::Same => report.changed += u64::from(prepared.joins_new_group),
+        self.listed_users.extend(upserted.user);
+        match upserted.change {
+            AccountChange::Unchanged => report.changed += u64::from(prepared.joins_new_group),
             AccountChange::Changed => report.changed += 1,
             AccountChange::Created => report.created += 1,
             AccountChange::Moved => report.moved += 1,
             AccountChange::Suspended => report.suspended += 1,
-            AccountChange::Leaves => self.leaving.extend(upserted.user),
-            AccountChange::LeftOut(reason) => {
+            AccountChange::SuspensionDue => self.users_to_suspend.extend(upserted.user),
+            AccountChange::Skipped(reason) => {
                 report.left_out += 1;
                 skip_note = (reason != NoAccountReason::Inactive).then(|| reason.to_string());
             }

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use woad_identity::Caller;
-use woad_identity::client::Clients;
-use woad_identity::keys::TokenVerificationError;
-use woad_identity::realm::{self, Realms};
-use woad_identity::scope::ScopeList;
-use woad_identity::token::{self, InactiveTokenReason, VerifiedToken, WLCG_ANY_AUDIENCE};
-use woad_identity::user::Users;
+use woad_identity::clients::client::Clients;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::tokens::keys::TokenVerificationError;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::{self, InactiveTokenReason, VerifiedToken, WLCG_ANY_AUDIENCE};
+use woad_identity::users::user::Users;
 
 use super::error::BearerError;
 use super::{extract, sender_constraint};
@@ -174,7 +174,7 @@ impl BearerCall {
                         | TokenRejectionReason::WrongAudience
                         | TokenRejectionReason::PairwiseSubject
                 ) {
-                    incoming.context.auth_attempt.mark_genuine();
+                    incoming.context.auth_attempt.mark_issued_here();
                 }
                 return Err(reject(BearerError::Invalid));
             }
@@ -183,7 +183,7 @@ impl BearerCall {
         let possession = sender_constraint::verify(services, head, &realm, token).await;
         if let Err(reason) = possession.map_err(|error| reject_unavailable(error.into(), format))? {
             tracing::info!(%reason, "access token rejected");
-            incoming.context.auth_attempt.mark_genuine();
+            incoming.context.auth_attempt.mark_issued_here();
             return Err(reject(reason));
         }
         Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming })

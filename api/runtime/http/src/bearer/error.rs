@@ -6,8 +6,8 @@ use http::header::{CACHE_CONTROL, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
 use raft_store_core::PermissionDenial;
 use serde_json::json;
-use woad_identity::binding::DpopError;
-use woad_identity::session::Acr;
+use woad_identity::authentication::session::Acr;
+use woad_identity::tokens::sender_constraint::DpopError;
 
 use crate::error::{ErrorFormat, Problem, ScimError};
 

@@ -8,7 +8,7 @@ use crate::form::Form;
 use crate::limits::MAX_BEARER_BYTES;
 
 /// The form field that may contain a token (RFC 6750 §2.2).
-pub(super) const FIELD: &str = "access_token";
+pub(super) const ACCESS_TOKEN_FIELD: &str = "access_token";
 
 /// Returns whether the `Authorization` header uses the `DPoP` scheme, for tokens bound to a key (RFC 9449 §7.1).
 pub(super) fn is_dpop(headers: &HeaderMap) -> bool {
@@ -45,7 +45,7 @@ pub fn token_from_header(headers: &HeaderMap) -> Result<Option<&str>, BearerErro
 /// Returns the request's only token, which must be in the header or in the form, but not in both.
 pub(super) fn extract_token<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) -> Result<&'a str, BearerError> {
     let header = token_from_header(headers)?;
-    let in_form = form.and_then(|form| form.get(FIELD));
+    let in_form = form.and_then(|form| form.get(ACCESS_TOKEN_FIELD));
     match (header, in_form) {
         (Some(_), Some(_)) => Err(BearerError::MultipleTokens),
         (Some(token), None) => Ok(token),

@@ -1,8 +1,8 @@
 //! Proof of possession for sender-constrained access tokens.
 
 use raft_store_core::{StoreError, StoredRecord, TxDecision};
-use woad_identity::binding::{Confirmation, ProofOfPossession};
-use woad_identity::realm::Realms;
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::sender_constraint::{Confirmation, ProofOfPossession};
 
 use super::error::BearerError;
 use super::extract;

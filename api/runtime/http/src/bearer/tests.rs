@@ -2,7 +2,7 @@
 
 use axum::Router;
 use raft_store_core::StoredRecord;
-use woad_identity::realm::RealmNotBefore;
+use woad_identity::realms::realm::RealmNotBefore;
 
 use super::{BearerError, ScimCall, UserinfoCall};
 use crate::error::ErrorFormat;

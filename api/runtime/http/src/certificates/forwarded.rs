@@ -8,7 +8,7 @@ use rustls::pki_types::CertificateDer;
 use super::chain::ClientCertChain;
 use super::validator::ClientCertError;
 
-const CERTIFICATE: HeaderName = HeaderName::from_static("x-ssl-client-cert");
+const CERTIFICATE_HEADER: HeaderName = HeaderName::from_static("x-ssl-client-cert");
 /// Maximum header size in bytes: the largest accepted certificate, with every byte of its PEM escaped. The limit on a
 /// request's headers is stricter.
 const MAX_BYTES: usize = 64 * 1024;
@@ -18,7 +18,7 @@ const END: &str = "-----END CERTIFICATE-----";
 /// Extracts the certificate from a request's headers. The caller must trust the sender. Other headers, such as
 /// `X-SSL-Client-Verify`, are ignored, because this node validates the certificate itself.
 pub(crate) fn from_headers(headers: &HeaderMap) -> ClientCertChain {
-    let mut values = headers.get_all(CERTIFICATE).iter().map(http::HeaderValue::as_bytes);
+    let mut values = headers.get_all(CERTIFICATE_HEADER).iter().map(http::HeaderValue::as_bytes);
     let parsed = match (values.next(), values.next()) {
         (None, _) => return ClientCertChain::default(),
         (Some(value), None) if value.trim_ascii().is_empty() => return ClientCertChain::default(),

@@ -12,7 +12,7 @@ mod validator;
 #[cfg(test)]
 mod tests;
 
-use woad_identity::realm::{HostName, Realm};
+use woad_identity::realms::realm::{HostName, Realm};
 
 pub use chain::ClientCertChain;
 pub(crate) use forwarded::from_headers as forwarded;

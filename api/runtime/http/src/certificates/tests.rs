@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use http::{HeaderMap, HeaderValue};
-use woad_identity::realm::{HostName, Realm};
+use woad_identity::realms::realm::{HostName, Realm};
 
 use super::{ClientCertError, ClientCertValidator, ClientCertificates};
 use crate::forwarded::{ForwardedHeader, TrustedProxies};

@@ -6,13 +6,13 @@
 //! reported as a client error, and its response says whether the change may have been applied. No response repeats a
 //! secret or token that the caller sent.
 
-mod iam;
+mod indigo;
 mod oauth;
 mod problem;
 mod scim;
 mod unavailable;
 
-pub use iam::IamError;
+pub use indigo::IamError;
 pub use oauth::{OAuthError, OAuthErrorCode};
 pub use problem::Problem;
 pub use scim::{ScimError, ScimType};

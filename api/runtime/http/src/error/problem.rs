@@ -4,7 +4,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER};
 use http::{HeaderValue, StatusCode};
 use serde_json::{Map, Value};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 use woad_identity::{DomainError, ErrorClass};
 
 use super::UnavailableError;

@@ -50,7 +50,7 @@ impl OpenApiDocument {
         let parameters = parameters.chain(spec.query.iter().map(|name| parameter(name, "query")));
         let mut response = json!({ "description": A::STATUS.canonical_reason() });
         if let (Some(schema), Some(response)) = (A::schema(&mut self.schemas), response.as_object_mut()) {
-            response.insert("content".into(), json!({ A::MEDIA: { "schema": schema } }));
+            response.insert("content".into(), json!({ A::MEDIA_TYPE: { "schema": schema } }));
         }
         let mut responses =
             json!({ A::STATUS.as_str(): response, "default": { "$ref": "#/components/responses/Error" } });

@@ -13,7 +13,7 @@ pub trait OperationResponse: 'static {
     /// Whether the response can also be 204.
     const CAN_BE_EMPTY: bool = false;
     /// The media type of the body.
-    const MEDIA: &'static str = "application/json";
+    const MEDIA_TYPE: &'static str = "application/json";
 
     /// Converts the value to an HTTP response.
     fn into_http_response(self) -> Response;

@@ -2,10 +2,11 @@
 
 use http::Method;
 use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::Realms;
-use woad_identity::session::LiveSession;
-use woad_identity::{Caller, csrf};
+use woad_identity::Caller;
+use woad_identity::authentication::csrf;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::Realms;
 
 use super::{CSRF_FIELD, ErrorPage, PageErrorKind, PageRenderer, origin, render_error_page};
 use crate::context::RequestContext;
@@ -34,7 +35,7 @@ pub struct PageCall {
     /// The posted form. It is empty for methods other than `POST`.
     pub form: Form,
     /// The hash of the session token, if the request has one that passes the [`SessionCheck`](crate::SessionCheck).
-    /// Only [`woad_identity::session::validate`] determines whether the session is valid.
+    /// Only [`woad_identity::authentication::session::validate`] determines whether the session is valid.
     pub session: Option<TokenHash>,
     /// The hash of the session token without that check, used to terminate the session.
     pub presented_session: Option<TokenHash>,

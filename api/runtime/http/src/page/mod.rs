@@ -13,8 +13,8 @@ use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
-use woad_identity::authorize::{self, FormPostResponse, RedirectUrl};
-use woad_identity::realm::Realms;
+use woad_identity::protocols::oauth::authorize::{self, FormPostResponse, RedirectUrl};
+use woad_identity::realms::realm::Realms;
 
 use crate::context::RequestContext;
 use crate::cookie;
@@ -25,7 +25,7 @@ pub use call::{CsrfCheckedCall, PageCall, RawParametersCall, SessionlessCall, Up
 pub(crate) use origin::{is_same_origin, may_be_same_origin};
 
 /// The form field with the CSRF token, which proves that we showed the form to this browser (see
-/// [`woad_identity::csrf`]).
+/// [`woad_identity::authentication::csrf`]).
 pub const CSRF_FIELD: &str = "csrf";
 
 /// The kind of error that an error page reports to the user.

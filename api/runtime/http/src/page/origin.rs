@@ -3,7 +3,7 @@
 use http::header::ORIGIN;
 use http::{HeaderMap, HeaderName};
 use url::Url;
-use woad_identity::realm::{HostName, Realm};
+use woad_identity::realms::realm::{HostName, Realm};
 
 /// Fetch metadata (W3C).
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");

@@ -3,8 +3,8 @@
 use axum::Router;
 use http::header::{RETRY_AFTER, SET_COOKIE};
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::session;
+use woad_identity::authentication::session;
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
 
 use super::{CsrfCheckedCall, PageCall, PageErrorKind, PlainTextRenderer, RawParametersCall, render_error_page};
 use crate::context::{Peer, RequestContext};

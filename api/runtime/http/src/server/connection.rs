@@ -30,7 +30,7 @@ use crate::limits::{
     NEW_CONNECTION_AGE, PING_INTERVAL, PING_TIMEOUT, READ_BUFFER_BYTES, RESPONSE_TIMEOUT, RESPONSE_WINDOW,
     SHUTDOWN_GRACE, TIMEOUT_CHECK_INTERVAL,
 };
-use crate::load::LoadShedder;
+use crate::load_shedding::LoadShedder;
 
 /// The ALPN identifier of HTTP/2.
 const H2: &[u8] = b"h2";

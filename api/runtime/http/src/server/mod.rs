@@ -34,7 +34,7 @@ use crate::certificates::ClientCertChain;
 use crate::context::{ForwardedClientIp, Peer};
 use crate::forwarded::TrustedProxies;
 use crate::limits::SHUTDOWN_ACCEPT_WINDOW;
-use crate::load::{LoadShedder, RequestPermit};
+use crate::load_shedding::{LoadShedder, RequestPermit};
 use close_log::CloseLog;
 use connection::Connection;
 use guarded_body::GuardedBody;

@@ -69,7 +69,7 @@ fn router() -> Router {
 }
 
 pub(super) fn limits() -> ListenerConfig {
-    let caps = ConnectionCaps { total: 100, per_source: 100, fresh: 100 };
+    let caps = ConnectionCaps { total: 100, per_source: 100, fresh_per_source: 100 };
     ListenerConfig {
         connection_limiter: ConnectionLimiter::new(caps, [], ConnectionMetrics::new("test").unwrap()),
         drain_timeout: Duration::from_secs(1),

@@ -9,8 +9,8 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
-use woad_identity::group::MembershipPeriod;
 use woad_identity::references::ReferenceTarget;
+use woad_identity::users::group::MembershipPeriod;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -22,7 +22,7 @@ use super::client_roles::{LIST_PATH, build_inputs, href, parse_fields};
 use crate::panel::{
     self, ActionButton, Panel, PanelForm, PanelPart, TableCell, cell_text, field_value, optional_input, optional_value,
 };
-use crate::referrers::DeletionNotice;
+use crate::references::DeletionNotice;
 
 const PATH: &str = "/access/role";
 

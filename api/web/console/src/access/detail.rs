@@ -72,7 +72,7 @@ pub(super) async fn render(
 ) -> Result<Response, PageError> {
     let read = visitor.read(|view| {
         let detail = detail(view, visitor.has_permission(view, Permission::Administer)?)?;
-        Ok((visitor.shell(view, MenuSection::Access)?, detail))
+        Ok((visitor.layout(view, MenuSection::Access)?, detail))
     });
     let (shell, detail) = read.await?;
     let mut detail = detail.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;

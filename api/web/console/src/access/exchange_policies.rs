@@ -9,10 +9,10 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
 use woad_identity::access::ReadAccess;
-use woad_identity::exchange::policy::{
+use woad_identity::protocols::oauth::exchange::policy::{
     ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
-use woad_identity::policy::PolicyRule;
+use woad_identity::tokens::scope_policy::PolicyRule;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;

@@ -7,13 +7,13 @@ use raft_store_core::View;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::exchange::policy::{
+use woad_identity::protocols::oauth::exchange::policy::{
     self, ClientSelector, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId,
     InvalidExchangePolicyError, ScopeRule,
 };
-use woad_identity::policy::{MatchingPolicy, PolicyRule};
-use woad_identity::scope::Scope;
 use woad_identity::text::trim;
+use woad_identity::tokens::scope::Scope;
+use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;

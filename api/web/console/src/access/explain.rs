@@ -9,16 +9,16 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::client::{Client, Clients, GrantType};
-use woad_identity::policy::PolicyId;
-use woad_identity::realm;
-use woad_identity::scope::{ScopeList, ScopeRequestError};
-use woad_identity::token::{
+use woad_identity::clients::client::{Client, Clients, GrantType};
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::{ScopeList, ScopeRequestError};
+use woad_identity::tokens::scope_policy::PolicyId;
+use woad_identity::tokens::token::{
     IssueTokenError, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict,
     TokenExplanation, explain,
 };
-use woad_identity::user::Users;
+use woad_identity::users::access_blocker::AccessBlocker;
+use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
@@ -152,7 +152,7 @@ fn build_decision(
     let ExplainQuery { user: user_id, client, scopes } = query;
     let grant = default_grant(&client.row, user_id.is_some());
     let user = user_id.as_ref().map(|user_id| user_id.key.1);
-    let request = PreviewRequest { client, user, grant, scopes: scopes.as_ref(), expires_in: None };
+    let request = PreviewRequest { client, user, grant_type: grant, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &request)?;
     let name = user_id.as_ref().map_or_else(
         || client_summary::display_name(client).to_owned(),
@@ -255,7 +255,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let read = visitor.read(|view| {
         visitor.authorize_read(view, Permission::ReadRealm)?;
         let decision = query.as_ref().map(|query| build_decision(&visitor, view, query)).transpose()?;
-        Ok((visitor.shell(view, MenuSection::Access)?, decision.flatten()))
+        Ok((visitor.layout(view, MenuSection::Access)?, decision.flatten()))
     });
     let (shell, decision) = read.await?;
     if query.is_some() && decision.is_none() {

@@ -1,6 +1,6 @@
 //! Formats scopes for use in sentences. All strings here are HTML; [`strip_html`] converts them to plain text.
 
-use woad_identity::policy::{MatchingPolicy, PolicyRule};
+use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 

@@ -163,7 +163,7 @@ pub(super) async fn show<T>(
             total = lines.len();
             lines = lines.into_iter().take(page_range.end).skip(page_range.start).collect();
         }
-        Ok((visitor.shell(view, MenuSection::Access)?, can_edit, is_long, total, lines))
+        Ok((visitor.layout(view, MenuSection::Access)?, can_edit, is_long, total, lines))
     });
     let (shell, can_edit, is_long, total, mut lines) = read.await?;
     if is_csv {

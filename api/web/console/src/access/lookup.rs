@@ -4,11 +4,11 @@
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Form;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::client::Clients;
-use woad_identity::group::Groups;
+use woad_identity::clients::client::Clients;
 use woad_identity::listing::{RealmLists, UserSearch};
 use woad_identity::text::{to_single_line, trim};
-use woad_identity::user::Users;
+use woad_identity::users::group::Groups;
+use woad_identity::users::user::Users;
 use woad_identity::{ClientId, GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;

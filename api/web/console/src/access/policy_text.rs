@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read};
 use woad_enrolment::group_request::display_name;
 use woad_identity::access::ReadAccess;
-use woad_identity::policy::{PolicyFields, PolicyRule, UserSelector};
-use woad_identity::user::User;
+use woad_identity::tokens::scope_policy::{PolicyFields, PolicyRule, UserSelector};
+use woad_identity::users::user::User;
 use woad_ui::html::{isolate, message_with_html};
 use woad_ui::i18n::Lang;
 

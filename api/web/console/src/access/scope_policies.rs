@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::ReadAccess;
-use woad_identity::policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
+use woad_identity::tokens::scope_policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;

@@ -6,7 +6,9 @@ use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
-use woad_identity::policy::{self, DeletePolicyError, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
+use woad_identity::tokens::scope_policy::{
+    self, DeletePolicyError, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector,
+};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -95,7 +97,8 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
             };
             return visitor.render_confirmation(MenuSection::Access, prompt).await;
         }
-        let deleted = visitor.transact(|tx| policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
+        let deleted =
+            visitor.transact(|tx| scope_policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
         match deleted.await? {
             Ok(()) => {
                 let outcome = FlashMessage::success(lang.with("policy-done-deleted", "rule", strip_html(&sentence)));

@@ -5,7 +5,9 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, TxDecision, View
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::policy::{self, PolicyFields, PolicyId, ScopePolicies, UpdatePolicyError, UserSelector};
+use woad_identity::tokens::scope_policy::{
+    self, PolicyFields, PolicyId, ScopePolicies, UpdatePolicyError, UserSelector,
+};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
@@ -159,7 +161,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         Ok(fields) => fields,
         Err(invalid) => return render_new(&visitor, invalid).await,
     };
-    let created = visitor.transact(|tx| policy::create(tx, realm, &fields, &visitor.caller)).await?;
+    let created = visitor.transact(|tx| scope_policy::create(tx, realm, &fields, &visitor.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
         Err(error) => {
@@ -212,7 +214,7 @@ async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
         let old = old.row.to_fields()?;
         let note = FieldChange::from_form(form, NOTE, &old.description).new_value();
         let new = PolicyFields { description: note.unwrap_or_else(|| old.description.clone()), ..fields.clone() };
-        let saved = policy::update(tx, visitor.realm(), id, &new, Some(revision), &visitor.caller)?;
+        let saved = scope_policy::update(tx, visitor.realm(), id, &new, Some(revision), &visitor.caller)?;
         Ok(saved.map(|saved| saved.map(|row| (old, row))))
     });
     let saved = saved.await?;

@@ -2,12 +2,12 @@
 
 use woad_http::Form;
 use woad_identity::access::Permission;
-use woad_identity::policy::{
+use woad_identity::text::{to_single_line, trim};
+use woad_identity::tokens::scope::InvalidScopeError;
+use woad_identity::tokens::scope_policy::{
     CreatePolicyError, InvalidPolicyError, MAX_DESCRIPTION, MatchingPolicy, PolicyFields, PolicyRule, PolicyScopeError,
     UserSelector,
 };
-use woad_identity::scope::InvalidScopeError;
-use woad_identity::text::{to_single_line, trim};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;

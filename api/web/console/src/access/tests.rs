@@ -1,17 +1,18 @@
 use woad_identity::access::{self, Permission};
-use woad_identity::client::{ClientPatch, GrantType, NewClient};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::policy::{MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
-use woad_identity::scope::ScopeList;
-use woad_identity::token::{PreviewRequest, preview_scopes};
-use woad_identity::user::{self, Authority, Provenance};
-use woad_identity::{Caller, ClientId, GroupId, UserId, realm};
+use woad_identity::clients::client::{ClientPatch, GrantType, NewClient};
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
+use woad_identity::tokens::token::{PreviewRequest, preview_scopes};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, Authority, Provenance};
+use woad_identity::{Caller, ClientId, GroupId, UserId};
 use woad_ui::i18n::Lang;
 
 use super::html::strip_html;
 use super::policy_text::describe_with_name;
 use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
-use woad_test_realm::controls::find_ambiguous_names;
+use woad_test_realm::accessible_names::find_ambiguous_names;
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 const SCOPES: &str = "openid storage.read:/ storage.modify:/";
@@ -51,7 +52,7 @@ fn token_scopes(fixture: &ConsoleFixture, user: UserId, requested: &str) -> Stri
         let request = PreviewRequest {
             client: &client.unwrap(),
             user: Some(user),
-            grant,
+            grant_type: grant,
             scopes: Some(&scopes),
             expires_in: None,
         };

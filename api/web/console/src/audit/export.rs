@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::response::Response;
 use futures::stream::{self, StreamExt as _};
 use raft_store_core::AbortError;
-use woad_identity::audit::AuditEventBody;
+use woad_identity::events::audit::AuditEventBody;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::{csv, time_format};

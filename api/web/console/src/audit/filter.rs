@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, DAY_MS, Timestamp, View};
 use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::audit::{AuditFilter, EventName};
+use woad_identity::events::audit::{AuditFilter, EventName};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::expiry_date::parse_end_of_day;

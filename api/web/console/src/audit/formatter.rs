@@ -10,7 +10,7 @@ use raft_store_core::{AbortError, View};
 use serde_json::Value;
 use woad_enrolment::group_request::display_name;
 use woad_identity::access::ReadAccess;
-use woad_identity::audit::{AuditActor, AuditEventBody};
+use woad_identity::events::audit::{AuditActor, AuditEventBody};
 use woad_identity::{ClientId, GroupId, UserId};
 use woad_ui::client_summary;
 use woad_ui::html::{escape_text, isolate, message_with_html};

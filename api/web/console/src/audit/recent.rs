@@ -3,7 +3,7 @@
 use askama::filters::Safe;
 use raft_store_core::{AbortError, View};
 use woad_identity::access::Permission;
-use woad_identity::audit::AuditFilter;
+use woad_identity::events::audit::AuditFilter;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::time_format::{self, FormattedTime};
 
@@ -49,8 +49,8 @@ pub(crate) fn recent_changes(
         for event in &found.events {
             let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
             changes.push(RecentChange {
-                when: time_format::format_date_time(lang, event.stamp.0),
-                at_ms: event.stamp.0,
+                when: time_format::format_date_time(lang, event.timestamp.0),
+                at_ms: event.timestamp.0,
                 description: formatter.describe_event(Some(&body))?.html(lang),
                 by: formatter.describe_actor(Some(&body))?.html(lang),
             });

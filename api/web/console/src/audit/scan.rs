@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, View};
 use woad_identity::access::Permission;
-use woad_identity::audit::AuditEventBody;
+use woad_identity::events::audit::AuditEventBody;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 
@@ -27,7 +27,7 @@ pub(super) async fn scan_events<T: Send>(
         let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
         let formatter = EventFormatter { reader, lang: visitor.lang(), viewer: visitor.user_id() };
         let found = reader.audit_events(&filter.to_search(before, limit))?;
-        let rows = found.events.iter().map(|event| row(&formatter, event.stamp.0, parse_body(event).as_ref()));
+        let rows = found.events.iter().map(|event| row(&formatter, event.timestamp.0, parse_body(event).as_ref()));
         Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: found.next })
     };
     visitor.read(read_batch).await

@@ -7,7 +7,7 @@ use http::StatusCode;
 use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::audit::AuditEventBody;
+use woad_identity::events::audit::AuditEventBody;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
@@ -107,7 +107,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let kind = visitor.query_param(KIND);
     let paging = Pagination::from_cursor(call, next.map(|next| next.to_string()).as_deref());
     let template = AuditLogPage {
-        shell: visitor.read(|view| visitor.shell(view, MenuSection::Audit)).await?,
+        shell: visitor.read(|view| visitor.layout(view, MenuSection::Audit)).await?,
         kinds: KINDS
             .map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name))
             .into(),

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use woad_identity::audit::EventName;
-use woad_identity::group::{self, NewGroup};
-use woad_identity::user::{self, Provenance};
+use woad_identity::events::audit::EventName;
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user::{self, Provenance};
 use woad_identity::{Caller, GroupId};
 
 use super::messages::EVENT_MESSAGES;
@@ -26,7 +26,7 @@ fn fixture_with_events() -> ConsoleFixture {
     let session = fixture.sign_in_user("ada");
     let hash = session.hash();
     fixture.run_operation(|tx| {
-        let live = woad_identity::session::validate(tx, &vo(), &hash)?.unwrap();
+        let live = woad_identity::authentication::session::validate(tx, &vo(), &hash)?.unwrap();
         user::set_status(tx, &vo(), BEN, false, &Caller::session(&live, Some([192, 0, 2, 7].into()), "r"))
     });
     fixture
@@ -108,12 +108,12 @@ async fn only_administrators_and_auditors_read_audit_log() {
     let fixture = fixture_with_events();
     assert_eq!(fixture.browser("mira").get("/history").await.status, 403);
     fixture.run_operation(|tx| {
-        let role = woad_identity::role::Role::Auditor;
-        woad_identity::role::grant(
+        let role = woad_identity::users::admin_role::Role::Auditor;
+        woad_identity::users::admin_role::grant(
             tx,
             &vo(),
             role,
-            woad_identity::role::RoleHolder::User(MIRA),
+            woad_identity::users::admin_role::RoleHolder::User(MIRA),
             None,
             &Caller::system(),
         )

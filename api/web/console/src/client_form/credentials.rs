@@ -2,7 +2,7 @@
 
 use askama::Template;
 use askama::filters::Safe;
-use woad_identity::client::ClientSecret;
+use woad_identity::clients::client::ClientSecret;
 use woad_ui::layout::PageLayout;
 
 /// The page with a client's ID and new secret.

@@ -1,7 +1,7 @@
 //! Translates client validation errors into messages for the form.
 
 use woad_http::Form;
-use woad_identity::client::{InvalidClientError, is_redirect_uri};
+use woad_identity::clients::client::{InvalidClientError, is_redirect_uri};
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 use woad_admin_api::client::ClientTemplate;
 use woad_http::Form;
-use woad_identity::client::{Client, GrantType};
+use woad_identity::clients::client::{Client, GrantType};
 use woad_identity::text::trim;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};

@@ -1,6 +1,6 @@
 //! The scopes that release user information to a client, offered as checkboxes.
 
-use woad_identity::token::JwtProfile;
+use woad_identity::tokens::token::JwtProfile;
 
 /// Returns the scopes of a token profile, each with the message key that describes what it releases.
 pub(super) const fn scopes_for_profile(profile: JwtProfile) -> &'static [(&'static str, &'static str)] {

@@ -8,11 +8,12 @@ use serde_json::Value;
 use woad_admin_api::client::ClientTemplate;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
+use woad_identity::ClientId;
 use woad_identity::access::{self, Permission};
-use woad_identity::client::{self, ClientPatch, ClientSecret, CreateClientError, CreatedClient, NewClient};
-use woad_identity::discovery::DISCOVERY_PATH;
-use woad_identity::token::JwtProfile;
-use woad_identity::{ClientId, realm};
+use woad_identity::clients::client::{self, ClientPatch, ClientSecret, CreateClientError, CreatedClient, NewClient};
+use woad_identity::realms::realm;
+use woad_identity::tokens::discovery::DISCOVERY_PATH;
+use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -26,7 +27,7 @@ use woad_ui::{page, time_format};
 use super::href;
 use super::kind::ClientKind;
 use super::setting::{ClientJson, ClientSetting};
-use super::settings::{advanced_settings, claim_settings, other_scopes_setting};
+use super::settings_catalogue::{advanced_settings, claim_settings, other_scopes_setting};
 use crate::client_form::{self, ClientCredentialsPage, ClientFormInputs, FORM, SCOPE};
 
 /// The form field with the new client's ID, so that submitting the form twice creates only one client.
@@ -101,7 +102,7 @@ fn build_page(
             input.value = own_email;
         }
     }
-    let shell = PageLayout { failed: !errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+    let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
     let lifetime = time_format::format_duration(lang, u64::from(realm.refresh_token_seconds));
     Ok(CreateClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -196,7 +197,7 @@ async fn render_credentials(
     let next = visitor.read(|view| {
         let next = ClientKind::from_client(&created.client)?
             .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));
-        Ok((next, visitor.shell(view, MenuSection::Applications)?))
+        Ok((next, visitor.layout(view, MenuSection::Applications)?))
     });
     let (next, shell) = next.await?;
     let credentials = ClientCredentialsPage {
@@ -204,7 +205,7 @@ async fn render_credentials(
         title: lang.text("clients-created-title"),
         heading: message_with_text(lang, "clients-created", "name", name),
         id: id.to_string(),
-        secret: created.with_secret.then_some(secret),
+        secret: created.uses_secret.then_some(secret),
         issuer: realm.issuer.clone(),
         next: href(id, ""),
     };

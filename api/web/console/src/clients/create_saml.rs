@@ -10,10 +10,10 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
 use woad_identity::access::{self, Permission};
-use woad_identity::client::{self, ClientSecret, CreateClientError, NewClient};
-use woad_identity::discovery::endpoint_url;
-use woad_identity::saml_idp::METADATA_PATH;
-use woad_identity::token::JwtProfile;
+use woad_identity::clients::client::{self, ClientSecret, CreateClientError, NewClient};
+use woad_identity::protocols::saml_idp::METADATA_PATH;
+use woad_identity::tokens::discovery::endpoint_url;
+use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -25,7 +25,7 @@ use woad_ui::page;
 
 use super::href;
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
-use super::settings::saml_settings;
+use super::settings_catalogue::saml_settings;
 use crate::client_form::FORM;
 
 #[derive(Template)]
@@ -65,14 +65,14 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let (id, defaults) = (new_client_id(visitor)?, ClientTemplate::Web.default_fields());
     let template = visitor.read(|view| {
         let (profile, first, more) = load_settings(visitor, view)?;
-        let (learns, first) = first.into_iter().partition(|setting| matches!(setting.of, SettingTarget::Scope(_)));
+        let (learns, first) = first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
         let input = |setting: ClientSetting| {
             let input = setting.input(visitor.lang(), &setting.value(&defaults, profile));
             FormInput { was: None, required: input.required || setting.matches_field("saml_metadata"), ..input }
                 .with_submitted(visitor.form())
         };
         let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(input).collect());
-        let shell = PageLayout { failed: !errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+        let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let (by, metadata_url) =
             (visitor.user_id().to_string(), endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH));

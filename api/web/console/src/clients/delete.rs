@@ -4,7 +4,7 @@ use axum::response::Response;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::client;
+use woad_identity::clients::client;
 use woad_identity::references::ReferenceTarget;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -14,7 +14,7 @@ use woad_ui::menu::MenuSection;
 
 use super::{load_impact, not_found_error, path_client_id};
 use crate::path::IdPath;
-use crate::referrers::DeletionNotice;
+use crate::references::DeletionNotice;
 
 /// Deletes a client after confirmation.
 pub(super) async fn submit(

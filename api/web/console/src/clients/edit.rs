@@ -7,12 +7,13 @@ use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRe
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
+use woad_identity::ClientId;
 use woad_identity::access::{Permission, can_manage_client};
-use woad_identity::client::{
+use woad_identity::clients::client::{
     self, ClientOperationError, ClientPatch, Clients, InvalidClientError, is_redirect_uri, to_object,
 };
-use woad_identity::token::JwtProfile;
-use woad_identity::{ClientId, realm};
+use woad_identity::realms::realm;
+use woad_identity::tokens::token::JwtProfile;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
@@ -25,13 +26,13 @@ use woad_ui::menu::MenuSection;
 use woad_ui::{client_summary, page};
 
 use super::setting::{ClientJson, ClientSetting, SettingTarget};
-use super::settings::{SettingsSection, saml_settings};
+use super::settings_catalogue::{SettingsSection, saml_settings};
 use super::{find_client, href, not_found_error, path_client_id};
 use crate::client_form::FORM;
 use crate::path::IdPath;
 
 /// The form field that selects the settings section.
-const PART: &str = "part";
+const SECTION: &str = "part";
 
 #[derive(Template)]
 #[template(path = "client_edit.html")]
@@ -147,7 +148,7 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let section = SettingsSection::from_name(visitor.query_param(PART));
+    let section = SettingsSection::from_name(visitor.query_param(SECTION));
     render(&visitor, &path_client_id(&visitor, &path)?, section, &ClientFormError::default()).await
 }
 
@@ -183,13 +184,14 @@ fn build_page(
         }
         input
     };
-    let is_scope = |setting: &&ClientSetting| matches!(setting.of, SettingTarget::Scope(_));
-    let shell = PageLayout { failed: !form_error.errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+    let is_scope = |setting: &&ClientSetting| matches!(setting.target, SettingTarget::Scope(_));
+    let shell =
+        PageLayout { failed: !form_error.errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
     let others = SettingsSection::OTHERS
         .into_iter()
         .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
     let other = |(_, name, message): (SettingsSection, &str, &str)| {
-        (href(id, &format!("/change?{PART}={name}")), lang.text(message))
+        (href(id, &format!("/change?{SECTION}={name}")), lang.text(message))
     };
     Ok(Some(EditClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -214,7 +216,7 @@ pub(super) async fn submit(
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
-    let section = SettingsSection::from_name(visitor.form().get(PART).unwrap_or_default());
+    let section = SettingsSection::from_name(visitor.form().get(SECTION).unwrap_or_default());
     if visitor.is_redisplay() {
         return render(&visitor, &id, section, &ClientFormError::default()).await;
     }

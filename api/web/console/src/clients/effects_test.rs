@@ -6,32 +6,33 @@ use std::collections::BTreeMap;
 use raft_store_core::{Read, StoredRecord};
 use serde_json::{Value, json};
 use url::Url;
-use woad_identity::audience::Audience;
-use woad_identity::authorize::{
-    self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentSource,
-};
-use woad_identity::client::{
+use woad_identity::authentication::logout::{self, LogoutParams};
+use woad_identity::authentication::session::{self, LiveSession};
+use woad_identity::clients::client::{
     AuthMethod, AuthenticatedClient, ClientPatch, ClientProof, Clients, GrantType, NewClient, PresentedCredentials,
     SupportedGrant, authenticate, to_object,
 };
-use woad_identity::code::{self, PresentedCode, RedeemedGrant};
-use woad_identity::consent::ConsentDuration;
-use woad_identity::device::{self, DeviceSeed};
-use woad_identity::keys::KeyCache;
-use woad_identity::logout::{self, LogoutParams};
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm::Realms;
-use woad_identity::refresh::{self, PresentedRefresh};
-use woad_identity::session::{self, LiveSession};
-use woad_identity::token::{self, IdTokenRequest, JwtProfile, PreviewRequest};
-use woad_identity::{Caller, ClientId, realm};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::protocols::oauth::authorize::{
+    self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentSource,
+};
+use woad_identity::protocols::oauth::code::{self, PresentedCode, RedeemedGrant};
+use woad_identity::protocols::oauth::device::{self, DeviceSeed};
+use woad_identity::protocols::oauth::refresh::{self, PresentedRefresh};
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::Realms;
+use woad_identity::tokens::audience::Audience;
+use woad_identity::tokens::consent::ConsentDuration;
+use woad_identity::tokens::keys::KeyCache;
+use woad_identity::tokens::token::{self, IdTokenRequest, JwtProfile, PreviewRequest};
+use woad_identity::{Caller, ClientId};
 use woad_test_realm::client_secret;
 use woad_ui::client_summary::ClientSummary;
 use woad_ui::i18n::Lang;
 use woad_ui::scopes::CustomScopeDescriptions;
 
 use super::setting::{ClientJson, ClientSetting};
-use super::settings::SettingsSection;
+use super::settings_catalogue::SettingsSection;
 use super::tests::save;
 use crate::testing::{ConsoleFixture, MIRA, vo};
 
@@ -129,7 +130,7 @@ impl ClientProbe<'_> {
             verifier: None,
             audience: &audience,
             expires_in: None,
-            secret: &secret,
+            refresh_secret: &secret,
         };
         self.fixture.run_operation(|tx| code::redeem(tx, &realm, client, &presented, &Caller::system()))
     }
@@ -145,8 +146,11 @@ impl ClientProbe<'_> {
             claims.as_object_mut().unwrap().remove("jti");
             facts.insert("access token", claims.to_string());
             if redeemed.permit.has_id_token() {
-                let request =
-                    IdTokenRequest { nonce: None, auth_time: redeemed.auth_time_requested, access_token: "x" };
+                let request = IdTokenRequest {
+                    nonce: None,
+                    auth_time_requested: redeemed.auth_time_requested,
+                    access_token: "x",
+                };
                 let by = keys.id_token_signer(view, &realm.row, &row)?.unwrap();
                 let id_token = token::issue_id_token(&redeemed.permit, &request, &by, [4; 16]).unwrap();
                 facts.insert("ID token", id_token.rsplit_once('.').unwrap().0.to_owned());
@@ -195,8 +199,13 @@ impl ClientProbe<'_> {
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
         let grants = SupportedGrant::ALL.map(|served| {
             let user = Some(MIRA).filter(|_| served.grant_type() != GrantType::ClientCredentials);
-            let ask =
-                PreviewRequest { client: &client, user, grant: served.grant_type(), scopes: None, expires_in: None };
+            let ask = PreviewRequest {
+                client: &client,
+                user,
+                grant_type: served.grant_type(),
+                scopes: None,
+                expires_in: None,
+            };
             self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &ask)).unwrap().is_ok()
         });
         facts.insert("grants", format!("{grants:?}"));

@@ -1,7 +1,7 @@
 //! Infers the kind of a client from its record.
 
 use raft_store_core::AbortError;
-use woad_identity::client::{AuthMethod, Client, GrantType};
+use woad_identity::clients::client::{AuthMethod, Client, GrantType};
 use woad_ui::i18n::Lang;
 
 /// The kind of a client, as inferred from its grants, redirect URIs and authentication method.

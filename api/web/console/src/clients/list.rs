@@ -10,7 +10,7 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::Clients;
+use woad_identity::clients::client::Clients;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -99,7 +99,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (shell, can_create) = visitor
         .read(|view| {
             Ok((
-                visitor.shell(view, MenuSection::Applications)?,
+                visitor.layout(view, MenuSection::Applications)?,
                 visitor.has_permission(view, Permission::ManageClients)?,
             ))
         })

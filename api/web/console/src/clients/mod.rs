@@ -13,7 +13,7 @@ mod revoke_tokens;
 pub(crate) mod search;
 mod secret;
 mod setting;
-mod settings;
+mod settings_catalogue;
 mod show;
 mod status;
 
@@ -28,8 +28,8 @@ use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::Clients;
-use woad_identity::consent::{ClientUserCount, MAX_COUNTED_USERS};
+use woad_identity::clients::client::Clients;
+use woad_identity::tokens::consent::{ClientUserCount, MAX_COUNTED_USERS};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -136,8 +136,8 @@ async fn load_impact(visitor: &AuthenticatedRequest, id: &ClientId) -> Result<Cl
 /// Formats the number of a client's users as a sentence.
 fn format_user_count(lang: Lang, users: ClientUserCount) -> String {
     match users {
-        ClientUserCount::Some(count) => lang.with("clients-users", "count", count),
-        ClientUserCount::Many => lang.with("clients-users-many", "count", lang.format_number(MAX_COUNTED_USERS)),
+        ClientUserCount::Exact(count) => lang.with("clients-users", "count", count),
+        ClientUserCount::OverLimit => lang.with("clients-users-many", "count", lang.format_number(MAX_COUNTED_USERS)),
         ClientUserCount::Unknown => String::new(),
     }
 }

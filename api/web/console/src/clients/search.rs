@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, View};
 use woad_http::scan_table;
 use woad_identity::ClientId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField};
+use woad_identity::clients::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 

@@ -6,7 +6,7 @@ use raft_store_core::AbortError;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
-use woad_identity::client::{self, ClientOperationError, ClientSecret, RevocationScope};
+use woad_identity::clients::client::{self, ClientOperationError, ClientSecret, RevocationScope};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -78,7 +78,7 @@ pub(super) async fn submit(
                 .await;
         }
     }
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Applications)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Applications)).await?;
     let credentials = ClientCredentialsPage {
         shell: PageLayout { languages: Vec::new(), ..shell },
         title: lang.text("clients-secret-new"),

@@ -1,9 +1,9 @@
 //! A client setting: how it is displayed, and how its submitted value is stored.
 
 use serde_json::{Map, Value, json};
-use woad_identity::client::{Client, GrantType};
+use woad_identity::clients::client::{Client, GrantType};
 use woad_identity::text::trim;
-use woad_identity::token::JwtProfile;
+use woad_identity::tokens::token::JwtProfile;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
@@ -46,7 +46,7 @@ pub(super) enum SettingInputKind {
 /// A client setting and its form input.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ClientSetting {
-    pub(super) of: SettingTarget,
+    pub(super) target: SettingTarget,
     pub(super) kind: SettingInputKind,
     pub(super) label: &'static str,
     /// The message key that explains the setting's effect.
@@ -89,7 +89,7 @@ fn set_grant(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &Cli
 impl ClientSetting {
     /// Returns the name of the form field.
     pub(super) fn id(&self) -> String {
-        match (self.of, self.kind) {
+        match (self.target, self.kind) {
             (Field(name), Lines | Document | Urls) => format!("lines-{name}"),
             (Field(name), _) => name.to_owned(),
             (Scope(scope), _) => format!("scope-{scope}"),
@@ -100,7 +100,7 @@ impl ClientSetting {
 
     /// Returns whether the field named in a domain error belongs to this setting.
     pub(super) fn matches_field(&self, field: &str) -> bool {
-        match self.of {
+        match self.target {
             Field(name) => name == field,
             OtherScopes => field == "scope",
             SettingTarget::Grant(grant) => field == "grant_types" && grant == GrantType::AuthorizationCode,
@@ -119,7 +119,7 @@ impl ClientSetting {
     /// Returns the setting's value in a client's fields, formatted for the form.
     pub(super) fn value(&self, fields: &ClientJson, profile: JwtProfile) -> String {
         let checkbox_value = |is_set: bool| if is_set { "true".to_owned() } else { String::new() };
-        match self.of {
+        match self.target {
             Scope(scope) => checkbox_value(scopes(fields).contains(&scope)),
             OtherScopes => {
                 let others = scopes(fields).into_iter().filter(|scope| !has_checkbox(scope, profile));
@@ -151,15 +151,15 @@ impl ClientSetting {
     ) -> Option<()> {
         let typed = trim(typed);
         let is_set = !typed.is_empty();
-        match self.of {
+        match self.target {
             Scope(_) | OtherScopes => {
                 let all = scopes(if to.contains_key("scope") { &*to } else { current });
-                let is_retained = |scope: &&str| match self.of {
+                let is_retained = |scope: &&str| match self.target {
                     Scope(own_scope) => is_set || *scope != own_scope,
                     _ => has_checkbox(scope, profile),
                 };
                 let mut all: Vec<&str> = all.into_iter().filter(is_retained).collect();
-                match self.of {
+                match self.target {
                     Scope(own_scope) if is_set && !all.contains(&own_scope) => all.push(own_scope),
                     OtherScopes => {
                         all.extend(typed.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
@@ -168,7 +168,7 @@ impl ClientSetting {
                 }
                 let all = all.join(" ");
                 to.insert("scope".to_owned(), all.into());
-                if is_set && self.of == Scope(OFFLINE) {
+                if is_set && self.target == Scope(OFFLINE) {
                     set_grant(GrantType::RefreshToken, true, to, current);
                 }
             }
@@ -209,7 +209,7 @@ impl ClientSetting {
             }
         };
         let hint = if self.hint.is_empty() { String::new() } else { lang.text(self.hint) };
-        let required = self.of == Field("client_name");
+        let required = self.target == Field("client_name");
         FormInput { typed, max, hint, required, ..FormInput::from_stored(&self.id(), lang.text(self.label), value) }
     }
 }
@@ -224,7 +224,7 @@ mod tests {
         let current = current.as_object().unwrap();
         let mut to = ClientJson::new();
         let write = |target: SettingTarget, typed: &str, to: &mut ClientJson| {
-            let setting = ClientSetting { of: target, kind: Checkbox, label: "", hint: "", counts: |_| true };
+            let setting = ClientSetting { target, kind: Checkbox, label: "", hint: "", counts: |_| true };
             setting.write(typed, to, current, JwtProfile::Iam).unwrap();
             to["scope"].as_str().unwrap().to_owned()
         };

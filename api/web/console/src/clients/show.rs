@@ -7,12 +7,12 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::{Permission, ReadAccess, can_manage_client};
-use woad_identity::client::registration::MAX_OWNERS;
-use woad_identity::client::{Clients, GrantType};
-use woad_identity::consent::ClientUserCount;
-use woad_identity::discovery::endpoint_url;
-use woad_identity::saml_idp::METADATA_PATH;
-use woad_identity::user::Users;
+use woad_identity::clients::client::registration::MAX_OWNERS;
+use woad_identity::clients::client::{Clients, GrantType};
+use woad_identity::protocols::saml_idp::METADATA_PATH;
+use woad_identity::tokens::consent::ClientUserCount;
+use woad_identity::tokens::discovery::endpoint_url;
+use woad_identity::users::user::Users;
 use woad_identity::{ClientId, UserId, access};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary::{self, ClientSummary};
@@ -110,7 +110,7 @@ fn build_page(
     let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
     let reader = visitor.authorize_read(view, Permission::ReadClients)?;
     let Some(client) = reader.client(id)? else { return Ok(None) };
-    let shell = visitor.shell(view, MenuSection::Applications)?;
+    let shell = visitor.layout(view, MenuSection::Applications)?;
     let can_manage = can_manage_client(view, &realm.key, &visitor.caller, id)?;
     let owners = load_owners(visitor, view, reader, &client)?;
     let (row, method) = (&client.row, client.row.auth_method()?);
@@ -126,14 +126,16 @@ fn build_page(
         at: href(id, ""),
         kind: ClientKind::from_client(row)?.label(lang),
         users: match reader.count_client_users(id)? {
-            ClientUserCount::Some(0) => String::new(),
+            ClientUserCount::Exact(0) => String::new(),
             users => format_user_count(lang, users),
         },
         used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
         suspended: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms)),
         approved: row.approved_for_everybody,
         registered: row.dynamically_registered,
-        ends: registration.filter(|row| row.ends_ms != 0).map(|row| time_format::format_date(lang, row.ends_ms)),
+        ends: registration
+            .filter(|row| row.expires_at_ms != 0)
+            .map(|row| time_format::format_date(lang, row.expires_at_ms)),
         summary: describe_client(lang, &scope_descriptions, visitor, &client)?,
         id: id.to_string(),
         role_audiences: if row.has_all_role_audiences() {
@@ -143,7 +145,7 @@ fn build_page(
         },
         issuer: realm.row.issuer.clone(),
         saml: (row.saml.as_ref())
-            .map(|saml| (saml.application.entity_id.clone(), endpoint_url(&realm.row.issuer, METADATA_PATH))),
+            .map(|saml| (saml.service_provider.entity_id.clone(), endpoint_url(&realm.row.issuer, METADATA_PATH))),
         addresses: row.redirect_uris.clone(),
         secret: row.secrets.iter().map(|secret| secret.created_ms).max().map(|ms| time_format::format_date(lang, ms)),
         lacks_secret: uses_secret && row.secrets.is_empty(),

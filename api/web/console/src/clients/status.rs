@@ -3,7 +3,7 @@
 use axum::response::Response;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::client;
+use woad_identity::clients::client;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;

@@ -1,10 +1,10 @@
 use std::time::Duration;
 
 use serde_json::json;
-use woad_identity::client::{
+use woad_identity::clients::client::{
     AuthMethod, Client, ClientPatch, ClientProof, NewClient, PresentedCredentials, authenticate,
 };
-use woad_identity::role::{self, Role, RoleHolder};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::{client_secret, encode_form, markup};
 
@@ -146,7 +146,7 @@ async fn saving_form_preserves_concurrent_changes() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
     fixture.run_operation(|tx| {
-        role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
+        admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
     });
     let (ada, mira, path) = (fixture.browser("ada"), fixture.browser("mira"), format!("{SKY}/change"));
     let (hers, theirs) = (ada.get(&path).await, mira.get(&path).await);
@@ -188,7 +188,7 @@ async fn form_is_restored_after_session_expires() {
 
     // Another user who signs in with that browser does not see what she typed.
     fixture.run_operation(|tx| {
-        role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
+        admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
     });
     let other = fixture.browser("mira").submit_form_to("/applications/new", &ended, "/applications/new", &[]).await;
     assert_eq!(other.status, 200);
@@ -301,7 +301,9 @@ async fn client_pages_require_permission() {
         assert_eq!(mira.get(path).await.status, 403, "{path}");
     }
     // A read-only user is offered no edit controls.
-    fixture.run_operation(|tx| role::grant(tx, &vo(), Role::Reader, RoleHolder::User(MIRA), None, &Caller::system()));
+    fixture.run_operation(|tx| {
+        admin_role::grant(tx, &vo(), Role::Reader, RoleHolder::User(MIRA), None, &Caller::system())
+    });
     let page = mira.get(SKY).await;
     assert_eq!(page.status, 200);
     assert!(!page.text.contains("/applications/sky/"), "{}", page.text);

@@ -11,8 +11,9 @@ use woad_enrolment::lifecycle::{self, ExemptError, ExpiryListEntry};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
-use woad_identity::expiry::{ExpiryCause, ExpiryStage, LifecycleSubject};
-use woad_identity::{ClientId, UserId, realm};
+use woad_identity::lifecycle::expiry::{ExpiryCause, ExpiryStage, LifecycleSubject};
+use woad_identity::realms::realm;
+use woad_identity::{ClientId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -25,7 +26,7 @@ use crate::clients;
 
 const PATH: &str = "/overview/ends";
 /// The form field with the account or client to exempt.
-const KEEP: &str = "keep";
+const EXEMPT_FIELD: &str = "keep";
 /// The number of expiries read, or approved, at once.
 const BATCH_SIZE: usize = 500;
 /// The maximum number of batches read for one page.
@@ -118,7 +119,7 @@ fn fingerprint(all: &[ExpiryListEntry]) -> String {
 
 async fn render(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], changed: bool) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Overview)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Overview)).await?;
     let more = all.len().saturating_sub(MAX_LISTED);
     let template = ExpiryApprovalPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -144,7 +145,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render(&visitor, &all, false).await;
     }
-    if let Some(subject) = visitor.form().get(KEEP).and_then(parse_subject) {
+    if let Some(subject) = visitor.form().get(EXEMPT_FIELD).and_then(parse_subject) {
         return exempt(&visitor, &all, &subject).await;
     }
     if !visitor.has_confirmed(&fingerprint(&all)) {

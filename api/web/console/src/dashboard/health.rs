@@ -2,7 +2,7 @@
 
 use fluent_bundle::FluentArgs;
 use woad_http::{ClusterHealthSummary, Services};
-use woad_identity::realm::Realm;
+use woad_identity::realms::realm::Realm;
 use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 

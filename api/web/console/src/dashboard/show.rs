@@ -8,7 +8,7 @@ use raft_store_core::{AbortError, Read as _, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{self, Permission};
-use woad_identity::stats::{UsageStats, load_usage};
+use woad_identity::events::stats::{UsageStats, load_usage};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -73,7 +73,7 @@ fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Das
         when: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.when },
     });
     Ok(DashboardData {
-        shell: visitor.shell(view, MenuSection::Overview)?,
+        shell: visitor.layout(view, MenuSection::Overview)?,
         now,
         needs: tasks,
         usage: load_usage(view, &realm.key, &visitor.caller)?,

@@ -1,7 +1,7 @@
 //! Usage statistics for the last two weeks. Each has a number, a description with a comparison, and a sparkline.
 
 use fluent_bundle::FluentArgs;
-use woad_identity::stats::{DailySeries, UsageStats};
+use woad_identity::events::stats::{DailySeries, UsageStats};
 use woad_ui::i18n::Lang;
 
 /// The width of one day in SVG units. `HEIGHT` is the height of the sparkline.

@@ -3,12 +3,14 @@
 use fluent_bundle::FluentArgs;
 use raft_store_core::{AbortError, Read as _, View};
 use woad_enrolment::PendingCounts;
+use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::last_use::{self, TimestampKey};
+use woad_identity::events::outbox;
+use woad_identity::lifecycle::aup;
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
 use woad_identity::listing::RealmLists;
-use woad_identity::realm::RegistrationMode;
-use woad_identity::step::OperationError;
-use woad_identity::{UserId, aup, outbox};
+use woad_identity::realms::realm::RegistrationMode;
+use woad_identity::transaction_step::OperationError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
 use woad_ui::support;
@@ -52,12 +54,12 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
     let (registrations, requests) = (waiting.registrations, waiting.group_requests);
     if registrations != 0 {
         let message = lang.with("overview-registrations", "count", registrations);
-        let since = since(registrations, waiting.first_registration_ms);
+        let since = since(registrations, waiting.oldest_registration_at_ms);
         tasks.push(AdminTask::new(message, since, "/requests", lang.text("overview-review")));
     }
     if requests != 0 {
         let message = lang.with("overview-group-requests", "count", requests);
-        let since = since(requests, waiting.first_group_request_ms);
+        let since = since(requests, waiting.oldest_group_request_at_ms);
         tasks.push(AdminTask::new(message, since, "/requests/groups", lang.text("overview-review")));
     }
     if waiting.claims != 0 {

@@ -5,15 +5,17 @@ use prometheus::Registry;
 use raft_store_core::{DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{group_request, lifecycle};
 use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::realm::{Realm, RealmPatch, SettingsPatch};
-use woad_identity::role::{self, Role};
-use woad_identity::session::{self, Amr, SessionParams};
-use woad_identity::signin::{self, NewSession, PasswordProof, SignInProgress};
-use woad_identity::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
-use woad_identity::{Caller, GroupId, RequestId, UserId, realm, user};
+use woad_identity::authentication::session::{self, Amr, SessionParams};
+use woad_identity::authentication::signin::{self, NewSession, PasswordProof, SignInProgress};
+use woad_identity::events::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
+use woad_identity::lifecycle::last_use::{self, TimestampKey};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::{Realm, RealmPatch, SettingsPatch};
+use woad_identity::users::admin_role::{self, Role};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::users::user;
+use woad_identity::{Caller, GroupId, RequestId, UserId};
 use woad_test_realm::NOW_MS;
 use woad_ui::i18n::Lang;
 
@@ -58,7 +60,7 @@ async fn each_role_sees_what_it_can_act_on() {
     fixture.advance_time(Duration::from_secs(3 * 86_400));
     fixture.create_user("cleo", CLEO);
     for (role, user) in [(Role::UserAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
-        fixture.run_operation(|tx| role::grant_permanently(tx, &vo(), role, user, &Caller::system()));
+        fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), role, user, &Caller::system()));
     }
     let (request, account) = ("One member wants to join a group", "One account ends within two weeks");
     let run = "Many accounts or applications are about to end at once";
@@ -134,7 +136,7 @@ fn sign_in(fixture: &ConsoleFixture, stats: &UsageCounter, name: &str) {
     let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), name, None, &anonymous));
     let (hash, amr) = (OpaqueToken::from_random(&random.try_into().unwrap()).hash(), vec![Amr::Password]);
     let seed = SessionParams { hash, amr, ip: None, user_agent: String::new() };
-    let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
     let proof = PasswordProof { verified: true, rehash: None };
     let result = fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();

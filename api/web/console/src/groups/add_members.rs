@@ -17,7 +17,7 @@ use woad_ui::html::plain;
 use woad_ui::input::{FormInput, InputKind};
 
 use super::GroupContext;
-use super::member_actions::{ENDS, MemberAction, apply_to_all};
+use super::member_actions::{EXPIRY_FIELD, MemberAction, apply_to_all};
 use super::user_lookup::{self, UserMatch};
 use crate::path::IdPath;
 
@@ -98,7 +98,7 @@ async fn render(
         hint: lang.text("group-requests-ends-hint"),
         required: false,
         max: 20,
-        ..FormInput::single_line(ENDS, lang.text("group-requests-ends"), "off")
+        ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
     };
     let parent_note = context
         .full_name
@@ -146,12 +146,12 @@ pub(super) async fn submit(
     if names.len() > MAX_USERS {
         errors.push(USERS, lang.with("group-page-add-many", "count", MAX_USERS));
     }
-    let ends_ms = match trim(form.get(ENDS).unwrap_or_default()) {
+    let ends_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => None,
         day => {
             let ends_ms = parse_end_of_day(day);
             if ends_ms.is_none() {
-                errors.push(ENDS, lang.text("group-requests-no-day"));
+                errors.push(EXPIRY_FIELD, lang.text("group-requests-no-day"));
             }
             ends_ms
         }

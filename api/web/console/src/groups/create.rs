@@ -5,8 +5,8 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::{CreateGroupError, NewGroup, UpdateGroupError, create};
 use woad_identity::text::trim;
+use woad_identity::users::group::{CreateGroupError, NewGroup, UpdateGroupError, create};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -17,7 +17,7 @@ use woad_ui::input::FormInput;
 use super::edit::{DESCRIPTION, NAME, description_input, join_lines, name_input};
 use super::picker::{self, GroupScope, GroupSelection};
 use super::{edit, href, nav_entry};
-use crate::referrers::name_error_key;
+use crate::references::name_error_key;
 
 /// The form field for the parent group.
 const PARENT: &str = "parent";

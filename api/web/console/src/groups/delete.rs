@@ -9,9 +9,9 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::delete_with_members;
-use woad_identity::policy::UserSelector;
 use woad_identity::references::ReferenceTarget;
+use woad_identity::tokens::scope_policy::UserSelector;
+use woad_identity::users::group::delete_with_members;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -23,7 +23,7 @@ use woad_ui::menu::MenuSection;
 use super::members::MAX_SMALL_GROUP;
 use super::{GroupContext, href};
 use crate::path::IdPath;
-use crate::referrers::DeletionNotice;
+use crate::references::DeletionNotice;
 
 /// The maximum number of subgroups deleted together with a group.
 const MAX_SUBGROUPS: usize = 100;

@@ -9,7 +9,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::group::Memberships;
+use woad_identity::users::group::Memberships;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
@@ -22,7 +22,7 @@ use woad_ui::{page, urls};
 
 use super::labels::format_label;
 use super::managers::{GroupManagerView, list_managers};
-use super::member_actions::{ENDS, USER_PREFIX, return_url};
+use super::member_actions::{EXPIRY_FIELD, USER_PREFIX, return_url};
 use super::members::{self, MAX_SMALL_GROUP, MemberBatch, MemberQuery};
 use super::tree::level_href;
 use super::{AncestorLink, GroupContext, href, load_ancestors};
@@ -213,7 +213,7 @@ pub(super) async fn render(
         let waiting = if permissions.manage { pending_requests_link(visitor, view, context)? } else { None };
         let managers = list_managers(visitor, view, context.id)?;
         Ok((
-            visitor.shell(view, context.here)?,
+            visitor.layout(view, context.here)?,
             load_ancestors(visitor, view, context.row.parent())?,
             permissions,
             waiting,
@@ -253,7 +253,7 @@ pub(super) async fn render(
             hint: lang.text("group-requests-ends-hint"),
             required: false,
             max: 20,
-            ..FormInput::single_line(ENDS, lang.text("group-requests-ends"), "off")
+            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
         }
         .with_submitted(visitor.form()),
         managers,

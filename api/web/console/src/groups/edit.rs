@@ -5,7 +5,7 @@ use raft_store_core::TxDecision;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::group::{Group, GroupPatch, UpdateGroupError, update};
+use woad_identity::users::group::{Group, GroupPatch, UpdateGroupError, update};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -17,7 +17,7 @@ use woad_ui::input::{FormInput, InputKind};
 
 use super::{GroupContext, with_undo_fields};
 use crate::path::IdPath;
-use crate::referrers::name_error_key;
+use crate::references::name_error_key;
 
 pub(super) const NAME: &str = "name";
 /// The form field for the description. It accepts several lines, which are stored as one.

@@ -6,8 +6,8 @@ use woad_enrolment::group_request::display_name;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::role::{self, Role, RoleError, RoleHolder};
 use woad_identity::text::trim;
+use woad_identity::users::admin_role::{self, Role, RoleError, RoleHolder};
 use woad_identity::{GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -30,7 +30,7 @@ const USER_ID: &str = "who-id";
 /// The form field with the role holder, in the format of [`format_holder`].
 const HOLDER: &str = "holder";
 /// The form field with the role's expiry, as cluster time in ms.
-const ENDS: &str = "ends-ms";
+const EXPIRY_FIELD: &str = "ends-ms";
 
 /// A group manager, as shown on the group's page.
 pub(super) struct GroupManagerView {
@@ -195,15 +195,15 @@ pub(super) async fn submit(
     let name = name.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let (realm, caller, role) = (visitor.realm(), &visitor.caller, Role::Manager(context.id));
     let is_removal = form.get("act") == Some("remove");
-    let ends_ms = form.get(ENDS).and_then(|ends| ends.parse().ok());
+    let ends_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
     let result = visitor.transact(|tx| {
         // Read the current expiry, which undo needs.
         let grants = visitor.authorize_read(tx, Permission::Administer)?.assigned_managers(context.id)?;
         let ended_ms = grants.iter().find(|entry| entry.key.1 == holder).map_or(0, |entry| entry.row.ends_ms);
         let decided = if is_removal {
-            role::revoke(tx, realm, role, holder, caller)?
+            admin_role::revoke(tx, realm, role, holder, caller)?
         } else {
-            role::grant(tx, realm, role, holder, ends_ms, caller)?
+            admin_role::grant(tx, realm, role, holder, ends_ms, caller)?
         };
         let is_new = matches!(decided, TxDecision::Commit(_));
         Ok(decided.map(|result| result.map(|()| (ended_ms, is_new))))
@@ -220,7 +220,7 @@ pub(super) async fn submit(
     let action = format!("{}/managers", context.href());
     let outcome = if is_removal {
         let message = lang.with("group-page-manager-removed", "name", name);
-        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), (ENDS, &ended)])
+        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), (EXPIRY_FIELD, &ended)])
     } else if is_new {
         let message = lang.with("group-page-manager-added", "name", name);
         with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), ("act", "remove")])

@@ -8,9 +8,9 @@ use woad_enrolment::membership_expiry::{ExtendMembershipError, extend};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::group::{MembershipError, MembershipPeriod, add_member, remove_member};
 use woad_identity::text::{to_single_line, trim};
-use woad_identity::user::Provenance;
+use woad_identity::users::group::{MembershipError, MembershipPeriod, add_member, remove_member};
+use woad_identity::users::user::Provenance;
 use woad_identity::{TxResult, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -30,7 +30,7 @@ use crate::path::IdPath;
 /// The prefix of the checkbox names, which is followed by the user ID.
 pub(super) const USER_PREFIX: &str = "person-";
 /// The form field with the last day of membership.
-pub(super) const ENDS: &str = "ends";
+pub(super) const EXPIRY_FIELD: &str = "ends";
 /// The form field that selects the action.
 const ACTION: &str = "act";
 /// The form field that holds [`MembershipUndo::encode`].
@@ -336,7 +336,7 @@ pub(super) async fn submit(
             }
             (MemberAction::Remove, "group-page-removed", "group-page-was-out")
         }
-        "end" => match trim(form.get(ENDS).unwrap_or_default()) {
+        "end" => match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
             "" => (MemberAction::SetExpiry(0), "group-page-endless", "group-page-was-endless"),
             day => match parse_end_of_day(day) {
                 Some(ends_ms) => (MemberAction::SetExpiry(ends_ms), "group-page-ends", "group-page-was-ending"),
@@ -344,7 +344,7 @@ pub(super) async fn submit(
                     return detail::render(
                         &visitor,
                         &context,
-                        GroupFormErrors::for_field(ENDS, lang.text("group-requests-no-day")),
+                        GroupFormErrors::for_field(EXPIRY_FIELD, lang.text("group-requests-no-day")),
                     )
                     .await;
                 }

@@ -11,10 +11,10 @@ mod member_actions;
 mod members;
 mod move_group;
 pub(crate) mod picker;
-pub(crate) mod scope;
 mod tree;
 pub(crate) mod undo;
 mod user_lookup;
+pub(crate) mod visibility;
 
 #[cfg(test)]
 mod tests;
@@ -24,7 +24,7 @@ use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::GroupId;
 use woad_identity::access::{self, Permission};
-use woad_identity::group::{Group, MAX_DEPTH};
+use woad_identity::users::group::{Group, MAX_DEPTH};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;

@@ -6,7 +6,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
+use woad_identity::users::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -18,7 +18,7 @@ use woad_ui::input::FormInput;
 use super::picker::{self, GroupScope, GroupSelection};
 use super::{GroupContext, with_undo_fields};
 use crate::path::IdPath;
-use crate::referrers::name_error_key;
+use crate::references::name_error_key;
 
 /// The form field for the new parent group.
 const PARENT: &str = "parent";

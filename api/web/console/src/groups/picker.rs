@@ -13,7 +13,7 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 
-pub(crate) use super::scope::GroupScope;
+pub(crate) use super::visibility::GroupScope;
 
 /// The maximum number of groups offered as options.
 const MAX_OPTIONS: usize = 10;

@@ -1,8 +1,8 @@
 use http::header::LOCATION;
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::listing::ListCache;
 use woad_identity::restore::apply_held_end_date;
-use woad_identity::user::Provenance;
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId, UserId};
 
 use super::members::{MemberQuery, PAGE_SIZE};

@@ -20,7 +20,7 @@ use woad_ui::layout::PageLayout;
 use woad_ui::pagination::{self, Pagination};
 use woad_ui::{csv, page, urls};
 
-use super::scope::GroupScope;
+use super::visibility::GroupScope;
 use super::{AncestorLink, href, load_ancestors, nav_entry};
 
 /// The number of groups per page, unless the user chooses another.
@@ -149,7 +149,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let can_add = visitor
             .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
         Ok((
-            visitor.shell(view, nav_entry(&visitor, view)?)?,
+            visitor.layout(view, nav_entry(&visitor, view)?)?,
             load_ancestors(&visitor, view, tree_query.parent)?,
             can_add,
         ))

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read, Tx};
 use woad_identity::access::{self, Permission};
-use woad_identity::group::{MembershipPeriod, add_member, remove_member};
-use woad_identity::step::{self, TransactionStep};
-use woad_identity::user::Provenance;
+use woad_identity::transaction_step::{self, TransactionStep};
+use woad_identity::users::group::{MembershipPeriod, add_member, remove_member};
+use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
 
 use super::MAX_OUTCOME_BYTES;
@@ -121,7 +121,7 @@ pub(crate) fn restore_memberships(
         all.push((name.matches('/').count(), *group, previous));
     }
     all.sort_unstable();
-    step::run_all(tx, |tx| {
+    transaction_step::run_all(tx, |tx| {
         for (_, group, previous) in all {
             match previous {
                 None => remove_member(tx, realm, user, group, caller).into_result()?,

@@ -7,7 +7,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::listing::RealmLists;
 use woad_identity::listing::users::UserListQuery;
 use woad_identity::text::trim;
-use woad_identity::user::Users;
+use woad_identity::users::user::Users;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 

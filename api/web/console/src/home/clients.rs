@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::ReadAccess;
-use woad_identity::client::Clients;
+use woad_identity::clients::client::Clients;
 use woad_identity::{ClientId, UserId};
 use woad_ui::client_summary;
 

@@ -36,7 +36,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let other_tab = visitor.query_param("done") == "tab";
     let after = ClientId::parse(visitor.query_param("after")).ok();
     let template = visitor.read(|view| {
-        let shell = visitor.shell(view, MenuSection::Home)?;
+        let shell = visitor.layout(view, MenuSection::Home)?;
         if other_tab {
             let (heading, message) = (lang.text("home-tab"), lang.text("home-tab-text"));
             let paging = Pagination::from_cursor(call, None);

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read as _, View};
 use woad_enrolment::PendingCounts;
 use woad_enrolment::membership_expiry::NOTICE_PERIOD;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::aup;
+use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::i18n::Lang;
 use woad_ui::{support, time_format};

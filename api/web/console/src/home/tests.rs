@@ -2,9 +2,9 @@
 
 use raft_store_core::DAY_MS;
 use woad_identity::ClientId;
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{MembershipPeriod, NewGroup, add_member, create};
-use woad_identity::user::Provenance;
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::users::group::{MembershipPeriod, NewGroup, add_member, create};
+use woad_identity::users::user::Provenance;
 use woad_identity::{Caller, GroupId};
 
 use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};

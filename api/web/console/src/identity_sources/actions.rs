@@ -6,7 +6,7 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::SourceId;
 use woad_identity::access::Permission;
-use woad_identity::opaque::OpaqueToken;
+use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::references::ReferenceTarget;
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView, scim_keys, sync_runs};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -20,7 +20,7 @@ use woad_ui::page;
 use super::show::{ActionOutput, render};
 use super::{LIST_PATH, href, load_source, request_context};
 use crate::path::IdPath;
-use crate::referrers::DeletionNotice;
+use crate::references::DeletionNotice;
 
 const ACTION: &str = "act";
 const KEY: &str = "key";

@@ -9,9 +9,10 @@ use woad_connectors::connection_test::{self, ConnectionTestError};
 use woad_connectors::with_generated_key;
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Form, Services, WithPath};
+use woad_identity::SourceId;
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
-use woad_identity::{SourceId, discovery};
+use woad_identity::tokens::discovery;
 use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SourceKind, SourcePreset, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -119,7 +120,7 @@ impl SourceFormView {
         let shell = visitor.read(|view| {
             visitor
                 .authorize_read(view, Permission::Administer)
-                .and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
+                .and_then(|_| visitor.layout(view, MenuSection::IdentitySources))
         });
         let (shell, lang, empty) = (shell.await?, visitor.lang(), Form::default());
         let form = if visitor.form().has("by") { visitor.form() } else { &empty };
@@ -240,7 +241,7 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
     let shell = visitor.read(|view| {
         visitor
             .authorize_read(view, Permission::Administer)
-            .and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
+            .and_then(|_| visitor.layout(view, MenuSection::IdentitySources))
     });
     let presets_for = |source_kind: SourceKind| {
         (

@@ -47,7 +47,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             .map(line)
             .collect();
         Ok(SourceListPage {
-            shell: visitor.shell(view, MenuSection::IdentitySources)?,
+            shell: visitor.layout(view, MenuSection::IdentitySources)?,
             manages: visitor.has_permission(view, Permission::Administer)?,
             lines,
         })

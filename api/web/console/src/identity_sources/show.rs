@@ -6,7 +6,7 @@ use http::StatusCode;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::identity_source::{MetadataFeed, SyncReport};
+use woad_identity::users::identity_source::{MetadataFeed, SyncReport};
 use woad_identity_sources::setting::{self, SourceSetting};
 use woad_identity_sources::{AccountSnapshot, MappingPreview, ScimKeyView, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -130,7 +130,7 @@ pub(super) async fn render(
     output: ActionOutput,
 ) -> Result<Response, PageError> {
     let read = visitor.read(|view| {
-        Ok((visitor.shell(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?))
+        Ok((visitor.layout(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?))
     });
     let ((shell, can_manage), lang) = (read.await?, visitor.lang());
     let fact = |item: &SourceSetting| {

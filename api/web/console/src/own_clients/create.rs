@@ -7,10 +7,13 @@ use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{RegistrationOutcome, Services};
-use woad_identity::client::ClientSecret;
-use woad_identity::client::registration::{self, ClientMetadata, NewCredentials, RegisteredClient, RegistrationError};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::{ClientId, UserId, realm};
+use woad_identity::clients::client::ClientSecret;
+use woad_identity::clients::client::registration::{
+    self, ClientMetadata, NewCredentials, RegisteredClient, RegistrationError,
+};
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::realms::realm;
+use woad_identity::{ClientId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -47,7 +50,7 @@ enum RegisterOutcome {
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let idempotency_key = match visitor.form().get(IDEMPOTENCY_KEY) {
         Some(idempotency_key) => idempotency_key.to_owned(),
@@ -146,7 +149,7 @@ async fn render_credentials(
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
     let (lang, name) = (visitor.lang(), registered.client.client_name.as_str());
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let dropped_scopes = &registered.rejected_scopes;
     let warning = (!dropped_scopes.is_empty())
         .then(|| FlashMessage::failure(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string())));
@@ -155,7 +158,7 @@ async fn render_credentials(
         title: lang.with("own-applications-created", "name", name),
         heading: message_with_text(lang, "own-applications-created", "name", name),
         id: id.to_string(),
-        secret: registered.with_secret.then_some(secret),
+        secret: registered.uses_secret.then_some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),
         next: href(id),
     };

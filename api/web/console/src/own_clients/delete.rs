@@ -6,9 +6,9 @@ use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::Clients;
-use woad_identity::client::registration::{self, ManagementRequest, RegistrationError};
-use woad_identity::consent::ClientUserCount;
+use woad_identity::clients::client::Clients;
+use woad_identity::clients::client::registration::{self, ManagementRequest, RegistrationError};
+use woad_identity::tokens::consent::ClientUserCount;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -52,8 +52,10 @@ pub(super) async fn submit(
     };
     let name = client_summary::display_name(&client);
     let (confirmation, message) = match users {
-        ClientUserCount::Some(count) => (count.to_string(), lang.with("own-applications-delete-users", "count", count)),
-        ClientUserCount::Many => ("many".to_owned(), lang.text("own-applications-delete-many")),
+        ClientUserCount::Exact(count) => {
+            (count.to_string(), lang.with("own-applications-delete-users", "count", count))
+        }
+        ClientUserCount::OverLimit => ("many".to_owned(), lang.text("own-applications-delete-many")),
         ClientUserCount::Unknown => ("unknown".to_owned(), lang.text("own-applications-delete-unknown")),
     };
     if !visitor.has_confirmed(&confirmation) {

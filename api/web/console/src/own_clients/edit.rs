@@ -6,11 +6,11 @@ use http::StatusCode;
 use raft_store_core::StoredRecord;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::client::registration::{self, ManagementRequest, NewCredentials, RegistrationError};
-use woad_identity::client::{ClientSecret, Clients};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::realm;
-use woad_identity::scope::ScopeList;
+use woad_identity::clients::client::registration::{self, ManagementRequest, NewCredentials, RegistrationError};
+use woad_identity::clients::client::{ClientSecret, Clients};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
+use woad_identity::tokens::scope::ScopeList;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -61,7 +61,7 @@ async fn render(
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, id) = (visitor.lang(), &client.key.1);
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let mut inputs = ClientFormInputs::for_client(lang, &client.row, visitor.form());
     let status = match (conflicts.is_empty(), errors.is_empty()) {
         (false, _) => StatusCode::CONFLICT,

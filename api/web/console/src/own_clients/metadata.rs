@@ -3,9 +3,9 @@
 use raft_store_core::AbortError;
 use woad_http::Form;
 use woad_identity::ClientId;
-use woad_identity::client::registration::ClientMetadata;
-use woad_identity::client::{Client, to_object};
-use woad_identity::realm::Realm;
+use woad_identity::clients::client::registration::ClientMetadata;
+use woad_identity::clients::client::{Client, to_object};
+use woad_identity::realms::realm::Realm;
 use woad_ui::field_change::FieldChange;
 
 use crate::client_form::{CONTACTS, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE, non_empty_lines, parse_urls};

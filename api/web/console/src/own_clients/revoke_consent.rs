@@ -3,8 +3,9 @@
 use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::{ClientId, consent};
+use woad_identity::tokens::consent;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -32,7 +33,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await;
     };
     let name = client_summary::display_name(&access.client);
-    let confirmation = access.since_ms.to_string();
+    let confirmation = access.granted_ms.to_string();
     if !visitor.has_confirmed(&confirmation) {
         let organisation = organisation_name(&visitor.page.call.realm);
         let later = if access.client.row.approved_for_everybody {

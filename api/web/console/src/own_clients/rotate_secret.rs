@@ -4,8 +4,8 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
-use woad_identity::client::registration::{RegistrationError, renew_secret};
-use woad_identity::client::{Client, ClientSecret};
+use woad_identity::clients::client::registration::{RegistrationError, renew_secret};
+use woad_identity::clients::client::{Client, ClientSecret};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -44,7 +44,7 @@ pub(super) async fn submit(
     });
     let Some(renewed) = renewed.await? else { return confirm(&visitor, &path).await };
     let client = renewed.map_err(|error: RegistrationError| to_page_error(&visitor, &error))?;
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let template = ClientCredentialsPage {
         shell: PageLayout { languages: Vec::new(), ..shell },
         title: lang.with("own-applications-secret-created", "name", client.client_name.as_str()),

@@ -8,8 +8,8 @@ use raft_store_core::{AbortError, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::consent::ClientAccess;
-use woad_identity::realm::{ClientRegistrationPolicy, Realm};
+use woad_identity::realms::realm::{ClientRegistrationPolicy, Realm};
+use woad_identity::tokens::consent::ClientAccess;
 use woad_ui::access_summary::AccessSummary;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -82,8 +82,8 @@ impl AuthorizedClientRow {
                 lang,
                 (&access.audiences, &access.client.row.role_audiences),
             )?,
-            since: time_format::format_date(lang, access.since_ms),
-            until: access.until_ms.map(|until| time_format::format_date_time(lang, until)),
+            since: time_format::format_date(lang, access.granted_ms),
+            until: access.expires_ms.map(|until| time_format::format_date_time(lang, until)),
             note: note.map(|key| lang.text(key)),
             withdraw: lang.with("own-applications-revoke-name", "name", name.as_str()),
             name,
@@ -98,7 +98,7 @@ fn list_own_clients(
     let mut all = Vec::new();
     for id in reader.owned_clients(visitor.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
-        let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.ends_ms);
+        let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
         let ends = || {
             visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).text)
         };
@@ -124,7 +124,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             .iter()
             .map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
         let allowed = allowed.collect::<Result<Vec<_>, _>>()?;
-        let shell = visitor.shell(view, MenuSection::OwnApplications)?;
+        let shell = visitor.layout(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {
             csrf: csrf_token(&shell),
             heading: lang.with("own-applications-count", "count", allowed.len()),

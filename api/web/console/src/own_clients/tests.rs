@@ -1,6 +1,6 @@
 //! Browser tests of the clients that have access to an account and of the clients that a user registered.
 
-use woad_identity::client::{ClientPatch, NewClient};
+use woad_identity::clients::client::{ClientPatch, NewClient};
 use woad_identity::{ClientId, UserId};
 
 use super::PATH;

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Tx, View};
 use woad_authorization::AuthorizationResult;
 use woad_identity::DomainError;
-use woad_identity::step::{self, OperationError};
+use woad_identity::transaction_step::{self, OperationError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -29,7 +29,7 @@ pub(crate) async fn transact<T: Send>(
     visitor: &AuthenticatedRequest,
     write: impl Fn(&mut Tx<'_>) -> AuthorizationResult<T> + Send + Sync,
 ) -> Result<Result<T, DomainError>, PageError> {
-    visitor.transact(|tx| step::run_all(tx, |tx| Ok(write(tx)?))).await
+    visitor.transact(|tx| transaction_step::run_all(tx, |tx| Ok(write(tx)?))).await
 }
 
 /// Returns an error's message in the user's language. Rare errors and Cedar's policy errors stay in English after a

@@ -2,7 +2,7 @@
 
 mod domain;
 mod parts;
-mod report;
+mod report_table;
 
 use askama::Template;
 use axum::response::Response;
@@ -21,7 +21,7 @@ use woad_ui::{expiry_date, page};
 
 pub(crate) use domain::{error_message, query, to_outcome, transact};
 pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
-pub(crate) use report::{cell_text, complete_report, render_table, run_report};
+pub(crate) use report_table::{cell_text, complete_report, render_table, run_report};
 
 /// The form field that identifies which of a page's forms was submitted.
 pub(crate) const ACTION: &str = "act";
@@ -53,7 +53,7 @@ struct PanelPage {
 
 impl Panel {
     pub(crate) async fn render(self, visitor: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
-        let (shell, failed) = (visitor.read(|view| visitor.shell(view, nav)).await?, !self.errors.is_empty());
+        let (shell, failed) = (visitor.read(|view| visitor.layout(view, nav)).await?, !self.errors.is_empty());
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let template =
             PanelPage { shell: PageLayout { failed, ..shell }, csrf, by: visitor.user_id().to_string(), panel: self };

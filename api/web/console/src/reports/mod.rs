@@ -1,8 +1,8 @@
 //! Reports on access, usage and security weaknesses, and access review campaigns.
 
 mod export;
-mod report;
 mod reviews;
+mod show;
 
 #[cfg(test)]
 mod tests;
@@ -13,8 +13,8 @@ pub(crate) use reviews::held_counts;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
-        Route::get("/reports", report::index),
-        Route::get("/reports/{name}", report::show),
+        Route::get("/reports", show::index),
+        Route::get("/reports/{name}", show::show),
         Route::get("/reviews", reviews::show),
         Route::post("/reviews", reviews::submit),
     ]

@@ -9,7 +9,7 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
-use woad_identity::role::RoleHolder;
+use woad_identity::users::admin_role::RoleHolder;
 use woad_identity::{GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;

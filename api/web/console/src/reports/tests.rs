@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use woad_authorization::review::{self, CreateAccessReviewRequest};
 use woad_authorization::role::{self, RoleSettings};
-use woad_identity::group::MembershipPeriod;
-use woad_identity::role::RoleHolder;
+use woad_identity::users::admin_role::RoleHolder;
+use woad_identity::users::group::MembershipPeriod;
 use woad_identity::{Caller, UserId};
 use woad_test_realm::{NOW_MS, vo};
 
@@ -81,13 +81,13 @@ async fn members_see_none_of_these_pages() {
         let page = ada.get(path).await;
         assert_eq!(page.status, 200, "{path}: {}", page.text);
         page.elements();
-        assert_eq!(woad_test_realm::controls::find_ambiguous_names(&page.text), Vec::<String>::new(), "{path}");
+        assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&page.text), Vec::<String>::new(), "{path}");
         assert_eq!(mira.get(path).await.status, 403, "{path}");
     }
 }
 
 /// Creates two reviews of a role with twelve holders, and lets both end unanswered.
-fn hold_two_reviews(fixture: &ConsoleFixture) {
+fn create_two_held_reviews(fixture: &ConsoleFixture) {
     let (by, staff) = (Caller::system(), role::parse_name("staff").unwrap());
     fixture.commit(|tx| role::define(tx, &vo(), &staff, &RoleSettings::default(), &by).unwrap());
     for number in 0..12 {
@@ -123,12 +123,12 @@ fn hold_two_reviews(fixture: &ConsoleFixture) {
 #[tokio::test]
 async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled() {
     let fixture = ConsoleFixture::new();
-    hold_two_reviews(&fixture);
+    create_two_held_reviews(&fixture);
     let ada = fixture.browser("ada");
     assert!(ada.get("/overview").await.contains_text("/reviews?name=1"));
     let page = ada.get("/reviews?name=1").await;
     assert!(page.contains_text("Unanswered entries: 12. Users affected: 12."), "{}", page.text);
-    assert_eq!(woad_test_realm::controls::find_ambiguous_names(&page.text), Vec::<String>::new());
+    assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&page.text), Vec::<String>::new());
     let send = async |fields: &[(&str, &str)]| ada.submit_form("/reviews", &page, fields).await;
 
     assert!(

@@ -82,7 +82,7 @@ impl InvitationRow {
             groups,
             inviter: inviter.as_ref().map(display_name),
             sent: time_format::format_date(lang, invitation.row.created_ms),
-            ends: time_format::format_date(lang, invitation.row.link_ends_ms),
+            ends: time_format::format_date(lang, invitation.row.link_expires_ms),
             trouble: mail.and_then(|mail| email_status::describe_problem(lang, &mail)),
             claim,
             email: invitation.row.email,
@@ -117,7 +117,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) 
     let groups = invitation::list_invitable_groups(view, realm, caller)?;
     let rows = invitation::list(view, realm, caller)?.into_iter().map(|open| InvitationRow::new(lang, open));
     let (claims, open) = rows.partition(|row| row.claim.is_some());
-    let shell = visitor.shell(view, MenuSection::Requests)?;
+    let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(InvitationsPage {
         tabs: build_tabs(visitor, view, Some(RequestsTab::Invitations))?,
         notice: None,

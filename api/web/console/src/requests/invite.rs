@@ -12,8 +12,8 @@ use woad_enrolment::invitation::{self, InviteError, NewInvitation};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{self, Realms};
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::realms::realm::{self, Realms};
 use woad_identity::text::{fold, trim};
 use woad_identity::{GroupId, InvitationId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -198,8 +198,10 @@ fn run_action(
         }
         InvitationAction::Revoke(id) => invitation::revoke(tx, &realm.key, *id, caller)?
             .map(|result| result.map(|()| "withdrawn").map_err(InviteError::from)),
-        InvitationAction::ApproveClaim(id) => invitation::approve_claim(tx, &realm, *id, randomness.message, caller)?
-            .map(|result| result.map(|()| "allowed").map_err(InviteError::from)),
+        InvitationAction::ApproveClaim(id) => {
+            invitation::approve_claim(tx, &realm, *id, randomness.message_id_bytes, caller)?
+                .map(|result| result.map(|()| "allowed").map_err(InviteError::from))
+        }
         InvitationAction::RejectClaim(id) => invitation::reject_claim(tx, &realm.key, *id, caller)?
             .map(|result| result.map(|()| "turned-down").map_err(InviteError::from)),
     };

@@ -50,7 +50,7 @@ fn build_section(lang: Lang, found: SectionResults) -> ResultSection {
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let (lang, search) = (visitor.lang(), visitor.query_param("search"));
-    let mut shell = visitor.read(|view| visitor.shell(view, MenuSection::Home)).await?;
+    let mut shell = visitor.read(|view| visitor.layout(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
     for entry in shell.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
         entry.here = false;

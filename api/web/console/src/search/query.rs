@@ -12,7 +12,7 @@ use woad_ui::{client_summary, urls};
 
 use crate::clients::href;
 use crate::clients::search::{ClientFilter, search_clients};
-use crate::groups::scope::GroupScope;
+use crate::groups::visibility::GroupScope;
 use crate::users::filter::format_count;
 
 /// The maximum number of results shown per kind.

@@ -1,7 +1,7 @@
 //! Tests of the search in every page's header.
 
-use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{NewGroup, add_manager, create};
+use woad_identity::clients::client::{ClientPatch, NewClient};
+use woad_identity::users::group::{NewGroup, add_manager, create};
 use woad_identity::{Caller, ClientId, GroupId, UserId};
 
 use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};

@@ -10,7 +10,7 @@ use raft_store_core::{AbortError, TxDecision};
 use woad_http::Services;
 use woad_http::page::{PageCall, UploadCall};
 use woad_identity::access::Permission;
-use woad_identity::aup::{self, AcceptableUsePolicy, SignatureRenewal};
+use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, SignatureRenewal};
 use woad_identity::listing::users::UserListQuery;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
@@ -50,7 +50,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let lang = visitor.lang();
     let found = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
-        Ok((visitor.shell(view, MenuSection::Settings)?, aup::get(view, visitor.realm())?))
+        Ok((visitor.layout(view, MenuSection::Settings)?, aup::get(view, visitor.realm())?))
     });
     let (shell, aup) = found.await?;
     let failed = !errors.is_empty();
@@ -87,7 +87,7 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
 /// Returns the value that identifies the AUP version being confirmed. If the AUP changes in the meantime, confirmation
 /// is asked for again.
 fn confirmation_token(aup: Option<&AcceptableUsePolicy>) -> String {
-    aup.map_or_else(|| "none".to_owned(), |aup| aup.terms.since_ms.to_string())
+    aup.map_or_else(|| "none".to_owned(), |aup| aup.terms.effective_at_ms.to_string())
 }
 
 /// The reason users have to sign.
@@ -107,7 +107,7 @@ fn signing_reason(
     after: &AcceptableUsePolicy,
     renewal: SignatureRenewal,
 ) -> Option<SigningReason> {
-    let Some(before) = before.filter(|before| before.terms.since_ms == after.terms.since_ms) else {
+    let Some(before) = before.filter(|before| before.terms.effective_at_ms == after.terms.effective_at_ms) else {
         return Some(if renewal == SignatureRenewal::Immediately {
             SigningReason::Immediate
         } else {
@@ -185,8 +185,8 @@ async fn count_active_users(visitor: &AuthenticatedRequest) -> Result<usize, Pag
 fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>> {
     let paragraph = |text: &str| Safe(text.lines().map(escape_text).collect::<Vec<_>>().join("<br>"));
     let heading = plain(&lang.text("settings-aup-preview"));
-    let url = (!aup.row.url.is_empty()).then(|| plain(&aup.row.url));
-    let text = aup.row.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(paragraph);
+    let url = (!aup.document.url.is_empty()).then(|| plain(&aup.document.url));
+    let text = aup.document.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(paragraph);
     [heading].into_iter().chain(url).chain(text).collect()
 }
 

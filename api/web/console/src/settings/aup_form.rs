@@ -1,7 +1,7 @@
 //! The form for the acceptable use policy, and its conversion to a patch.
 
 use woad_http::Form;
-use woad_identity::aup::{AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, SignatureRenewal};
+use woad_identity::lifecycle::aup::{AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, SignatureRenewal};
 use woad_identity::text::trim;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::field_change::FieldChange;
@@ -18,7 +18,7 @@ const LAST_DAY: &str = "last-day";
 
 /// Builds the inputs for the stored fields, with their current values.
 fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3] {
-    let (text, url) = aup.map_or(("", ""), |aup| (&aup.row.text, &aup.row.url));
+    let (text, url) = aup.map_or(("", ""), |aup| (&aup.document.text, &aup.document.url));
     let days = aup.map_or(0, |aup| aup.terms.validity_days);
     let days = if days == 0 { String::new() } else { days.to_string() };
     [
@@ -101,7 +101,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
         Some("now") => SignatureRenewal::Immediately,
         Some("day") => {
             if let Some(end) = parse_end_of_day(trim(form.get(LAST_DAY).unwrap_or_default())) {
-                SignatureRenewal::By(end)
+                SignatureRenewal::Deadline(end)
             } else {
                 errors.push(LAST_DAY, lang.text("audit-no-day"));
                 SignatureRenewal::IfChanged

@@ -7,7 +7,7 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
-use woad_identity::realm::{self, Realms, UpdateRealmError};
+use woad_identity::realms::realm::{self, Realms, UpdateRealmError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
@@ -62,7 +62,7 @@ pub(super) async fn render(
         // A caller who may not change these settings gets no form.
         visitor.authorize_read(view, section.required_permission(&realm)?)?;
         let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
-        Ok((visitor.shell(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
+        Ok((visitor.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
     });
     let (shell, stored, logo) = found.await?;
     let inputs = stored.into_iter().map(|input| {

@@ -94,7 +94,7 @@ async fn render(
         let languages: Vec<String> =
             all.into_iter().filter(|other| other.kind == text.kind).map(|other| other.language).collect();
         let email = overrides::preview(view, &realm, template_key, form.get(TEXT), caller)?;
-        Ok(Some((visitor.shell(view, MenuSection::Settings)?, text, languages, email)))
+        Ok(Some((visitor.layout(view, MenuSection::Settings)?, text, languages, email)))
     });
     let Some((shell, text, languages, email)) = found.await? else {
         return Err(visitor.page.fail(PageErrorKind::NotFound));

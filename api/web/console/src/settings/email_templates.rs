@@ -38,7 +38,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
         };
         Ok(EmailTemplateListPage {
-            shell: visitor.shell(view, MenuSection::Settings)?,
+            shell: visitor.layout(view, MenuSection::Settings)?,
             language: summary::describe_language(lang, &load_realm(view, &visitor)?.row),
             mails: EmailKind::ALL.iter().map(to_row).collect(),
         })

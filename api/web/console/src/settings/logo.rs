@@ -4,7 +4,7 @@ use axum::response::Response;
 use raft_store_core::Revision;
 use woad_http::Services;
 use woad_http::page::{PageErrorKind, UploadCall};
-use woad_identity::realm::{self, LogoError, RealmPatch, UpdateRealmError};
+use woad_identity::realms::realm::{self, LogoError, RealmPatch, UpdateRealmError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;

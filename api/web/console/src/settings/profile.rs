@@ -1,7 +1,7 @@
 //! The settings for which profile fields users are asked for and which they may edit. Both are stored as lists of words
 //! and shown as one input per word.
 
-use woad_identity::realm::{
+use woad_identity::realms::realm::{
     EditableField, FieldRequirement, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch,
 };
 use woad_ui::i18n::Lang;
@@ -163,7 +163,7 @@ pub(super) fn editable_field_labels(lang: Lang, realm: &Realm) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::realm::EditableFields;
+    use woad_identity::realms::realm::EditableFields;
 
     use super::*;
 

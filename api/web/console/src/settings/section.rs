@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::access::Permission;
-use woad_identity::realm::{RealmPatch, Realms};
+use woad_identity::realms::realm::{RealmPatch, Realms};
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 

@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 use woad_identity::access::Permission;
-use woad_identity::group::GroupList;
-use woad_identity::realm::{Realm, RealmPatch, Realms, SettingsPatch};
+use woad_identity::realms::realm::{Realm, RealmPatch, Realms, SettingsPatch};
 use woad_identity::references::with_group_names;
+use woad_identity::users::group::GroupList;
 use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 

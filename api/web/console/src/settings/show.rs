@@ -6,7 +6,7 @@ use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
-use woad_identity::aup;
+use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
@@ -65,7 +65,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         let aup = aup::get(view, &realm.key)?;
         groups.push(group("settings-aup", "/settings/rules".into(), summary::describe_aup(lang, aup.as_ref())));
-        Ok(SettingsPage { shell: visitor.shell(view, MenuSection::Settings)?, groups, others: operator_settings })
+        Ok(SettingsPage { shell: visitor.layout(view, MenuSection::Settings)?, groups, others: operator_settings })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -1,9 +1,9 @@
 //! Summarises the current settings in a sentence or two per group.
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::aup::AcceptableUsePolicy;
-use woad_identity::realm::{ClientRegistrationPolicy, MfaRequirement, Realm, Realms, RegistrationMode};
-use woad_identity::voms;
+use woad_identity::lifecycle::aup::AcceptableUsePolicy;
+use woad_identity::protocols::voms;
+use woad_identity::realms::realm::{ClientRegistrationPolicy, MfaRequirement, Realm, Realms, RegistrationMode};
 use woad_ui::i18n::Lang;
 use woad_ui::layout::organisation_name;
 use woad_ui::time_format::{format_date, format_duration};
@@ -43,7 +43,7 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
 fn describe_second_factor(lang: Lang, row: &Realm) -> Result<String, AbortError> {
     let groups = (!row.second_factor_groups.is_empty()).then_some("settings-factor-groups-now");
     let others = match row.second_factor_for()? {
-        MfaRequirement::Nobody => groups.is_none().then_some("settings-factor-no-users-hint"),
+        MfaRequirement::Optional => groups.is_none().then_some("settings-factor-no-users-hint"),
         MfaRequirement::Administrators => Some("settings-factor-administrators-hint"),
         MfaRequirement::RoleHolders => Some("settings-factor-roles-hint"),
         MfaRequirement::AllUsers => Some("settings-factor-all-users-hint"),
@@ -76,7 +76,7 @@ pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
 pub(super) fn describe_aup(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> String {
     aup.map_or_else(
         || lang.text("settings-aup-none"),
-        |aup| lang.with("aup-since", "day", format_date(lang, aup.terms.since_ms).text),
+        |aup| lang.with("aup-since", "day", format_date(lang, aup.terms.effective_at_ms).text),
     )
 }
 

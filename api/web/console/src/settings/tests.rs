@@ -3,10 +3,11 @@
 use axum::body::Body;
 use http::Request;
 use http::header::{CONTENT_TYPE, COOKIE, HOST};
-use woad_identity::group::{self, NewGroup};
-use woad_identity::realm::{self, Realm};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::{Caller, GroupId, aup};
+use woad_identity::lifecycle::aup;
+use woad_identity::realms::realm::{self, Realm};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::group::{self, NewGroup};
+use woad_identity::{Caller, GroupId};
 use woad_test_realm::{HOST_NAME, send};
 
 use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
@@ -161,11 +162,11 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     assert!(question.contains_text("<p>Be <kind>.</p>") && aup().is_none(), "{}", question.text);
     follow_redirect(&browser, &browser.submit_form(path, &question, &[]).await).await;
     let first = aup().unwrap();
-    assert_eq!(first.row.text, "Be <kind>.\n\nAlways.");
+    assert_eq!(first.document.text, "Be <kind>.\n\nAlways.");
 
     let mended = browser.open_and_submit(path, &[("lines-text", "Be kind."), ("renewal", "stay")]).await;
     follow_redirect(&browser, &mended).await;
-    assert_eq!((aup().unwrap().row.text.as_str(), aup().unwrap().terms), ("Be kind.", first.terms));
+    assert_eq!((aup().unwrap().document.text.as_str(), aup().unwrap().terms), ("Be kind.", first.terms));
 
     let question = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
     assert!(question.contains_text("Whoever signed longer ago is asked to sign again by"), "{}", question.text);
@@ -206,7 +207,7 @@ async fn email_template_is_previewed_saved_and_reset() {
 async fn readers_see_settings_but_cannot_change_them() {
     let fixture = ConsoleFixture::new();
     for (role, user) in [(Role::Reader, MIRA), (Role::UserAdministrator, BEN)] {
-        fixture.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(user), None, &Caller::system()));
+        fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(user), None, &Caller::system()));
     }
     let reader = fixture.browser("mira");
     let page = reader.get("/settings").await;

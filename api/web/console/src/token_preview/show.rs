@@ -8,9 +8,9 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
-use woad_identity::client::GrantType;
-use woad_identity::scope::ScopeList;
-use woad_identity::token::{ScopeVerdict, TokenPreview, preview_tokens};
+use woad_identity::clients::client::GrantType;
+use woad_identity::tokens::scope::ScopeList;
+use woad_identity::tokens::token::{ScopeVerdict, TokenPreview, preview_tokens};
 use woad_ui::access_summary::AccessSummary;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -115,7 +115,7 @@ fn build_page(
     let requested = query.scopes.as_ref().map(ToString::to_string);
     let is_own = query.client.is_none() || !can_read_clients;
     Ok(Some(TokenPreviewPage {
-        shell: visitor.shell(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
+        shell: visitor.layout(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
         heading,
         back,
         client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),

@@ -1,7 +1,7 @@
 //! Tests of the token preview page.
 
 use woad_identity::ClientId;
-use woad_identity::client::{ClientPatch, NewClient};
+use woad_identity::clients::client::{ClientPatch, NewClient};
 
 use crate::testing::{ConsoleFixture, PageExt};
 

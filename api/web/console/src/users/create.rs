@@ -9,12 +9,13 @@ use woad_enrolment::forgotten_password;
 use woad_enrolment::password_link;
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::UserId;
 use woad_identity::access::{self, Permission};
+use woad_identity::realms::realm;
 use woad_identity::text::trim;
-use woad_identity::user::{
+use woad_identity::users::user::{
     self, CreateUserError, Email, NameParts, NewUser, Provenance, UserName, UserPatch, is_email,
 };
-use woad_identity::{UserId, realm};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
@@ -55,7 +56,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let (lang, form) = (visitor.lang(), visitor.form());
     let shell = visitor.read(|view| {
         access::authorize(view, visitor.realm(), &visitor.caller, Permission::Provision)?;
-        visitor.shell(view, MenuSection::Users)
+        visitor.layout(view, MenuSection::Users)
     });
     let shell = shell.await?;
     let line = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");

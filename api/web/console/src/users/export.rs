@@ -13,7 +13,7 @@ use time::format_description::well_known::Rfc3339;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::listing::users::{PageCursor, UserListQuery};
-use woad_identity::user::{NameParts, User, UserStatus};
+use woad_identity::users::user::{NameParts, User, UserStatus};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::csv;
 use woad_ui::error::PageError;

@@ -8,9 +8,9 @@ use woad_http::Form;
 use woad_identity::access::ReadAccess;
 use woad_identity::listing::users::{MAX_COUNTED, UserListQuery};
 use woad_identity::listing::{ListField, RealmLists, ResourceId};
-use woad_identity::role::{Role, RoleHolder};
 use woad_identity::text::trim;
-use woad_identity::user::Authority;
+use woad_identity::users::admin_role::{Role, RoleHolder};
+use woad_identity::users::user::Authority;
 use woad_ui::i18n::Lang;
 use woad_ui::urls;
 

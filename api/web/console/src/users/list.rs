@@ -11,7 +11,7 @@ use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::listing::ListField;
 use woad_identity::listing::users::{self, UserListQuery};
-use woad_identity::user::{self, Users};
+use woad_identity::users::user::{self, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -40,7 +40,7 @@ struct UserListPermissions {
     /// May create and suspend accounts.
     changes: bool,
     /// May add users to groups.
-    joins: bool,
+    can_add_to_groups: bool,
 }
 
 #[derive(Template)]
@@ -124,7 +124,7 @@ pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
 
 fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
     let all = [
-        (BulkActionKind::AddToGroup, permissions.joins),
+        (BulkActionKind::AddToGroup, permissions.can_add_to_groups),
         (BulkActionKind::SetExpiry, permissions.changes),
         (BulkActionKind::Suspend, permissions.changes),
         (BulkActionKind::Resume, permissions.changes),
@@ -146,9 +146,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let permissions = UserListPermissions {
             reads: visitor.has_permission(view, Permission::ReadUsers)?,
             changes: visitor.has_permission(view, Permission::Provision)?,
-            joins: visitor.has_permission(view, Permission::CreateSubgroups)?,
+            can_add_to_groups: visitor.has_permission(view, Permission::CreateSubgroups)?,
         };
-        Ok((visitor.shell(view, MenuSection::Users)?, permissions, view.now().0))
+        Ok((visitor.layout(view, MenuSection::Users)?, permissions, view.now().0))
     });
     let (shell, permissions, now_ms) = loaded.await?;
     let mut filter = UserFilter::from_form(&call.query);

@@ -10,8 +10,8 @@ use raft_store_core::{StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::realm::{self, ProfileField, ProfileFields};
-use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
+use woad_identity::realms::realm::{self, ProfileField, ProfileFields};
+use woad_identity::users::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
@@ -199,7 +199,7 @@ async fn render(
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?;
+    let shell = visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?;
     let inputs = |fields: &[(ProfileInput, &str, &str)]| {
         fields.iter().map(|field| build_input(lang, *field, &user.row, form, &errors)).collect::<Vec<FormInput>>()
     };

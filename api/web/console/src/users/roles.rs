@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use woad_identity::role::{EffectiveRole, Role};
+use woad_identity::users::admin_role::{EffectiveRole, Role};
 use woad_ui::i18n::Lang;
 
 /// The roles for the whole organisation, the most common first, each with the message keys for its label and

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, MembershipPeriod, NewGroup};
-use woad_identity::outbox::{self, MessageKind, MessageState};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::user::{self, Provenance, User, UserPatch, UserStatus};
+use woad_identity::events::outbox::{self, MessageKind, MessageState};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::users::user::{self, Provenance, User, UserPatch, UserStatus};
 use woad_identity::{Caller, GroupId, UserId};
 
 use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
@@ -200,7 +200,7 @@ async fn profile_form_updates_only_changed_fields() {
 async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
     let fixture = ConsoleFixture::new();
     let (role, holder) = (Role::UserAdministrator, RoleHolder::User(BEN));
-    fixture.run_operation(|tx| role::grant(tx, &vo(), role, holder, None, &Caller::system()));
+    fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, holder, None, &Caller::system()));
     let ben = fixture.browser("ben");
     let (mira, ada) = (format!("person-{MIRA}"), format!("person-{ADA}"));
     let chosen = [("act", "suspend"), (mira.as_str(), "true"), (ada.as_str(), "true")];

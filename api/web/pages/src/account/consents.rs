@@ -5,7 +5,7 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
-use woad_identity::consent;
+use woad_identity::tokens::consent;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;

@@ -6,9 +6,9 @@ use raft_store_core::TxDecision;
 use woad_enrolment::email_change::{self, ConfirmEmailChangeError, PendingEmailChange, RequestEmailChangeError};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
-use woad_identity::realm;
+use woad_identity::realms::realm;
 use woad_identity::text::trim;
-use woad_identity::user::limits;
+use woad_identity::users::user::limits;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
@@ -84,7 +84,7 @@ pub(crate) async fn request_change(services: Services, call: PageCall) -> Result
             return visitor.redirect_with_outcome("/account", FlashMessage::success(message)).await;
         }
         Err(RequestEmailChangeError::NotAllowed) => return Err(visitor.page.fail(PageErrorKind::Forbidden)),
-        Err(RequestEmailChangeError::InvalidAddress) => "register-no-email",
+        Err(RequestEmailChangeError::InvalidEmail) => "register-no-email",
         Err(RequestEmailChangeError::Unchanged) => "account-email-same",
         Err(RequestEmailChangeError::RateLimited) => "account-email-too-many",
         Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-email",
@@ -119,11 +119,11 @@ pub(crate) async fn show_link(
         Err(redirect) => return Ok(redirect),
     };
     let lang = visitor.lang();
-    let old = visitor.session.user().row.primary_email().filter(|old| old.value != change.address);
+    let old = visitor.session.user().row.primary_email().filter(|old| old.value != change.new_email);
     let prompt = ConfirmationPrompt {
         title: lang.text("account-email-confirm-title"),
         text: [
-            Some(message_with_text(lang, "account-email-confirm", "address", &change.address)),
+            Some(message_with_text(lang, "account-email-confirm", "address", &change.new_email)),
             old.map(|old| message_with_text(lang, "account-email-old", "address", &old.value)),
         ]
         .into_iter()
@@ -159,7 +159,7 @@ pub(crate) async fn confirm(
             FlashMessage::success(lang.with("account-email-done", "address", address))
         }
         Err(ConfirmEmailChangeError::InvalidLink) => return Err(visitor.page.fail(PageErrorKind::InvalidLink)),
-        Err(ConfirmEmailChangeError::AddressTaken) => FlashMessage::failure(lang.text("account-email-taken")),
+        Err(ConfirmEmailChangeError::EmailTaken) => FlashMessage::failure(lang.text("account-email-taken")),
         Err(ConfirmEmailChangeError::Update(_)) => FlashMessage::failure(lang.text("confirm-not-merged")),
         Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-email")),
     };

@@ -11,7 +11,7 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group_request::GroupRequestState;
+use woad_identity::lifecycle::group_request::GroupRequestState;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
@@ -122,7 +122,7 @@ fn build_page(
     };
     let groups = list_group_rows(visitor, view)?;
     let range = row_range(call);
-    let shell = visitor.shell(view, MenuSection::OwnGroups)?;
+    let shell = visitor.layout(view, MenuSection::OwnGroups)?;
     let message_key = match call.query.get("done") {
         Some("asked") => Some("groups-done-asked"),
         Some("withdrawn") => Some("groups-done-revoked"),

@@ -1,7 +1,7 @@
 //! A user's additional identities: linked accounts at other providers, certificates and SSH keys.
 
 use raft_store_core::Timestamp;
-use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
+use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
 
 use crate::i18n::Lang;
 use crate::time_format::{self, FormattedTime};

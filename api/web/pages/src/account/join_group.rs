@@ -5,9 +5,10 @@ use raft_store_core::{AbortError, TxDecision, View};
 use url::form_urlencoded::Serializer;
 use woad_enrolment::group_request::{self, CreateGroupRequestError};
 use woad_http::page::PageErrorKind;
+use woad_identity::RequestId;
 use woad_identity::access::{self, Permission};
+use woad_identity::realms::realm;
 use woad_identity::text::{fold, trim};
-use woad_identity::{RequestId, realm};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;

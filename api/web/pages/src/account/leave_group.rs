@@ -57,7 +57,7 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
     if let Err(error) = result.await? {
         let message = match error {
             LeaveGroupError::Mandatory(group) => lang.with("groups-leave-mandatory", "group", group),
-            LeaveGroupError::FromSource => lang.with("groups-leave-from-source", "group", name),
+            LeaveGroupError::ManagedBySource => lang.with("groups-leave-from-source", "group", name),
         };
         return visitor.redirect_with_outcome("/account/groups", FlashMessage::failure(message)).await;
     }

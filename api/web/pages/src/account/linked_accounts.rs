@@ -6,8 +6,8 @@ use raft_store_core::Read as _;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::access;
-use woad_identity::user::{self, LinkedIdentity, UnlinkOwnIdentityError};
-use woad_identity_sources::provider::{self, UnlinkedIdentity};
+use woad_identity::users::user::{self, LinkedIdentity, UnlinkOwnIdentityError};
+use woad_identity_sources::oidc_upstream::{self, UnlinkedIdentity};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;
@@ -71,11 +71,13 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
     if visitor.is_redisplay() || !visitor.has_confirmed(&identity.to_linked_identity().subject) {
         return render_link_confirmation(&visitor, &identity).await;
     }
-    let outcome =
-        match visitor.transact(|tx| provider::link_to_caller(tx, visitor.realm(), &identity, &visitor.caller)).await? {
-            Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
-            Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
-        };
+    let outcome = match visitor
+        .transact(|tx| oidc_upstream::link_to_caller(tx, visitor.realm(), &identity, &visitor.caller))
+        .await?
+    {
+        Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
+        Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
+    };
     let mut response = visitor.redirect_with_outcome("/account", outcome).await?;
     response.headers_mut().extend(cookie::UNLINKED_IDENTITY.clear().map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
@@ -106,7 +108,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
         return visitor.render_confirmation(MenuSection::Account, prompt).await;
     }
     let (realm, id, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
-    let result = visitor.transact(|tx| user::unlink_own_login(tx, realm, id, login, caller)).await?;
+    let result = visitor.transact(|tx| user::unlink_own_identity(tx, realm, id, login, caller)).await?;
     let outcome = match result {
         Err(UnlinkOwnIdentityError::LastSignInMethod) => FlashMessage::failure(lang.text("account-login-last")),
         Ok(_) | Err(UnlinkOwnIdentityError::Unlink(_)) => FlashMessage::success(lang.text("account-login-removed")),

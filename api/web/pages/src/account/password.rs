@@ -8,8 +8,9 @@ use http::StatusCode;
 use raft_store_core::TxDecision;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::rejection::RejectionKind;
-use woad_identity::{realm, signin};
+use woad_identity::authentication::signin;
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::realms::realm;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use zeroize::Zeroizing;
 
@@ -18,7 +19,7 @@ use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::{login, logout, new_password, page, time_format};
 
-const CURRENT: &str = "current";
+const CURRENT_PASSWORD: &str = "current";
 
 /// Changes the user's password. This terminates all their sessions, so they sign in again with the new one.
 pub(crate) async fn change_password(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -27,10 +28,10 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         return render(&visitor, AccountPageState::default()).await;
     }
     let (visit, user) = (&visitor.page, visitor.session.user());
-    let current = Zeroizing::new(visit.call.form.get(CURRENT).unwrap_or_default().to_owned());
+    let current = Zeroizing::new(visit.call.form.get(CURRENT_PASSWORD).unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
     if current.is_empty() {
-        errors.push(CURRENT, visit.lang.text("password-need-current"));
+        errors.push(CURRENT_PASSWORD, visit.lang.text("password-need-current"));
     }
     let new = match new_password::validate_form(visit, &user.row, errors) {
         Ok(new) => new,
@@ -57,7 +58,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     let proof = login::verify_password(visit, &attempt, current.clone()).await?;
     if !proof.verified {
         login::record_rejection(visit, RejectionKind::SignIn, Some(user.key.1));
-        let errors = FormErrors::single(CURRENT, visit.lang.text("account-wrong-password"));
+        let errors = FormErrors::single(CURRENT_PASSWORD, visit.lang.text("account-wrong-password"));
         return render(
             &visitor,
             AccountPageState { status: StatusCode::FORBIDDEN, errors, ..AccountPageState::default() },

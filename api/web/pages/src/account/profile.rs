@@ -8,8 +8,8 @@ use http::StatusCode;
 use raft_store_core::{AbortError, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
-use woad_identity::realm::{self, EditableField, FieldRequirement, ProfileField, ProfileFields, Realm};
-use woad_identity::user::{self, NameParts, Provenance, UpdateUserError, User, UserPatch};
+use woad_identity::realms::realm::{self, EditableField, FieldRequirement, ProfileField, ProfileFields, Realm};
+use woad_identity::users::user::{self, NameParts, Provenance, UpdateUserError, User, UserPatch};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::field_change::FieldChange;
 

@@ -4,7 +4,7 @@ use axum::response::Response;
 use raft_store_core::{StoredRecord, Timestamp};
 use woad_http::page::PageCall;
 use woad_http::{Services, user_agent};
-use woad_identity::session::{self, LiveSession, SessionId, Sessions};
+use woad_identity::authentication::session::{self, LiveSession, SessionId, Sessions};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;
@@ -34,7 +34,7 @@ impl SessionRow {
             id: SessionId::from_hash(&stored.key.1).to_string(),
             this,
             device: user_agent::display_name(&row.user_agent).unwrap_or_else(|| lang.text("account-session-unknown")),
-            address: row.address.clone(),
+            address: row.ip.clone(),
             began: time_format::format_date_time(lang, row.created_ms),
             last_seen: time_format::format_date_time(lang, row.last_seen_ms),
             active: if this || idle < 60 {

@@ -9,7 +9,8 @@ use woad_enrolment::email_change;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
-use woad_identity::{aup, factor, signin};
+use woad_identity::authentication::{factor, signin};
+use woad_identity::lifecycle::aup;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
@@ -112,7 +113,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
     let (lang, visit, session) = (visitor.lang(), &visitor.page, &visitor.session);
     let (realm, user, id) = (&visit.call.realm, session.user(), visitor.user_id());
     let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
-    let shell = visitor.shell(view, MenuSection::Account)?;
+    let shell = visitor.layout(view, MenuSection::Account)?;
     let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));
     Ok(AccountPage {
         wrong: None,

@@ -4,7 +4,7 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::text::trim;
-use woad_identity::user::{self, LinkIdentityError, NewSshKey, Provenance, SshKeyError, SshPublicKey, limits};
+use woad_identity::users::user::{self, LinkIdentityError, NewSshKey, Provenance, SshKeyError, SshPublicKey, limits};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use woad_identity::role::{EffectiveRole, Role};
-use woad_identity::user::User;
+use woad_identity::users::admin_role::{EffectiveRole, Role};
+use woad_identity::users::user::User;
 
 use crate::i18n::Lang;
 use crate::time_format::{self, FormattedTime};

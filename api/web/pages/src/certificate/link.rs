@@ -6,8 +6,8 @@ use raft_store_core::{Freshness, Read as _};
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall};
 use woad_identity::access;
-use woad_identity::session::LiveSession;
-use woad_identity::user::{self, CertificateIdentity, LinkIdentityError};
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::users::user::{self, CertificateIdentity, LinkIdentityError};
 use woad_ui::menu::{Menu, MenuSection};
 
 use super::presented::{CertificateRejection, validate_presented};

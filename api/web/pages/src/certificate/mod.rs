@@ -23,7 +23,7 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_identity::user::CertificateIdentity;
+use woad_identity::users::user::CertificateIdentity;
 use woad_ui::menu::Menu;
 
 use crate::error::PageError;
@@ -79,7 +79,7 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let binding = visit.bind_csrf().await?;
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let (status, certificate, rejection) = match found {
         Ok(certificate) => (StatusCode::OK, Some(certificate), None),
         Err((status, rejection)) => (status, None, Some(rejection)),
@@ -95,7 +95,7 @@ async fn render(
         }),
         question: text.question,
         submit: lang.text(text.submit),
-        csrf: binding.proof,
+        csrf: binding.token,
         from: origin.from.as_ref().map(|from| from.as_str().to_owned()),
         continuation: continuation.map(str::to_owned),
         other: (text.other.0, lang.text(text.other.1)),

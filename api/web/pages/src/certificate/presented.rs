@@ -3,8 +3,8 @@
 use http::StatusCode;
 use woad_http::page::PageErrorKind;
 use woad_http::{CertificateAuthError, ClientCertError};
-use woad_identity::signin::CertificateSignInError;
-use woad_identity::user::CertificateIdentity;
+use woad_identity::authentication::signin::CertificateSignInError;
+use woad_identity::users::user::CertificateIdentity;
 
 use crate::error::PageError;
 use crate::i18n::Lang;
@@ -59,7 +59,7 @@ pub(super) fn validate_presented(
 ) -> Result<Result<CertificateIdentity, (StatusCode, CertificateRejection)>, PageError> {
     let lang = visit.lang;
     let rejection = match visit.services.verify_client_certificate(&visit.call.context) {
-        Ok(presented) if presented.proxies > 0 => CertificateRejection::new(lang, "certificate-proxy", "proxy"),
+        Ok(presented) if presented.proxy_count > 0 => CertificateRejection::new(lang, "certificate-proxy", "proxy"),
         Ok(presented) => match CertificateIdentity::from_presented(&presented.certificate) {
             Ok(identity) => return Ok(Ok(identity)),
             Err(error) => {

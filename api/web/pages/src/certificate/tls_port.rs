@@ -4,7 +4,7 @@ use axum::response::Response;
 use url::form_urlencoded::Serializer;
 use woad_http::host;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::realm::HostName;
+use woad_identity::realms::realm::HostName;
 
 use crate::error::PageError;
 use crate::page;

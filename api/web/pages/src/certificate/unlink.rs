@@ -4,7 +4,7 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
+use woad_identity::users::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::account::{AccountPageState, render};

@@ -4,8 +4,8 @@
 use axum::response::Response;
 use woad_http::page::{CsrfCheckedCall, PageErrorKind};
 use woad_http::{DeviceCodeStep, Services};
-use woad_identity::device::{self, UserCode};
-use woad_identity::scope::ScopeList;
+use woad_identity::protocols::oauth::device::{self, UserCode};
+use woad_identity::tokens::scope::ScopeList;
 
 use super::{handle_user_code_error, transact_as_user, truncate_code};
 use crate::error::PageError;

@@ -18,12 +18,12 @@ use http::StatusCode;
 use raft_store_core::{Freshness, StoredRecord, Tx, TxDecision};
 use woad_http::DeviceCodeStep;
 use woad_http::page::PageErrorKind;
-use woad_identity::authorize::AuthorizeError;
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::device::UserCodeError;
-use woad_identity::realm::{self, Realms};
-use woad_identity::session::LiveSession;
-use woad_identity::signin::ThrottledError;
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::authentication::signin::ThrottledError;
+use woad_identity::protocols::oauth::authorize::AuthorizeError;
+use woad_identity::protocols::oauth::device::UserCodeError;
+use woad_identity::realms::realm::{self, Realms};
 use woad_identity::{Caller, TxResult};
 
 use crate::error::PageError;
@@ -101,11 +101,11 @@ async fn render_code_entry(
 ) -> Result<Response, PageError> {
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     let Some(session) = session else { return redirect_to_login(visit, entered).await };
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = DeviceCodeEntryPage {
         error,
         errors,
-        csrf: visit.bind_csrf().await?.proof,
+        csrf: visit.bind_csrf().await?.token,
         typed: entered.to_owned(),
         other: switch_user_form(visit, &session, entered).await?,
         shell: PageLayout { failed: status.is_client_error(), ..shell },

@@ -7,8 +7,8 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Read, Timestamp, TxDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::device::{self, DeviceConsentPrompt, UserCode};
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::protocols::oauth::device::{self, DeviceConsentPrompt, UserCode};
 
 use super::{handle_user_code_error, render_code_entry, switch_user_form, transact_as_user, truncate_code};
 use crate::client_summary::{self, ClientSummary};
@@ -93,14 +93,14 @@ async fn render_consent(
             (&prompt.audiences, &prompt.client.row.role_audiences),
         )?;
         Ok((
-            visit.shell(view)?,
+            visit.layout(view)?,
             audiences,
             ClientSummary::new(lang, &descriptions, &realm.row, &prompt.client, &prompt.scopes)?,
         ))
     });
     let (shell, audiences, client) = loaded.await?;
     let template = DeviceConsentPage {
-        csrf: visit.bind_csrf().await?.proof,
+        csrf: visit.bind_csrf().await?.token,
         code: code.to_string(),
         scope_list: prompt.scopes.to_string(),
         asks: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
@@ -119,7 +119,7 @@ async fn render_consent(
 fn describe_origin(visit: &PageRequest, prompt: &DeviceConsentPrompt, now: Timestamp) -> Safe<String> {
     let lang = visit.lang;
     let ago = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
-    match prompt.address.map(|ip| (ip.to_canonical(), visit.call.context.client_ip())) {
+    match prompt.ip.map(|ip| (ip.to_canonical(), visit.call.context.client_ip())) {
         None => message_with_text(lang, "device-came", "duration", &ago),
         Some((ip, browser_ip)) => {
             let is_same_ip = browser_ip.is_some_and(|browser_ip| browser_ip.to_canonical() == ip);
@@ -133,7 +133,7 @@ async fn render_result(visit: &PageRequest, allowed: bool) -> Result<Response, P
     let lang = visit.lang;
     let (title, message_key) =
         if allowed { ("device-allowed-title", "device-allowed") } else { ("device-denied-title", "device-denied") };
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = DeviceResultPage { title: lang.text(title), text: lang.text(message_key), shell };
     Ok(page::render(StatusCode::OK, &template))
 }

@@ -6,13 +6,13 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Freshness;
-use woad_enrolment::first_factor::{self, FactorLinkError};
+use woad_enrolment::mfa_setup_email::{self, FactorLinkError};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath, cookie};
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::pending;
-use woad_identity::signin::SignInProgress;
+use woad_identity::authentication::required_action;
+use woad_identity::authentication::signin::SignInProgress;
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity::users::access_blocker::AccessBlocker;
 use woad_ui::message::{self, PageMessage};
 
 use super::pending_sign_in::{PendingFactorStep, reload_realm};
@@ -39,12 +39,12 @@ pub(super) async fn render(
     sign_in: &PendingFactorStep,
     (status, error): (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = FactorEmailPage {
         text: message_with_text(visit.lang, "factor-required-text", "user", &sign_in.pending.user.row.user_name),
         error,
         sent: visit.call.query.has("sent"),
-        csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
+        csrf: visit.bind_csrf_to(&sign_in.token).await?.token,
         shell: PageLayout { failed: !status.is_success(), ..shell },
     };
     Ok(page::render(status, &template))
@@ -60,7 +60,7 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
     let (random, caller) = (visit.random()?, visit.call.caller(None));
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
-        first_factor::send_link(tx, &realm, &sign_in.token, random, &caller)
+        mfa_setup_email::send_link(tx, &realm, &sign_in.token, random, &caller)
     });
     let (status, key) = match result.await? {
         Ok(()) | Err(FactorLinkError::NoPendingSignIn) => return Ok(page::see_other("/login/factor/new?sent=true")),
@@ -82,7 +82,7 @@ pub(crate) async fn open(
     if let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) {
         let opened = visit.transact(|tx| {
             let realm = reload_realm(&visit, tx)?;
-            pending::confirm_email(tx, &realm, &token, secret, next_token.hash())
+            required_action::confirm_email(tx, &realm, &token, secret, next_token.hash())
         });
         if opened.await?.is_ok() {
             return Ok(login::redirect_after_login(

@@ -5,7 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::factor::{self, ChangeFactorError, FactorSelector, RecoveryCodes, UserFactors};
+use woad_identity::authentication::factor::{self, ChangeFactorError, FactorSelector, RecoveryCodes, UserFactors};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::flash::FlashMessage;

@@ -1,19 +1,21 @@
 //! Second factors: the sign-in steps that verify or add one, passwordless sign-in with a passkey, and the list on the
 //! account page.
 
-mod add;
 mod email_link;
 mod manage;
-mod passkey;
 mod passkey_form;
+mod passkey_login;
 mod pending_sign_in;
 mod recovery_codes;
+mod register_passkey_or_totp;
 mod step_up;
 mod verify;
 
-pub(crate) use add::{show as show_new, submit as add};
 pub(crate) use email_link::{open as open_email_link, send as send_email_link};
 pub(crate) use manage::{FactorsView, remove, renew_recovery_codes};
-pub(crate) use passkey::{is_available as is_passkey_available, show as show_passkey, submit as sign_in_with_passkey};
-pub(crate) use step_up::{begin_adding, page_url as step_up_url, step_up};
+pub(crate) use passkey_login::{
+    is_available as is_passkey_available, show as show_passkey, submit as sign_in_with_passkey,
+};
+pub(crate) use register_passkey_or_totp::{show as show_new, submit as add};
+pub(crate) use step_up::{begin_enrolment, page_url as step_up_url, step_up};
 pub(crate) use verify::{show, submit};

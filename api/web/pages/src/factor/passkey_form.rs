@@ -5,9 +5,11 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{Freshness, StoredRecord};
 use serde_json::json;
 use woad_http::{Form, host};
-use woad_identity::factor::{self, ALGORITHMS, Assertion, Attestation, Passkey, PasskeyError, RelyingParty};
-use woad_identity::opaque::TokenHash;
-use woad_identity::user::Users;
+use woad_identity::authentication::factor::{
+    self, ALGORITHMS, Assertion, Attestation, Passkey, PasskeyError, RelyingParty,
+};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::users::user::Users;
 
 use crate::error::PageError;
 use crate::layout;
@@ -27,11 +29,11 @@ pub(super) enum PasskeyOffer {
 /// The parameters of a passkey registration or authentication ceremony.
 pub(super) struct PasskeyCeremony<'a> {
     /// The token of the browser that the challenge is for.
-    pub(super) browser: &'a TokenHash,
+    pub(super) browser_token: &'a TokenHash,
     /// The user's existing passkeys, if the user is known.
     pub(super) existing: &'a [Passkey],
     /// The user for whom a new passkey is created; `None` if an existing passkey is used.
-    pub(super) new_for: Option<&'a StoredRecord<Users>>,
+    pub(super) registering_user: Option<&'a StoredRecord<Users>>,
 }
 
 impl PasskeyOffer {
@@ -48,9 +50,9 @@ impl PasskeyOffer {
             ));
         }
         let random = visit.random()?;
-        let challenge =
-            visit.view(Freshness::Local, |view| factor::issue_challenge(view, &realm.key, ceremony.browser, &random));
-        let user = ceremony.new_for.map(|StoredRecord { key, row, .. }| {
+        let challenge = visit
+            .view(Freshness::Local, |view| factor::issue_challenge(view, &realm.key, ceremony.browser_token, &random));
+        let user = ceremony.registering_user.map(|StoredRecord { key, row, .. }| {
             json!({ "id": BASE64_URL_SAFE_NO_PAD.encode(key.1.0), "name": row.user_name, "displayName": row.user_name })
         });
         let existing: Vec<String> =

@@ -3,11 +3,11 @@
 use axum::response::Response;
 use raft_store_core::{AbortError, Freshness, PermissionDenial, Read, StoredRecord};
 use woad_http::cookie;
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::factor::UserFactors;
-use woad_identity::opaque::TokenHash;
-use woad_identity::pending::{self, LivePendingSignIn};
-use woad_identity::realm::{self, Realms};
+use woad_identity::authentication::factor::UserFactors;
+use woad_identity::authentication::required_action::{self, LivePendingSignIn};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm::{self, Realms};
+use woad_identity::users::access_blocker::AccessBlocker;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -33,11 +33,11 @@ impl PendingFactorStep {
         };
         let found = visit.view(Freshness::Linearizable, |view| {
             let realm = reload_realm(visit, view)?;
-            let Ok(pending) = pending::validate(view, &realm.key, &token)? else { return Ok(None) };
+            let Ok(pending) = required_action::validate(view, &realm.key, &token)? else { return Ok(None) };
             Ok(Some(Self {
                 token,
                 factors: pending.factors(view)?,
-                needs_email_link: pending::needs_email_confirmation(view, &realm, &pending)?,
+                needs_email_link: required_action::needs_email_confirmation(view, &realm, &pending)?,
                 // An expired return target does not invalidate the sign-in.
                 next: ReturnTarget::open(view, &realm, &pending.record.return_to)?,
                 pending,

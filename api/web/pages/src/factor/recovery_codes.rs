@@ -5,7 +5,7 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::{LOCATION, SET_COOKIE};
 use raft_store_core::Freshness;
-use woad_identity::factor::RecoveryCodes;
+use woad_identity::authentication::factor::RecoveryCodes;
 
 use crate::error::PageError;
 use crate::layout::PageLayout;
@@ -26,7 +26,7 @@ pub(super) async fn render_before_redirect(
     codes: &RecoveryCodes,
     redirect: Response,
 ) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let next_url =
         redirect.headers().get(LOCATION).and_then(|location| location.to_str().ok()).unwrap_or("/account").to_owned();
     // No language links: switching the language would reload the page, and the codes would be lost.

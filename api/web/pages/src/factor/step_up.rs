@@ -5,9 +5,9 @@ use axum::response::Response;
 use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, SignInPurpose, StepUpError};
-use woad_identity::signin::SignInProgress;
+use woad_identity::authentication::required_action::{self, SignInPurpose, StepUpError};
+use woad_identity::authentication::signin::SignInProgress;
+use woad_identity::opaque_token::OpaqueToken;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -27,7 +27,7 @@ pub(crate) async fn step_up(services: Services, call: PageCall) -> Result<Respon
 }
 
 /// Handles `GET /account/factors/add`.
-pub(crate) async fn begin_adding(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn begin_enrolment(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let continuation = create_continuation(&visit, "/account?done=factor").await?;
     start_sign_in(&visit, &continuation, SignInPurpose::NewFactor).await
@@ -45,7 +45,7 @@ async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInP
     let result = match &visit.call.session {
         Some(session) => {
             visit
-                .transact(|tx| pending::step_up(tx, &realm.key, session, (purpose, continuation), token.hash()))
+                .transact(|tx| required_action::step_up(tx, &realm.key, session, (purpose, continuation), token.hash()))
                 .await?
         }
         None => Err(StepUpError::ReauthenticationRequired),

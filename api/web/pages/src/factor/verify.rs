@@ -8,11 +8,11 @@ use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::PageCall;
 use woad_http::{AUTH_FAILURE_EVENT, Services};
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::factor::VerifyFactorError;
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, PresentedFactor, VerifyFactorStepError};
-use woad_identity::rejection::RejectionKind;
+use woad_identity::authentication::factor::VerifyFactorError;
+use woad_identity::authentication::required_action::{self, PresentedFactor, VerifyFactorStepError};
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::users::access_blocker::AccessBlocker;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
@@ -52,15 +52,16 @@ async fn render(
     let passkeys = if factors.passkeys.is_empty() {
         PasskeyOffer::None
     } else {
-        let ceremony = PasskeyCeremony { browser: &sign_in.token, existing: &factors.passkeys, new_for: None };
+        let ceremony =
+            PasskeyCeremony { browser_token: &sign_in.token, existing: &factors.passkeys, registering_user: None };
         PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
     };
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = VerifyFactorPage {
         text: message_with_text(lang, "factor-text", "user", &sign_in.pending.user.row.user_name),
         error,
         errors,
-        csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
+        csrf: visit.bind_csrf_to(&sign_in.token).await?.token,
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
         passkeys,
@@ -107,7 +108,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
-        pending::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
+        required_action::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
     });
     match result.await? {
         Ok(()) => login::finish(&visit, &next_token, sign_in.next.as_ref()).await,

@@ -4,9 +4,9 @@ use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_enrolment::invitation::{self, AcceptOutcome};
 use woad_http::page::PageErrorKind;
-use woad_identity::opaque::TokenHash;
-use woad_identity::realm;
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm;
 
 use crate::error::PageError;
 use crate::page;

@@ -16,8 +16,8 @@ use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
-use woad_identity::opaque::TokenHash;
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::opaque_token::TokenHash;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -116,7 +116,7 @@ async fn render(
     let (binding, action) = (visit.bind_csrf().await?, visit.call.parts.uri.path().to_owned());
     let continuation = login_redirect::create_continuation(visit, &action).await?;
     let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.shell(view)?;
+        let shell = visit.layout(view)?;
         let invitee = if let Some(session) = visit.session(view)? {
             let (asks, may_accept) = member_notice(lang, invite, &session);
             Invitee::Member {
@@ -131,14 +131,14 @@ async fn render(
                 &RegistrationFormSpec::for_invitation(visit),
                 &RegistrationPrefill { email: row.email.clone(), name: row.name.clone() },
             );
-            let form = RegistrationForm::new(visit, view, form_spec, binding.proof.clone(), errors.clone())?;
+            let form = RegistrationForm::new(visit, view, form_spec, binding.token.clone(), errors.clone())?;
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };
         Ok(InvitationPage {
             text: render_introduction(lang, invite, &shell.organisation),
             groups: invite.groups.clone(),
             error: error.clone(),
-            csrf: binding.proof.clone(),
+            csrf: binding.token.clone(),
             action: action.clone(),
             visitor: invitee,
             shell: PageLayout { failed: status.is_client_error(), ..shell },

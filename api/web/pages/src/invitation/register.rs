@@ -7,8 +7,9 @@ use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::invitation::{self, InviteeRegistrationError, InviteeRegistrationOutcome, ResolvedInvitation};
 use woad_enrolment::registration::CreateAccountError;
 use woad_http::page::PageErrorKind;
-use woad_identity::opaque::TokenHash;
-use woad_identity::{RequestId, UserId, realm};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm;
+use woad_identity::{RequestId, UserId};
 
 use super::render;
 use crate::error::PageError;

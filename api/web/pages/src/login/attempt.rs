@@ -5,13 +5,13 @@ use raft_store_core::TxDecision;
 use woad_connectors::SourceRequestContext;
 use woad_http::{UnavailableError, cookie};
 use woad_identity::UserId;
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::realm;
-use woad_identity::rejection::RejectionKind;
-use woad_identity::session::{Amr, SessionParams};
-use woad_identity::signin::{
+use woad_identity::authentication::session::{Amr, SessionParams};
+use woad_identity::authentication::signin::{
     self, NewSession, PasswordProof, PasswordSignInError, SignInAttempt, SignInProgress, ThrottledError,
 };
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -81,7 +81,7 @@ pub(crate) fn new_session(
         NewSession {
             params: seed,
             previous_session: visit.call.presented_session,
-            device: visit.random()?,
+            new_device_id: visit.random()?,
             return_to: continuation,
         },
     ))

@@ -5,10 +5,10 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Timestamp};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::aup::{AcceptableUsePolicy, SignAupError};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, SignAupStepError};
+use woad_identity::authentication::required_action::{self, SignAupStepError};
+use woad_identity::lifecycle::aup::{AcceptableUsePolicy, SignAupError};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::users::access_blocker::AccessBlocker;
 
 use super::choose_password::finish;
 use super::pending_step::PendingStep;
@@ -40,7 +40,7 @@ async fn render_form(
     let (aup, now) = &step.details;
     let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
-        csrf: visit.bind_csrf_to(&step.token).await?.proof,
+        csrf: visit.bind_csrf_to(&step.token).await?.token,
         ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, aup, *now)
     };
     render(visit, aup, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client)).await
@@ -69,7 +69,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let version = parse_version(&visit)?;
     let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let (realm, token) = (&visit.call.realm.key, &step.token);
-    let signed = visit.transact(|tx| pending::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
+    let signed =
+        visit.transact(|tx| required_action::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
     match signed {
         Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {

@@ -6,11 +6,11 @@ use raft_store_core::{Freshness, Revision, TxDecision};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::password::PasswordHash;
-use woad_identity::pending::{self, ChosenPassword};
-use woad_identity::realm;
-use woad_identity::signin::SignInProgress;
+use woad_identity::authentication::password::PasswordHash;
+use woad_identity::authentication::required_action::{self, ChosenPassword};
+use woad_identity::authentication::signin::SignInProgress;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
 
 use super::pending_step::PendingStep;
 use super::{new_session, redirect_after_login, url_after_password_change};
@@ -26,7 +26,7 @@ use crate::{language, layout, new_password, page};
 type PendingPasswordStep = PendingStep<(PasswordHash, Revision)>;
 
 async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingPasswordStep>, PageError> {
-    PendingStep::load(visit, |view, _, pending| pending::load_temporary_password(view, pending)).await
+    PendingStep::load(visit, |view, _, pending| required_action::load_temporary_password(view, pending)).await
 }
 
 async fn render(
@@ -84,8 +84,9 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, replaces_revision: replaced_revision };
     let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let (realm, token) = (&visit.call.realm.key, &step.token);
-    let set =
-        visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller)).await?;
+    let set = visit
+        .transact(|tx| required_action::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller))
+        .await?;
     set.map_err(|_| visit.fail(PageErrorKind::Stale))?;
     let finished = finish(&visit, &next_token, step.next.as_ref()).await;
     Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))
@@ -111,7 +112,7 @@ pub(crate) async fn finish(
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(pending::finish(tx, &realm, &pending.hash(), &new, device, &caller)?.map(Result::ok))
+        Ok(required_action::finish(tx, &realm, &pending.hash(), &new, device, &caller)?.map(Result::ok))
     });
     let progress = result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     let token = match progress {

@@ -6,9 +6,9 @@ use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, CompleteProfileError};
-use woad_identity::realm::{self, FieldRequirement, ProfileField};
+use woad_identity::authentication::required_action::{self, CompleteProfileError};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm::{self, FieldRequirement, ProfileField};
 
 use super::choose_password::finish;
 use super::pending_step::PendingStep;
@@ -25,7 +25,7 @@ type PendingProfileStep = PendingStep<Vec<ProfileField>>;
 
 async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingProfileStep>, PageError> {
     PendingStep::load(visit, |view, _, pending| {
-        Ok(Some(pending::missing_fields(view, pending)?).filter(|missing| !missing.is_empty()))
+        Ok(Some(required_action::missing_fields(view, pending)?).filter(|missing| !missing.is_empty()))
     })
     .await
 }
@@ -81,9 +81,9 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
-            return Ok(TxDecision::NoWrite(Err(pending::InvalidPendingSignInError.into())));
+            return Ok(TxDecision::NoWrite(Err(required_action::InvalidPendingSignInError.into())));
         };
-        pending::complete_profile(tx, &realm, &step.token, value, next_token.hash(), &caller)
+        required_action::complete_profile(tx, &realm, &step.token, value, next_token.hash(), &caller)
     });
     match result.await? {
         Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,

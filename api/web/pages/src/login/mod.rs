@@ -24,8 +24,9 @@ use axum::response::Response;
 use http::header::SET_COOKIE;
 use http::{Method, StatusCode};
 use raft_store_core::Freshness;
-use woad_identity::realm::RegistrationMode;
-use woad_identity::{organisation, signin};
+use woad_identity::authentication::signin;
+use woad_identity::realms::realm::RegistrationMode;
+use woad_identity::users::organisation;
 use woad_ui::urls;
 
 use crate::error::PageError;
@@ -101,7 +102,7 @@ async fn render(
         )?;
         let (finds, shell) = (
             user_organisation.is_none() && organisation::has_any(view, realm)?,
-            visit.shell(view)?.with_organisation(user_organisation),
+            visit.layout(view)?.with_organisation(user_organisation),
         );
         Ok((shell, signin::accepts_certificates(view), factor::is_passkey_available(visit, view), providers, finds))
     });
@@ -138,7 +139,7 @@ async fn render(
         notice: state.notice,
         error: state.error,
         errors: state.errors,
-        csrf: binding.proof,
+        csrf: binding.token,
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
         username: state.username,
         forgot,

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Freshness, View};
 use woad_http::cookie;
-use woad_identity::opaque::TokenHash;
-use woad_identity::pending::{self, LivePendingSignIn};
+use woad_identity::authentication::required_action::{self, LivePendingSignIn};
+use woad_identity::opaque_token::TokenHash;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -28,7 +28,9 @@ impl<T: Send> PendingStep<T> {
         let Some(token) = presented else { return Ok(None) };
         let found = visit
             .view(Freshness::Linearizable, |view| {
-                let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
+                let Ok(pending) = required_action::validate(view, &visit.call.realm.key, &token)? else {
+                    return Ok(None);
+                };
                 let Some(details) = load_details(view, visit, &pending)? else { return Ok(None) };
                 // An expired return target does not invalidate the sign-in.
                 let onwards = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;

@@ -3,9 +3,9 @@
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use woad_http::{cookie, session_cookie};
-use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::signin::{CompletedSignIn, DEVICE_COOKIE_LIFETIME, SignInProgress};
+use woad_identity::authentication::signin::{CompletedSignIn, DEVICE_COOKIE_LIFETIME, SignInProgress};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::users::access_blocker::AccessBlocker;
 
 use crate::page;
 use crate::page_request::PageRequest;

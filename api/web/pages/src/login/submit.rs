@@ -6,9 +6,9 @@ use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services};
-use woad_identity::organisation;
-use woad_identity::signin::{SignInProgress, ThrottledError};
+use woad_identity::authentication::signin::{SignInProgress, ThrottledError};
 use woad_identity::text;
+use woad_identity::users::organisation;
 use zeroize::Zeroizing;
 
 use super::attempt::{LoginError, sign_in};

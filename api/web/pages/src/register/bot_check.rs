@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read};
-use woad_identity::continuation::{self, ContinuationKind};
+use woad_identity::authentication::continuation::{self, ContinuationKind};
 
 use crate::page_request::PageRequest;
 
@@ -16,7 +16,7 @@ pub(crate) const START_TIME_FIELD: &str = "begun";
 /// The minimum time for filling in the form. No user is faster, even with browser autofill.
 const MIN_FILL_TIME_MS: u64 = 3_000;
 /// The maximum age of the sealed time, which equals the lifetime of a form's CSRF token.
-const MAX_AGE: Duration = woad_identity::csrf::MAX_FORM_AGE;
+const MAX_AGE: Duration = woad_identity::authentication::csrf::MAX_FORM_AGE;
 
 /// Returns the sealed time at which the form was first shown to this user.
 pub(crate) fn sealed_start_time(visit: &PageRequest, read: &impl Read) -> Result<String, AbortError> {

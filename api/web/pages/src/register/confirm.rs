@@ -11,9 +11,10 @@ use woad_enrolment::registration::{self, MergeRegistrationError};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
 use woad_identity::access;
-use woad_identity::opaque::TokenHash;
-use woad_identity::registration::{RegistrationRequests, RequestStatus};
-use woad_identity::{link, realm};
+use woad_identity::authentication::one_time_link;
+use woad_identity::lifecycle::registration::{RegistrationRequests, RequestStatus};
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::realms::realm;
 use woad_ui::login_redirect;
 
 use super::status;
@@ -41,7 +42,7 @@ async fn load_registration(
     let realm = &visit.call.realm.key;
     let linked = visit.view(Freshness::Linearizable, |view| {
         let Some(request) = registration::find_by_link(view, realm, &hash)? else { return Ok(None) };
-        let sets_password = link::validate(view, realm, &hash)?.is_ok();
+        let sets_password = one_time_link::validate(view, realm, &hash)?.is_ok();
         Ok(Some(LinkedRegistration { status: request.row.status()?, request, sets_password }))
     });
     linked.await?.map(|linked| (hash, linked)).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
@@ -102,7 +103,7 @@ async fn merge(visit: &PageRequest, token: &TokenHash, linked: &LinkedRegistrati
     let key = match merged.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other("/account?done=merged")),
         Err(MergeRegistrationError::Certificate(_)) => "certificate-taken",
-        Err(MergeRegistrationError::Address(_)) => "confirm-not-merged",
+        Err(MergeRegistrationError::Email(_)) => "confirm-not-merged",
         // The request has been decided in the meantime, or another user has signed in: the page shows the current
         // state.
         Err(_) => return Ok(page::see_other(visit.call.parts.uri.path())),

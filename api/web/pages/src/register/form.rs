@@ -5,9 +5,9 @@ use askama::filters::Safe;
 use raft_store_core::{AbortError, Read};
 use woad_enrolment::{OfferedGroup, list_offered_groups};
 use woad_http::Form;
-use woad_identity::aup;
-use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
-use woad_identity::user::CertificateIdentity;
+use woad_identity::lifecycle::aup;
+use woad_identity::realms::realm::{FieldRequirement, ProfileField, ProfileFields};
+use woad_identity::users::user::CertificateIdentity;
 
 use super::bot_check;
 use crate::certificate;

@@ -22,7 +22,7 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_identity::realm::RegistrationMode;
+use woad_identity::realms::realm::RegistrationMode;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -60,9 +60,9 @@ async fn render(
         Ok(RegistrationMode::Off) | Err(_) => return render_closed(visit).await,
     };
     let binding = visit.bind_csrf().await?;
-    let (lang, proof) = (visit.lang, &binding.proof);
+    let (lang, proof) = (visit.lang, &binding.token);
     let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.shell(view)?;
+        let shell = visit.layout(view)?;
         let member = visit
             .session(view)?
             .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));

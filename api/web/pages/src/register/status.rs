@@ -7,7 +7,7 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{AbortError, Freshness, Read};
 use woad_identity::UserId;
-use woad_identity::registration::{RegistrationRequest, RequestStatus};
+use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus};
 
 use super::confirm::LinkedRegistration;
 use crate::error::PageError;
@@ -117,10 +117,10 @@ pub(super) async fn render(
     let binding = visit.bind_csrf().await?;
     let continuation = login_redirect::create_continuation(visit, path).await?;
     let template = visit.view(Freshness::Local, |view| {
-        let shell = visit.shell(view)?;
+        let shell = visit.layout(view)?;
         let StatusText { title, text: paragraphs, next: mut next_link } =
             describe_status(lang, linked, &shell.organisation, path);
-        let prompt = match (linked.status, row.member()?) {
+        let prompt = match (linked.status, row.matching_user()?) {
             (RequestStatus::New, _) => Some(ApplicantPrompt::ConfirmRegistration {
                 name: row.full_name(),
                 user_name: row.user_name.clone(),
@@ -138,7 +138,7 @@ pub(super) async fn render(
             title: lang.text(title),
             text: paragraphs,
             error: error.clone(),
-            csrf: binding.proof.clone(),
+            csrf: binding.token.clone(),
             asks: prompt,
             next: next_link,
             shell: PageLayout { failed: status.is_client_error(), ..shell },

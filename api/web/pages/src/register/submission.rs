@@ -2,7 +2,7 @@
 
 use woad_enrolment::registration::NewRegistration;
 use woad_identity::GroupId;
-use woad_identity::realm::{FieldRequirement, ProfileField};
+use woad_identity::realms::realm::{FieldRequirement, ProfileField};
 use woad_identity::text::trim;
 use woad_identity::{ClassifiedError, DomainError};
 

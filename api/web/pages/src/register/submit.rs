@@ -9,7 +9,7 @@ use woad_enrolment::registration::{self, NewRegistration};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::ids::{RequestId, UserId};
-use woad_identity::realm;
+use woad_identity::realms::realm;
 
 use super::{RegistrationFormSpec, RegistrationSubmission, bot_check, render, to_form_errors};
 use crate::error::PageError;

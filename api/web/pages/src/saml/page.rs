@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::header::{REFRESH, SET_COOKIE};
 use http::{HeaderValue, StatusCode};
 use woad_http::cookie;
-use woad_identity::opaque::OpaqueToken;
+use woad_identity::opaque_token::OpaqueToken;
 
 use crate::error::PageError;
 use crate::html::{escape_text, message_with_text, plain};

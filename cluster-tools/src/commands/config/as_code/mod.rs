@@ -2,6 +2,7 @@
 //! prints the results.
 
 mod client;
+mod drift;
 mod files;
 mod view;
 
@@ -125,7 +126,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
     if simulates {
         client.simulate(&mut plan, &items, files.exported_at).await?;
     }
-    let ConfigPlan { mut steps, warnings } = plan;
+    let ConfigPlan { steps, warnings } = plan;
     let id = view::plan_id(&steps);
     match &command {
         AsCodeCommand::Apply(args) => {
@@ -133,13 +134,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
             ensure_confirmed(&steps, &id, args)?;
             client.apply(items, &steps).await
         }
-        AsCodeCommand::Drift(_) => {
-            steps.retain(|step| {
-                step.by_hand || !step.compared.is_empty() || (step.action == PlanAction::Delete && !step.applied)
-            });
-            operator.output.print(&json!({ "steps": steps }), |_| view::render_drift(&steps))?;
-            if steps.is_empty() { Ok(()) } else { Err(CliError::Findings(steps.len())) }
-        }
+        AsCodeCommand::Drift(_) => drift::report(operator, steps),
         AsCodeCommand::Plan(_) | AsCodeCommand::Export(_) => {
             show_plan(operator, &steps, &warnings, &id).and_then(|()| ensure_applicable(&steps))
         }

@@ -1,4 +1,4 @@
-//! Renders plans and drift reports as text.
+//! Renders plans as text.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -38,7 +38,7 @@ fn render_difference(form: SectionFormat, FieldDifference { field, from, to }: &
     }
 }
 
-fn render_step(step: &PlanStep) -> String {
+pub(super) fn render_step(step: &PlanStep) -> String {
     let sign = match step.action {
         PlanAction::Create => '+',
         PlanAction::Update => '~',
@@ -83,12 +83,4 @@ pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> 
     };
     let warnings = warnings.iter().map(|warning| format!("warning: {}\n", sanitise_text(warning)));
     steps.iter().map(render_step).chain(warnings).chain([summary]).collect()
-}
-
-pub(super) fn render_drift(steps: &[PlanStep]) -> String {
-    // Only `plan` finds out whether another step removes the cause of a rejection.
-    let describe = |item: &PlanStep| {
-        render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() })
-    };
-    if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
 }

@@ -118,7 +118,7 @@ fn valid_attribute_certificate_is_written_to_a_proxy() {
     let ca_store =
         TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, now()).unwrap();
     let presented = ca_store.validate_client(&chain, now()).unwrap();
-    assert_eq!((presented.proxies, presented.attribute_certificates.len()), (1, 1));
+    assert_eq!((presented.proxy_count, presented.attribute_certificates.len()), (1, 1));
 
     // When the proxy is presented in turn, the report names it and warns that it may get fewer groups than its owner.
     let mut again = build_args(start_server(build_issued_response()), dir.path(), "user");

@@ -5,17 +5,18 @@ use serde_json::json;
 
 use super::challenge;
 use super::credential_index::is_registered;
-use super::pending_app::{PendingAuthenticatorApps, load_pending_secret};
+use super::pending_totp::{PendingAuthenticatorApps, load_pending_secret};
 use super::record::{AuthenticatorApp, Passkey, SecondFactors, UserFactors, get, put};
 use super::recovery::RecoveryCodes;
 use super::relying_party::RelyingParty;
 use super::verify::normalise_code;
 use super::webauthn::{Attestation, PasskeyError};
 use crate::access::WriteAccess;
+use crate::authentication::session;
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::{session, text};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::text;
 
 /// Maximum number of passkeys per user.
 pub const MAX_PASSKEYS: usize = 10;
@@ -79,7 +80,7 @@ pub(crate) fn add_app(
     let Some(last_step) = seed.find_step(&normalise_code(code), now) else { return Ok(Err(AddFactorError::WrongCode)) };
     tx.delete::<PendingAuthenticatorApps>(key)?;
     let SealedValue(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
-    let app = AuthenticatorApp { seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
+    let app = AuthenticatorApp { sealed_secret: seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
     store_factor(tx, (realm, user), ("app", |factors: &mut UserFactors| factors.app = Some(app)), options, allowed)
         .map(Ok)
 }

@@ -6,9 +6,9 @@ use super::testing::{current_code, enrol_app, test_recovery_codes};
 use super::*;
 use crate::TxResult;
 use crate::access::WriteAccess;
+use crate::authentication::signin::testing::{ANNA, setup};
+use crate::authentication::signin::{FREE_FACTOR_CODE_ATTEMPTS, MAX_DELAY_MS};
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point, repeat_all};
-use crate::signin::testing::{ANNA, setup};
-use crate::signin::{FREE_FACTOR_CODE_ATTEMPTS, MAX_DELAY_MS};
 use crate::testing::{TestRealm, root, vo};
 
 fn check_in_tx(tx: &mut Tx<'_>, code: &str) -> TxResult<(), VerifyFactorError> {

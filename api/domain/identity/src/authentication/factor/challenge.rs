@@ -1,15 +1,15 @@
 //! The challenges that passkeys sign.
 //!
-//! A challenge is a [continuation](crate::continuation) bound to one browser, so issuing one writes nothing. A
+//! A challenge is a [continuation](crate::authentication::continuation) bound to one browser, so issuing one writes nothing. A
 //! challenge is stored only once it has been answered, for as long as it would be accepted.
 
 use std::time::Duration;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
-use crate::continuation::{self, ContinuationKind};
+use crate::authentication::continuation::{self, ContinuationKind};
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::tables;
 
 /// How long a challenge is valid, in ms.

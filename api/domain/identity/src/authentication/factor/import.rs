@@ -9,7 +9,7 @@ use super::record::{AuthenticatorApp, Passkey, SecondFactors, UserFactors, put};
 use super::relying_party::RelyingParty;
 use super::totp::{TotpSecret, step_at};
 use crate::ids::UserId;
-use crate::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms};
 use crate::text;
 
 /// The second factors of a user that can be imported.
@@ -53,7 +53,7 @@ impl ImportedFactors {
         // Codes of earlier steps may have been used at the other server.
         let last_step = step_at(now).saturating_sub(1);
         let app = sealed.map(|SealedValue(seed)| AuthenticatorApp {
-            seed,
+            sealed_secret: seed,
             created_ms: now.0,
             used_ms: 0,
             last_step,

@@ -7,12 +7,12 @@ use super::testing::{
     browser, enrol_passkey, fresh_challenge, new_authenticator, new_session, sign_challenge, sign_in, try_add_passkey,
 };
 use super::*;
+use crate::authentication::session::{Acr, Amr};
+use crate::authentication::signin::testing::{ANNA, expect_signed_in, setup};
+use crate::authentication::signin::with_passkey;
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::session::{Acr, Amr};
-use crate::signin::testing::{ANNA, expect_signed_in, setup};
-use crate::signin::with_passkey;
-use crate::testing::{cases, root};
+use crate::opaque_token::TokenHash;
+use crate::testing::{proptest_config, root};
 
 #[test]
 fn passwordless_sign_in_proves_two_factors_with_each_algorithm() {
@@ -30,8 +30,8 @@ fn passwordless_sign_in_proves_two_factors_with_each_algorithm() {
 
 #[test]
 fn lg19_c5_assertions_for_other_sites_or_users_or_without_user_presence_are_rejected() {
-    type Change = fn(&mut Device);
-    let table: [(Change, PasskeyError); 9] = [
+    type DeviceMutation = fn(&mut Device);
+    let table: [(DeviceMutation, PasskeyError); 9] = [
         (|device| device.origin = "https://badvo.example.org".into(), PasskeyError::WrongOrigin),
         (|device| device.origin = "https://a.vo.example.org".into(), PasskeyError::WrongOrigin),
         (|device| device.origin = "https://vo.example.org:8443".into(), PasskeyError::WrongOrigin),
@@ -136,7 +136,7 @@ fn truncated_nested_or_oversized_attestation_is_rejected() {
 }
 
 proptest! {
-    #![proptest_config(cases(64, 4096))]
+    #![proptest_config(proptest_config(64, 4096))]
 
     #[test]
     fn modified_attestation_never_yields_an_unparsable_key(at: prop::sample::Index, with: u8) {

@@ -29,7 +29,7 @@ pub struct UserFactors {
 pub struct AuthenticatorApp {
     /// The shared TOTP secret, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    pub seed: Vec<u8>,
+    pub sealed_secret: Vec<u8>,
     /// When the app was added, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
@@ -97,7 +97,7 @@ impl UserFactors {
 
     /// Returns whether both records have the same app, passkeys and recovery codes, ignoring usage data.
     pub(crate) fn has_same_credentials(&self, other: &Self) -> bool {
-        let seed = |factors: &Self| factors.app.as_ref().map(|app| app.seed.clone());
+        let seed = |factors: &Self| factors.app.as_ref().map(|app| app.sealed_secret.clone());
         seed(self) == seed(other)
             && self.passkeys.iter().map(|passkey| &passkey.key).eq(other.passkeys.iter().map(|passkey| &passkey.key))
             && self.recovery_codes == other.recovery_codes

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Read};
 use zeroize::Zeroizing;
 
 use crate::ids::{RealmId, UserId};
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad recovery codes v1";

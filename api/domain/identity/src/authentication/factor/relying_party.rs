@@ -2,7 +2,7 @@
 
 use url::{Host, Url};
 
-use crate::realm::Realm;
+use crate::realms::realm::Realm;
 
 /// A realm's WebAuthn relying party. It uses only the issuer's host, which never changes, whereas a realm's other host
 /// names may be removed.

@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::record::get;
 use crate::access;
-use crate::group::Memberships;
 use crate::ids::RealmId;
-use crate::realm::{MfaRequirement, Realm};
-use crate::role::Role;
-use crate::user::{self, Users};
+use crate::realms::realm::{MfaRequirement, Realm};
+use crate::users::admin_role::Role;
+use crate::users::group::Memberships;
+use crate::users::user::{self, Users};
 
 /// Returns whether the realm requires a second factor of this user. `realm` must be the user's realm.
 ///
@@ -21,7 +21,7 @@ pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users
     let is_admin_role =
         |role| matches!(role, Role::Administrator | Role::UserAdministrator | Role::ClientAdministrator);
     let by_role = match realm.second_factor_for()? {
-        MfaRequirement::Nobody => false,
+        MfaRequirement::Optional => false,
         MfaRequirement::Administrators => roles()?.into_iter().any(is_admin_role),
         MfaRequirement::RoleHolders => !roles()?.is_empty(),
         // A service account has no phone. With a role, however, it is as valuable as a human user's account.

@@ -4,18 +4,18 @@ use woad_test_authenticator::PasskeyAlgorithm;
 
 use super::testing::{enrol_app, enrol_passkey, require_mfa, sign_challenge, sign_in};
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
-use crate::authorize::{AuthorizeDecision, AuthorizeError};
-use crate::client::ClientPatch;
-use crate::device::UserCodeError;
-use crate::device::testing::DeviceFixture;
-use crate::group::{self, GroupPatch, NewGroup};
+use crate::authentication::signin::testing::expect_signed_in;
+use crate::clients::client::ClientPatch;
 use crate::ids::{GroupId, UserId};
-use crate::realm::UpdateRealmError;
-use crate::role::{self, Role, RoleHolder};
-use crate::signin::testing::expect_signed_in;
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
+use crate::protocols::oauth::authorize::{AuthorizeDecision, AuthorizeError};
+use crate::protocols::oauth::device::UserCodeError;
+use crate::protocols::oauth::device::testing::DeviceFixture;
+use crate::realms::realm::UpdateRealmError;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{self, Provenance, UserPatch};
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::group::{self, GroupPatch, NewGroup};
+use crate::users::user::{self, Provenance, UserPatch};
 
 const MFA: &str = "https://refeds.org/profile/mfa";
 const PASSWORD: &str = "urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport";
@@ -32,7 +32,7 @@ fn create_group(fixture: &TestRealm) {
 }
 
 fn grant(fixture: &TestRealm, role: Role, id: UserId) {
-    fixture.transact(|tx| role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root())).unwrap();
+    fixture.transact(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root())).unwrap();
 }
 
 fn require_factor_for_client(flow: &FlowFixture) {

@@ -5,10 +5,11 @@ use serde_json::json;
 
 use super::record::{UserFactors, get, put};
 use crate::access::{self, Caller, Permission};
+use crate::authentication::session;
+use crate::authentication::signin::{AttemptTarget, CounterKind, ThrottleCounter};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter};
-use crate::{TxResult, reject, session};
+use crate::{TxResult, reject};
 
 /// The user has no second factor to reset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -5,17 +5,17 @@ use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDe
 use serde_json::json;
 
 use super::add::{AddFactorError, FirstFactorOptions, add_app};
-use super::pending_app::store_pending_secret;
+use super::pending_totp::store_pending_secret;
 use super::record::{UserFactors, get, is_available, put};
 use super::recovery::RecoveryCodes;
 use super::requirement::{first_factor_needs_email, is_required};
 use super::totp::TotpSecret;
 use super::verify::{VerifyFactorError, verify_code};
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::session::{self, LiveSession};
-use crate::user::{self, Users};
+use crate::authentication::session::{self, LiveSession};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::users::user::{self, Users};
 use crate::{TxResult, reject};
 
 /// A selector for one of a user's factors.
@@ -59,7 +59,7 @@ pub enum ChangeFactorError {
 
 /// The caller, acting on their own account.
 struct FactorOwner<'a> {
-    allowed: WriteAccess<'a>,
+    access: WriteAccess<'a>,
     user: StoredRecord<Users>,
     factors: UserFactors,
     /// The caller's session; `None` if they present a token.
@@ -77,7 +77,7 @@ impl<'a> FactorOwner<'a> {
             user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let session = caller.session_hash().map(|hash| session::validate(read, &realm.key, hash)).transpose()?;
         Ok(Self {
-            allowed,
+            access: allowed,
             user,
             factors: get(read, &realm.key, id)?,
             session: session.and_then(Result::ok),
@@ -115,7 +115,7 @@ impl<'a> FactorOwner<'a> {
     }
 
     /// Returns the user's factors without the selected one, and that factor's kind for the audit log.
-    fn without(
+    fn factors_without(
         &self,
         read: &impl Read,
         realm: &StoredRecord<Realms>,
@@ -148,7 +148,7 @@ impl<'a> FactorOwner<'a> {
     ) -> TxResult<(), ChangeFactorError> {
         let (realm, id) = &self.user.key;
         put(tx, realm, *id, remaining)?;
-        self.allowed.record_event(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
+        self.access.record_event(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
         Ok(TxDecision::Commit(Ok(())))
     }
 }
@@ -164,7 +164,7 @@ pub fn remove(
     caller: &Caller,
 ) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
-    match owner.without(tx, realm, selector)? {
+    match owner.factors_without(tx, realm, selector)? {
         Ok(_) if !owner.has_recent_mfa() => reject(ChangeFactorError::ReauthenticationRequired),
         Ok(remaining) => owner.save_remaining(tx, remaining),
         Err(reason) => reject(reason),
@@ -191,7 +191,7 @@ pub fn renew_recovery_codes(
     let id = owner.user.key.1;
     let recovery_codes = codes.hashes(tx, &realm.key, id)?;
     put(tx, &realm.key, id, UserFactors { recovery_codes, ..owner.factors })?;
-    owner.allowed.record_event(tx, "user.add_factor", &id.to_string(), json!({ "kind": "recovery_codes" }))?;
+    owner.access.record_event(tx, "user.add_factor", &id.to_string(), json!({ "kind": "recovery_codes" }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -235,7 +235,7 @@ pub fn enable_app(
         &key,
         code,
         FirstFactorOptions { recovery_codes: None, keep_session: caller.session_hash() },
-        &owner.allowed,
+        &owner.access,
     )? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
         Err(reason) => reject(reason.into()),
@@ -253,12 +253,12 @@ pub fn disable_app(
     caller: &Caller,
 ) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
-    let (remaining, kind) = match owner.without(tx, realm, &FactorSelector::App)? {
+    let (remaining, kind) = match owner.factors_without(tx, realm, &FactorSelector::App)? {
         Ok(remaining) => remaining,
         Err(reason) => return reject(reason),
     };
     let id = owner.user.key.1;
-    match verify_code(tx, &realm.key, id, code, &owner.allowed)? {
+    match verify_code(tx, &realm.key, id, code, &owner.access)? {
         Ok(()) => {
             // The code may have been a recovery code, which is now consumed.
             let recovery_codes = get(tx, &realm.key, id)?.recovery_codes;

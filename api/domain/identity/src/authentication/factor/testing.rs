@@ -5,11 +5,11 @@ use woad_test_authenticator::{self as device, PasskeyAlgorithm};
 
 use super::*;
 use crate::access::{Caller, WriteAccess};
+use crate::authentication::session::SessionParams;
+use crate::authentication::signin::{NewSession, PasskeySignInError, SignInProgress, with_passkey};
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::realm::{self, RealmPatch, SettingsPatch, UpdateRealmError};
-use crate::session::SessionParams;
-use crate::signin::{NewSession, PasskeySignInError, SignInProgress, with_passkey};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::{self, RealmPatch, SettingsPatch, UpdateRealmError};
 use crate::testing::{TestRealm, root, vo};
 
 /// Returns the token hash of the browser that challenges are issued to.
@@ -101,7 +101,7 @@ pub(crate) fn sign_challenge(fixture: &TestRealm, passkey: &mut device::Passkey)
 /// Returns the parameters for a new session.
 pub(crate) fn new_session(name: &[u8]) -> NewSession {
     let seed = SessionParams { hash: TokenHash::digest(name), amr: Vec::new(), ip: None, user_agent: String::new() };
-    NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() }
+    NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() }
 }
 
 /// Signs in with only this assertion.

@@ -14,11 +14,11 @@ use super::totp::{DIGITS, TotpSecret};
 use super::webauthn::{Assertion, PasskeyError};
 use super::{challenge, recovery};
 use crate::access::WriteAccess;
+use crate::authentication::session::Amr;
+use crate::authentication::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError};
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::session::Amr;
-use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
 
 /// The number of consecutive wrong codes after which an app's codes are rejected until a passkey or a recovery code is
 /// used (NIST SP 800-63B-4 §3.2.2). With delays alone, a year of guessing would succeed with a probability of one in
@@ -116,7 +116,7 @@ fn verify_totp_code(
     if app.failures >= MAX_FAILURES {
         return Ok(Err(VerifyFactorError::AppBlocked));
     }
-    let seed = tx.open::<SecondFactors>(&(realm.clone(), user), &SealedValue(app.seed.clone()))?;
+    let seed = tx.open::<SecondFactors>(&(realm.clone(), user), &SealedValue(app.sealed_secret.clone()))?;
     Ok(match TotpSecret(Zeroizing::new(seed.to_vec())).find_step(code, tx.now()) {
         Some(step) if step > app.last_step => {
             (app.last_step, app.used_ms) = (step, tx.now().0);

@@ -6,7 +6,7 @@ use subtle::ConstantTimeEq;
 use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
-use super::foreign::{self, ForeignHash};
+use super::imported_hash::{self, ImportedHash};
 use super::policy::PasswordError;
 
 /// Maximum length of a password in bytes. A longer password is rejected before it is hashed, never truncated.
@@ -61,10 +61,10 @@ impl PasswordHash {
     /// # Errors
     /// When the input is not a supported hash, or costs more than a sign-in may.
     pub fn parse(text: &str) -> Result<Self, InvalidHashError> {
-        if ForeignHash::parse(text).is_some() {
+        if ImportedHash::parse(text).is_some() {
             return Ok(Self(Zeroizing::new(text.to_owned())));
         }
-        let phc = match foreign::split_scheme(text) {
+        let phc = match imported_hash::split_scheme(text) {
             (scheme, rest) if scheme == "ARGON2" => rest,
             _ => text,
         };
@@ -83,8 +83,8 @@ impl PasswordHash {
     }
 
     /// Returns whether the hash is of a kind that only other servers create.
-    pub(crate) fn is_foreign(&self) -> bool {
-        ForeignHash::parse(&self.0).is_some()
+    pub(crate) fn is_imported(&self) -> bool {
+        ImportedHash::parse(&self.0).is_some()
     }
 
     /// Returns whether the hash is weaker than one with [`HashParams::default`].
@@ -103,7 +103,7 @@ impl PasswordHash {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PasswordVerification {
     /// Whether the password matches.
-    pub ok: bool,
+    pub matches: bool,
     /// Whether the password matches and its hash is weaker than the current default.
     pub needs_rehash: bool,
 }
@@ -114,7 +114,7 @@ pub struct PasswordVerification {
 ///
 /// # Errors
 /// [`PasswordError::TooLong`], [`PasswordError::InvalidCharacter`].
-pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordError> {
+pub(super) fn normalise(password: &str) -> Result<Zeroizing<String>, PasswordError> {
     if password.len() > MAX_PASSWORD_BYTES {
         return Err(PasswordError::TooLong);
     }
@@ -128,7 +128,7 @@ pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordError
 /// Returns whether two strings are the same password after normalisation.
 #[must_use]
 pub fn is_same(left: &str, other: &str) -> bool {
-    prepare(left).is_ok_and(|item| prepare(other).is_ok_and(|other| item == other))
+    normalise(left).is_ok_and(|item| normalise(other).is_ok_and(|other| item == other))
 }
 
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.
@@ -142,7 +142,7 @@ pub fn hash_in(
     salt: [u8; 16],
     password: &str,
 ) -> Result<PasswordHash, PasswordError> {
-    let prepared = prepare(password)?;
+    let prepared = normalise(password)?;
     let mut computed = || {
         let params = argon2::Params::new(params.memory_kib, params.passes, params.lanes, None).ok()?;
         let mut out = Zeroizing::new([0; argon2::Params::DEFAULT_OUTPUT_LEN]);
@@ -164,9 +164,9 @@ pub fn hash_in(
 /// rejected immediately, regardless of the hash.
 #[must_use]
 pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -> PasswordVerification {
-    let ok = prepare(password).is_ok_and(|prepared| {
+    let ok = normalise(password).is_ok_and(|prepared| {
         // Other servers hash the password as it was typed, without normalisation.
-        if let Some(foreign) = ForeignHash::parse(&hash.0) {
+        if let Some(foreign) = ImportedHash::parse(&hash.0) {
             if foreign.is_fast() {
                 verify_argon2(memory, &dummy_hash(), prepared.as_bytes());
             }
@@ -175,7 +175,7 @@ pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -
         let mut is_match = |password: &str| verify_argon2(memory, hash, password.as_bytes()).unwrap_or(false);
         is_match(&prepared) || (*prepared != password && hash.is_weak() && is_match(password))
     });
-    PasswordVerification { ok, needs_rehash: ok && hash.is_weak() }
+    PasswordVerification { matches: ok, needs_rehash: ok && hash.is_weak() }
 }
 
 /// Like [`hash_in`], but allocates its own memory. Meant for occasional use.
@@ -256,8 +256,8 @@ mod tests {
     fn hash_encodes_its_parameters() {
         let hash = hash(HashParams::default(), [7; 16], "correct horse").unwrap();
         assert!(hash.reveal().starts_with("$argon2id$v=19$m=19456,t=2,p=1$BwcHBwcHBwcHBwcHBwcHBw$"));
-        assert_eq!(verify(&hash, "correct horse"), PasswordVerification { ok: true, needs_rehash: false });
-        assert_eq!(verify(&hash, "correct horsf"), PasswordVerification { ok: false, needs_rehash: false });
+        assert_eq!(verify(&hash, "correct horse"), PasswordVerification { matches: true, needs_rehash: false });
+        assert_eq!(verify(&hash, "correct horsf"), PasswordVerification { matches: false, needs_rehash: false });
         assert_eq!(format!("{hash:?}"), "PasswordHash");
     }
 
@@ -272,8 +272,8 @@ mod tests {
             // The argon2 crate's own verification agrees.
             let parsed = phc::PasswordHash::new(computed.reveal()).unwrap();
             argon2::PasswordVerifier::verify_password(&Argon2::default(), b"correct horse", &parsed).unwrap();
-            assert!(verify_in(&mut memory, &computed, "correct horse").ok);
-            assert!(!verify_in(&mut memory, &computed, "correct horsf").ok);
+            assert!(verify_in(&mut memory, &computed, "correct horse").matches);
+            assert!(!verify_in(&mut memory, &computed, "correct horsf").matches);
         }
         assert!(memory.0.len() <= 19 * 1024);
     }
@@ -282,11 +282,11 @@ mod tests {
     fn weaker_hashes_need_a_rehash() {
         assert_eq!(
             verify(&cheap_hash("correct horse"), "correct horse"),
-            PasswordVerification { ok: true, needs_rehash: true }
+            PasswordVerification { matches: true, needs_rehash: true }
         );
         assert_eq!(
             verify(&cheap_hash("correct horse"), "wrong"),
-            PasswordVerification { ok: false, needs_rehash: false }
+            PasswordVerification { matches: false, needs_rehash: false }
         );
     }
 
@@ -294,22 +294,22 @@ mod tests {
     fn long_passwords_are_not_truncated() {
         // bcrypt would stop at 72 bytes.
         let long = "x".repeat(72);
-        assert!(!verify(&cheap_hash(&format!("{long}1")), &format!("{long}2")).ok);
+        assert!(!verify(&cheap_hash(&format!("{long}1")), &format!("{long}2")).matches);
         let longest = "x".repeat(MAX_PASSWORD_BYTES);
-        assert!(verify(&cheap_hash(&longest), &longest).ok);
+        assert!(verify(&cheap_hash(&longest), &longest).matches);
         let longer = "x".repeat(MAX_PASSWORD_BYTES + 1);
         assert_eq!(hash(CHEAP, [7; 16], &longer), Err(PasswordError::TooLong));
-        assert!(!verify(&cheap_hash(&longest), &longer).ok);
+        assert!(!verify(&cheap_hash(&longest), &longer).matches);
     }
 
     #[test]
     fn equivalent_unicode_forms_are_the_same_password() {
         for (left, other) in [("caf\u{e9} au lait", "cafe\u{301} au lait"), ("a b c d e", "a\u{a0}b\u{3000}c d e")] {
-            assert!(verify(&cheap_hash(left), other).ok, "{left}");
+            assert!(verify(&cheap_hash(left), other).matches, "{left}");
         }
         for (left, other) in [("Password", "password"), ("ａbcdefgh", "abcdefgh"), ("a b", "a  b"), ("🫠🤔", "🫠")]
         {
-            assert!(!verify(&cheap_hash(left), other).ok, "{left}");
+            assert!(!verify(&cheap_hash(left), other).matches, "{left}");
         }
         assert_eq!(hash(CHEAP, [7; 16], "a\0b"), Err(PasswordError::InvalidCharacter));
     }
@@ -318,7 +318,7 @@ mod tests {
     fn dummy_hash_has_the_default_cost_and_matches_no_password() {
         let dummy = PasswordHash::parse(dummy_hash().reveal()).unwrap();
         assert!(!dummy.is_weak());
-        assert!(!verify(&dummy, "").ok);
+        assert!(!verify(&dummy, "").matches);
     }
 
     #[test]
@@ -343,9 +343,9 @@ mod tests {
         #[test]
         fn hash_matches_only_its_own_password(one in ".{0,40}", other in ".{0,40}") {
             if let Ok(hash) = hash(CHEAP, [7; 16], &one) {
-                prop_assert!(verify(&hash, &one).ok);
-                let same = prepare(&other).is_ok_and(|other| *other == *prepare(&one).unwrap());
-                prop_assert_eq!(verify(&hash, &other).ok, same);
+                prop_assert!(verify(&hash, &one).matches);
+                let same = normalise(&other).is_ok_and(|other| *other == *normalise(&one).unwrap());
+                prop_assert_eq!(verify(&hash, &other).matches, same);
             }
         }
     }

@@ -1,12 +1,12 @@
 //! Checks new passwords. There are no composition rules (NIST SP 800-63B), unless a realm sets a pattern.
 
 use super::block_list;
-use super::hash::prepare;
+use super::hash::normalise;
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::realm::Realm;
-use crate::realm::limits::compile_pattern;
+use crate::realms::realm::Realm;
+use crate::realms::realm::setting_validators::compile_pattern;
 use crate::text::fold;
-use crate::user::User;
+use crate::users::user::User;
 
 /// Some editors on Windows begin files with this character. Users cannot type it, so they could not sign in with a
 /// password that contains it.
@@ -57,7 +57,7 @@ pub fn check_policy(realm: &Realm, user: &User, password: &str) -> Result<(), Pa
     if password.contains(BYTE_ORDER_MARK) {
         return Err(PasswordError::InvalidCharacter);
     }
-    let prepared = prepare(password)?;
+    let prepared = normalise(password)?;
     let characters = prepared.chars().count();
     if usize::try_from(realm.password_min_length).is_ok_and(|min_length| characters < min_length) {
         return Err(PasswordError::TooShort(realm.password_min_length));
@@ -104,7 +104,7 @@ fn trim_non_letters(text: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::user::{Email, NameParts};
+    use crate::users::user::{Email, NameParts};
 
     fn alice() -> User {
         User {

@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::hash::PasswordHash;
-use super::record::{Passwords, put, put_with};
+use super::record::{Passwords, put, put_with_temporary_flag};
 use super::source_restriction::{LocalPasswordError, find_forbidding_source};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::user;
+use crate::users::user;
 use crate::{TxResult, reject};
 
 /// An error from setting a password.
@@ -63,7 +63,7 @@ fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<
 }
 
 /// Sets a user's password. Revokes all of the user's sessions, refresh families and tokens, on every replica once this
-/// is committed. Users change their own password with [`signin::change_password`](crate::signin::change_password()).
+/// is committed. Users change their own password with [`signin::change_password`](crate::authentication::signin::change_password()).
 ///
 /// # Errors
 /// Inner error: see [`SetPasswordError`].
@@ -101,7 +101,7 @@ pub fn set_temporary(
         return reject(error);
     }
     let now = tx.now().0;
-    put_with(tx, realm, user, hash, (now, true))?;
+    put_with_temporary_flag(tx, realm, user, hash, (now, true))?;
     user::revoke_access(tx, &(realm.clone(), user))?;
     allowed.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::identity_source::{self, IdentitySources};
-use crate::user::Users;
+use crate::users::identity_source::{self, IdentitySources};
+use crate::users::user::Users;
 
 /// The user may not get a first local password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -7,10 +7,10 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use super::list::list_records;
 use super::record::{Amr, AuthenticationEvidence, Session, Sessions};
 use super::validation::{LiveSession, validate_ignoring_blockers};
-use crate::backchannel;
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::user::Users;
+use crate::authentication::backchannel_logout;
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::users::user::Users;
 
 /// Maximum number of sessions per user; a new session evicts the least recently used one. This bounds the writes needed
 /// to terminate them all.
@@ -46,9 +46,9 @@ pub(crate) fn create(
     if let Some(old) = old {
         match validate_ignoring_blockers(tx, &realm.key, old)? {
             Ok(previous) if previous.user().key == user.key => {
-                (inherited_sid, idp_session) = (previous.sid(), previous.record().institute.clone());
+                (inherited_sid, idp_session) = (previous.sid(), previous.record().idp_session.clone());
             }
-            Ok(previous) => backchannel::mark_ended(tx, &previous.user().key, |sid| sid == previous.sid())?,
+            Ok(previous) => backchannel_logout::mark_terminated(tx, &previous.user().key, |sid| sid == previous.sid())?,
             Err(_) => {}
         }
         tx.delete::<Sessions>(&(realm.key.clone(), *old))?;
@@ -61,13 +61,13 @@ pub(crate) fn create(
         user: user.key.1.0.to_vec(),
         created_ms: now.0,
         last_seen_ms: now.0,
-        idle_end_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
-        absolute_end_ms: now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0,
+        idle_expires_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
+        absolute_expires_ms: now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0,
         created_revision: tx.revision().0,
-        address: params.ip.map(|address| address.to_string()).unwrap_or_default(),
+        ip: params.ip.map(|address| address.to_string()).unwrap_or_default(),
         user_agent: sanitise_user_agent(&params.user_agent),
         inherited_sid,
-        institute: idp_session,
+        idp_session,
         ..Session::default()
     };
     let fresh = params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now));

@@ -8,10 +8,10 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::record::{Sessions, SessionsOfUser};
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
-use crate::realm::RealmNotBefore;
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::RealmNotBefore;
 use crate::restore;
-use crate::user::UserNotBefore;
+use crate::users::user::UserNotBefore;
 
 /// The length of a session's public ID in bytes: too long to guess, although knowing the ID gives no access.
 const ID_LEN: usize = 12;

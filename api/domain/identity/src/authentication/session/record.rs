@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Index, IndexId, RecordSet, SetAccessPath, SetI
 
 use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::tables;
 
 /// An authentication method reference (RFC 8176).
@@ -83,14 +83,14 @@ pub struct AuthenticationEvidence {
     pub method: i32,
     /// When the user authenticated, cluster time in ms.
     #[prost(uint64, tag = "2")]
-    pub at_ms: u64,
+    pub authenticated_at_ms: u64,
 }
 
 impl AuthenticationEvidence {
     /// Creates the evidence for a method at a given time.
     #[must_use]
     pub const fn new(amr: Amr, at: Timestamp) -> Self {
-        Self { method: amr.stored(), at_ms: at.0 }
+        Self { method: amr.stored(), authenticated_at_ms: at.0 }
     }
 
     /// Returns the authentication method.
@@ -110,10 +110,10 @@ pub struct SamlIdpSession {
     pub source: String,
     /// The identity provider's entity ID.
     #[prost(string, tag = "2")]
-    pub institute: String,
+    pub idp_entity_id: String,
     /// The user's `NameID`.
     #[prost(string, tag = "3")]
-    pub name: String,
+    pub name_id: String,
     /// The `Format` of the `NameID`.
     #[prost(string, tag = "4")]
     pub format: String,
@@ -145,10 +145,10 @@ pub struct Session {
     pub last_seen_ms: u64,
     /// When the session expires unless it is used, cluster time in ms.
     #[prost(uint64, tag = "5")]
-    pub idle_end_ms: u64,
+    pub idle_expires_ms: u64,
     /// When the session expires regardless of use, cluster time in ms.
     #[prost(uint64, tag = "6")]
-    pub absolute_end_ms: u64,
+    pub absolute_expires_ms: u64,
     /// The authentication methods, as stored [`Amr`] values.
     #[prost(int32, repeated, tag = "7")]
     pub amr: Vec<i32>,
@@ -157,20 +157,20 @@ pub struct Session {
     pub created_revision: u64,
     /// The IP address from which the session began; empty if unknown.
     #[prost(string, tag = "9")]
-    pub address: String,
+    pub ip: String,
     /// The browser's user agent, truncated.
     #[prost(string, tag = "10")]
     pub user_agent: String,
     /// The individual authentications, if they did not all happen at `auth_time_ms`. See [`Self::evidence`].
     #[prost(message, repeated, tag = "11")]
-    pub separate: Vec<AuthenticationEvidence>,
+    pub separate_evidence: Vec<AuthenticationEvidence>,
     /// The `sid` of the session that this one replaced when its user signed in again; empty if the `sid` is the
     /// session's own public ID.
     #[prost(string, tag = "12")]
     pub inherited_sid: String,
     /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "13")]
-    pub institute: Option<Box<SamlIdpSession>>,
+    pub idp_session: Option<Box<SamlIdpSession>>,
 }
 
 impl Session {
@@ -198,30 +198,33 @@ impl Session {
     /// Returns the session's authentication evidence, in order.
     #[must_use]
     pub fn evidence(&self) -> Vec<AuthenticationEvidence> {
-        if !self.separate.is_empty() {
-            return self.separate.clone();
+        if !self.separate_evidence.is_empty() {
+            return self.separate_evidence.clone();
         }
-        self.amr.iter().map(|method| AuthenticationEvidence { method: *method, at_ms: self.auth_time_ms }).collect()
+        self.amr
+            .iter()
+            .map(|method| AuthenticationEvidence { method: *method, authenticated_at_ms: self.auth_time_ms })
+            .collect()
     }
 
     /// Replaces the session's authentication evidence, and updates its methods and authentication time.
     pub(super) fn set_evidence(&mut self, evidence: Vec<AuthenticationEvidence>) {
-        self.auth_time_ms = evidence.iter().map(|item| item.at_ms).max().unwrap_or_default();
+        self.auth_time_ms = evidence.iter().map(|item| item.authenticated_at_ms).max().unwrap_or_default();
         self.amr.clear();
         for item in &evidence {
             if !self.amr.contains(&item.method) {
                 self.amr.push(item.method);
             }
         }
-        let is_simultaneous =
-            evidence.len() == self.amr.len() && evidence.iter().all(|item| item.at_ms == self.auth_time_ms);
-        self.separate = if is_simultaneous { Vec::new() } else { evidence };
+        let is_simultaneous = evidence.len() == self.amr.len()
+            && evidence.iter().all(|item| item.authenticated_at_ms == self.auth_time_ms);
+        self.separate_evidence = if is_simultaneous { Vec::new() } else { evidence };
     }
 
     /// Returns the earlier of the idle and the absolute expiry, cluster time in ms.
     #[must_use]
-    pub fn end_ms(&self) -> u64 {
-        self.idle_end_ms.min(self.absolute_end_ms)
+    pub fn expires_at_ms(&self) -> u64 {
+        self.idle_expires_ms.min(self.absolute_expires_ms)
     }
 }
 
@@ -237,7 +240,7 @@ impl Table for Sessions {
     const ID: TableId = tables::SESSIONS;
     const NAME: &'static str = "sessions";
     fn expires(row: &Session) -> Option<Timestamp> {
-        Some(Timestamp(row.end_ms()))
+        Some(Timestamp(row.expires_at_ms()))
     }
 }
 

@@ -7,9 +7,9 @@ use super::list::list_records;
 use super::record::{SamlIdpSession, Session, Sessions};
 use super::terminate::sign_out;
 use crate::access::Caller;
+use crate::authentication::required_action::PendingSignIns;
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
-use crate::pending::PendingSignIns;
+use crate::opaque_token::TokenHash;
 use crate::tables;
 
 /// Maximum number of users with the same `NameID` at an identity provider whose sessions are terminated. Only a
@@ -48,9 +48,9 @@ fn hash_name_id(idp: &str, name: &str) -> [u8; 32] {
 
 /// Indexes a session by its `NameID` at its identity provider, if it has one.
 pub(super) fn index_session(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> Result<(), AbortError> {
-    let Some(idp_session) = &session.institute else { return Ok(()) };
-    let key = (realm.clone(), hash_name_id(&idp_session.institute, &idp_session.name), session.user()?);
-    let expires_ms = tx.get::<SamlNameIds>(&key)?.map_or(0, |old| old.row.expires_ms).max(session.absolute_end_ms);
+    let Some(idp_session) = &session.idp_session else { return Ok(()) };
+    let key = (realm.clone(), hash_name_id(&idp_session.idp_entity_id, &idp_session.name_id), session.user()?);
+    let expires_ms = tx.get::<SamlNameIds>(&key)?.map_or(0, |old| old.row.expires_ms).max(session.absolute_expires_ms);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SamlNameIds>(key, NameIdUsage { expires_ms })?;
     Ok(())
@@ -70,11 +70,11 @@ pub fn set_idp_session(
     let (key, idp) = ((realm.clone(), *token), Some(Box::new(idp_session.clone())));
     // Cannot fail with `DuplicateKeyError`: neither table has a unique index.
     if let Some(session) = tx.get::<Sessions>(&key)? {
-        let row = Session { institute: idp, ..session.row };
+        let row = Session { idp_session: idp, ..session.row };
         index_session(tx, realm, &row)?;
         let _ = tx.put::<Sessions>(key, row)?;
     } else if let Some(mut pending) = tx.get::<PendingSignIns>(&key)? {
-        pending.row.institute = idp;
+        pending.row.idp_session = idp;
         let _ = tx.put::<PendingSignIns>(key, pending.row)?;
     }
     Ok(())
@@ -93,13 +93,13 @@ pub fn terminate_for_idp(
 ) -> Result<(), AbortError> {
     let prefix = (realm.clone(), hash_name_id(idp, name));
     let is_requested = |idp_session: &SamlIdpSession| {
-        idp_session.institute == idp
-            && idp_session.name == name
+        idp_session.idp_entity_id == idp
+            && idp_session.name_id == name
             && (indexes.is_empty() || indexes.contains(&idp_session.session_index))
     };
     for entry in EvaluatedTx::new(tx).before().scan::<SamlNameIds>(&prefix, None, MAX_USERS_PER_NAME_ID)? {
         for session in list_records(tx, realm, entry.key.2)? {
-            if session.row.institute.as_deref().is_some_and(is_requested) {
+            if session.row.idp_session.as_deref().is_some_and(is_requested) {
                 let _ = sign_out(tx, realm, &session.key.1, caller)?;
             }
         }

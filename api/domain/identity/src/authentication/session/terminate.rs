@@ -6,11 +6,12 @@ use serde_json::json;
 use super::list::{SessionId, list, list_records};
 use super::record::Sessions;
 use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::authentication::backchannel_logout;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::opaque::TokenHash;
-use crate::user;
-use crate::{TxResult, backchannel, reject};
+use crate::opaque_token::TokenHash;
+use crate::users::user;
+use crate::{TxResult, reject};
 
 /// The session does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -46,7 +47,7 @@ fn remove(
 ) -> TxResult<(), SessionNotFoundError> {
     tx.delete::<Sessions>(&session.key)?;
     let own_sid = session.row.sid(&session.key.1);
-    backchannel::mark_ended(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own_sid)?;
+    backchannel_logout::mark_terminated(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own_sid)?;
     let id = SessionId::from_hash(&session.key.1).to_string();
     // Clients know a session that has replaced another by the `sid` of the first one.
     let changes = if id == own_sid { json!({"session": id}) } else { json!({"session": id, "sid": own_sid}) };
@@ -86,7 +87,7 @@ pub(crate) fn terminate_for_client(
         Some(session) => {
             remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(&user_key.0, caller)).map(drop)
         }
-        None => backchannel::mark_ended(tx, user_key, |other| other == sid),
+        None => backchannel_logout::mark_terminated(tx, user_key, |other| other == sid),
     }
 }
 
@@ -128,7 +129,7 @@ pub(crate) fn terminate_others(
             tx.delete::<Sessions>(&session.key)?;
         }
     }
-    backchannel::mark_ended(tx, &(realm.clone(), user), |sid| Some(sid) != kept_sid.as_deref())
+    backchannel_logout::mark_terminated(tx, &(realm.clone(), user), |sid| Some(sid) != kept_sid.as_deref())
 }
 
 /// Removes at most `limit` sessions of a user who is being deleted, and returns the number removed.

@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, StoredRecord, Tx};
 
 use super::{LiveSession, SessionParams};
+use crate::authentication::password::PasswordHash;
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::password::PasswordHash;
-use crate::realm::Realms;
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{self, NewUser, Provenance, UserPatch, Users};
+use crate::users::user::{self, NewUser, Provenance, UserPatch, Users};
 
 /// Creates an active user with this name and the email address `<name>@example.org`.
 pub(crate) fn create_user(fixture: &TestRealm, id: UserId, name: &str, password: Option<&PasswordHash>) {

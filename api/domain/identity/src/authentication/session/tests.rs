@@ -4,13 +4,13 @@ use raft_store_core::{StoredRecord, Timestamp, TxDecision};
 
 use super::testing::{create_user, set_active};
 use super::*;
-use crate::authorize::testing::{FlowFixture, WEB_QUERY};
+use crate::authentication::password;
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::password;
-use crate::realm::{RealmNotBefore, Settings};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::testing::{FlowFixture, WEB_QUERY};
+use crate::realms::realm::{RealmNotBefore, Settings};
 use crate::testing::{TestRealm, new_realm, root, vo};
-use crate::user;
+use crate::users::user;
 
 const ANNA: UserId = UserId([1; 16]);
 const BEN: UserId = UserId([2; 16]);
@@ -46,7 +46,7 @@ fn session_params(number: u32) -> SessionParams {
 fn begin_session(fixture: &TestRealm, user: UserId, number: u32, old: Option<u32>) -> LiveSession {
     let old = old.map(token_hash);
     let started = fixture.store.run(|tx| {
-        let realm = crate::realm::get(tx, &vo())?.unwrap();
+        let realm = crate::realms::realm::get(tx, &vo())?.unwrap();
         let account = user::get(tx, &vo(), user)?.unwrap();
         start_session(tx, &realm, account, &session_params(number), old.as_ref()).map(TxDecision::Commit)
     });
@@ -75,7 +75,7 @@ fn session_records_its_user_and_authentication_methods() {
     assert_eq!(session.user().key.1, ANNA);
     assert_eq!(session.amr(), [Amr::Password]);
     assert_eq!(session.auth_time_ms(), crate::testing::START.0);
-    assert_eq!((session.record().address.as_str(), session.record().user_agent.as_str()), ("192.0.2.1", "Browser/1"));
+    assert_eq!((session.record().ip.as_str(), session.record().user_agent.as_str()), ("192.0.2.1", "Browser/1"));
     assert_eq!(SessionId::parse(&session.id().to_string()), Some(session.id()));
     assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound));
 }
@@ -228,7 +228,7 @@ fn sessions_of_a_deleted_user_are_purged_in_steps() {
 #[test]
 fn session_token_is_not_stored() {
     let fixture = setup();
-    let token = crate::opaque::OpaqueToken::from_random(&[9; 32]);
+    let token = crate::opaque_token::OpaqueToken::from_random(&[9; 32]);
     let seed = SessionParams { hash: token.hash(), ..session_params(1) };
     let realm = fixture.realm();
     fixture
@@ -247,7 +247,11 @@ fn session_reports_the_latest_authentication_and_keeps_all_evidence() {
     let mut row = Session::default();
     let at = |seconds: u64| AuthenticationEvidence::new(Amr::Password, Timestamp(seconds * 1000));
     row.set_evidence(vec![at(5)]);
-    assert_eq!((row.auth_time_ms, row.amr.len(), row.separate.len()), (5_000, 1, 0), "as release 0.2 writes it");
+    assert_eq!(
+        (row.auth_time_ms, row.amr.len(), row.separate_evidence.len()),
+        (5_000, 1, 0),
+        "as release 0.2 writes it"
+    );
     let both = vec![at(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
     row.set_evidence(both.clone());
     assert_eq!((row.auth_time_ms, row.amr().unwrap()), (9_000, vec![Amr::Password, Amr::Certificate]));

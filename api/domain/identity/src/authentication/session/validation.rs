@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx, T
 use super::TOUCH_INTERVAL_MS;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
-use crate::realm::{RealmNotBefore, Realms};
-use crate::user::{self, UserNotBefore, Users};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::{RealmNotBefore, Realms};
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user::{self, UserNotBefore, Users};
 use crate::{TxResult, reject, restore};
 
 /// The reason why a session is not valid. It is only for logs: the user is asked to sign in, whatever the reason.
@@ -179,7 +179,7 @@ pub fn touch(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, hash: &TokenHash) ->
     }
     let row = Session {
         last_seen_ms: tx.now().0,
-        idle_end_ms: tx.now().plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
+        idle_expires_ms: tx.now().plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
         ..session.row
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.

@@ -7,13 +7,14 @@ use serde_json::json;
 
 use super::complete::PasswordSignInError;
 use super::counters::{AttemptTarget, ThrottleCounter, network_prefix};
-use super::device::{DeviceId, DeviceToken};
+use super::device_cookie::{DeviceId, DeviceToken};
 use super::throttle::{CounterKind, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_NAME_AND_NETWORK};
 use crate::access::{Caller, WriteAccess};
-use crate::access_blocker::{self, AccessMethod};
+use crate::authentication::password::{self, PasswordHash};
 use crate::ids::{RealmId, SourceId, UserId};
-use crate::password::{self, PasswordHash};
-use crate::{TxResult, identity_source, reject, user};
+use crate::users::access_blocker::{self, AccessMethod};
+use crate::users::{identity_source, user};
+use crate::{TxResult, reject};
 
 /// There were too many attempts. This one was not counted, and its password must not be verified. The response is the
 /// same whether or not the account exists and the password is correct.

@@ -2,14 +2,14 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Tx, TxDecision};
 
-use super::device::DeviceToken;
+use super::device_cookie::DeviceToken;
 use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::Caller;
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::ids::RealmId;
-use crate::realm::Realms;
-use crate::user::{self, CertificateIdentity, Users};
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user::{self, CertificateIdentity, Users};
 use crate::{TxResult, reject};
 
 /// The reason why a certificate cannot sign a user in. It is safe to reveal, because the presenter has proved

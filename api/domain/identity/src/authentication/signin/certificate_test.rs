@@ -2,12 +2,14 @@
 
 use super::testing::{ANNA, HOME_IP, caller_from, expect_signed_in, setup};
 use super::*;
-use crate::access_blocker::AccessBlocker;
-use crate::opaque::TokenHash;
-use crate::session::testing::set_active;
-use crate::session::{Amr, SessionParams};
+use crate::authentication::session::testing::set_active;
+use crate::authentication::session::{Amr, SessionParams};
+use crate::opaque_token::TokenHash;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{self, CertificateIdentity, NewCertificate, Provenance, UnlinkIdentityError, UnlinkOwnIdentityError};
+use crate::users::access_blocker::AccessBlocker;
+use crate::users::user::{
+    self, CertificateIdentity, NewCertificate, Provenance, UnlinkIdentityError, UnlinkOwnIdentityError,
+};
 
 const PEM: &str = include_str!("../../../testdata/person.pem");
 
@@ -23,7 +25,7 @@ fn sign_in(fixture: &TestRealm, certificate: &CertificateIdentity) -> Result<Com
         ip: None,
         user_agent: String::new(),
     };
-    let new = NewSession { params: seed, previous_session: None, device: [1; 16], return_to: String::new() };
+    let new = NewSession { params: seed, previous_session: None, new_device_id: [1; 16], return_to: String::new() };
     let realm = fixture.realm();
     fixture
         .transact(|tx| with_certificate(tx, &realm, certificate, &new, None, &caller_from(HOME_IP)))

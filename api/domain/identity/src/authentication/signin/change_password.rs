@@ -5,10 +5,10 @@ use raft_store_core::{StoredRecord, Tx, TxDecision};
 use super::begin::SignInAttempt;
 use super::complete::{AuthenticatedUser, PasswordProof, PasswordSignInError, authenticate};
 use crate::access::{Caller, WriteAccess};
-use crate::access_blocker::AccessMethod;
+use crate::authentication::password::{self, PasswordHash};
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::password::{self, PasswordHash};
-use crate::realm::Realms;
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::AccessMethod;
 use crate::{TxResult, reject};
 
 /// An error from changing one's own password.

@@ -6,12 +6,13 @@ use super::begin::{PasswordLocation, SignInAttempt, SignInCandidate};
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use super::{counters, last_login};
 use crate::access::Caller;
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
-use crate::password::{self, PasswordHash};
-use crate::realm::Realms;
-use crate::role::{self, Role};
-use crate::user::{self, Users};
-use crate::{TxResult, identity_source, reject};
+use crate::authentication::password::{self, PasswordHash};
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::admin_role::{self, Role};
+use crate::users::identity_source;
+use crate::users::user::{self, Users};
+use crate::{TxResult, reject};
 
 /// The reason why a password sign-in failed. It is only for logs: the user gets the same response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -84,7 +85,7 @@ pub(crate) fn authenticate(
             None => return Ok(Err(PasswordSignInError::PasswordNotSet)),
         }
         if realm.row.passwords_for_administrators_only
-            && !role::list_for_user(tx, &realm.key, &user)?.iter().any(|held| held.role == Role::Administrator)
+            && !admin_role::list_for_user(tx, &realm.key, &user)?.iter().any(|held| held.role == Role::Administrator)
         {
             return Ok(Err(PasswordSignInError::AdministratorsOnly));
         }

@@ -9,7 +9,7 @@ use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
 use super::begin::SignInAttempt;
 use super::throttle::CounterKind;
 use crate::ids::{RealmId, UserId};
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 use crate::tables;
 use crate::text::fold;
 

@@ -3,11 +3,11 @@
 use prost::Message;
 
 use super::{AttemptCounter, LastLogin};
-use crate::factor::{AuthenticatorApp, Passkey, UserFactors};
+use crate::authentication::factor::{AuthenticatorApp, Passkey, UserFactors};
+use crate::authentication::one_time_link::OneTimeLink;
+use crate::authentication::required_action::PendingSignIn;
+use crate::authentication::session::{AuthenticationEvidence, Session};
 use crate::golden::{compare, hex};
-use crate::link::OneTimeLink;
-use crate::pending::PendingSignIn;
-use crate::session::{AuthenticationEvidence, Session};
 
 #[test]
 fn record_encodings_are_stable() {
@@ -16,15 +16,15 @@ fn record_encodings_are_stable() {
         created_ms: 1,
         auth_time_ms: 2,
         last_seen_ms: 3,
-        idle_end_ms: 4,
-        absolute_end_ms: 5,
+        idle_expires_ms: 4,
+        absolute_expires_ms: 5,
         amr: vec![1],
         created_revision: 6,
-        address: "192.0.2.1".into(),
+        ip: "192.0.2.1".into(),
         user_agent: "Browser/1".into(),
-        separate: vec![AuthenticationEvidence { method: 1, at_ms: 7 }],
+        separate_evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 7 }],
         inherited_sid: "before".into(),
-        institute: None,
+        idp_session: None,
     };
     let attempt =
         AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
@@ -36,17 +36,17 @@ fn record_encodings_are_stable() {
         created_revision: 3,
         mailbox_digest: Vec::new(),
     };
-    let usual = Session { separate: Vec::new(), inherited_sid: String::new(), ..session.clone() };
+    let usual = Session { separate_evidence: Vec::new(), inherited_sid: String::new(), ..session.clone() };
     let pending = PendingSignIn {
         user: vec![1; 16],
         expires_ms: 1,
-        evidence: vec![AuthenticationEvidence { method: 1, at_ms: 2 }],
+        evidence: vec![AuthenticationEvidence { method: 1, authenticated_at_ms: 2 }],
         return_to: "continuation".into(),
         ..PendingSignIn::default()
     };
     let step_up = PendingSignIn { purpose: 2, session: vec![3; 32], email_confirmed: true, ..pending.clone() };
     let factors = UserFactors {
-        app: Some(AuthenticatorApp { seed: vec![1], created_ms: 2, used_ms: 3, last_step: 4, failures: 5 }),
+        app: Some(AuthenticatorApp { sealed_secret: vec![1], created_ms: 2, used_ms: 3, last_step: 4, failures: 5 }),
         passkeys: vec![Passkey {
             id: vec![1],
             key: vec![2],
@@ -68,7 +68,7 @@ fn record_encodings_are_stable() {
         ("second factors", factors.encode_to_vec()),
         ("login attempt", attempt.encode_to_vec()),
         ("one-time link", link.encode_to_vec()),
-        ("last login", LastLogin { at_ms: 1 }.encode_to_vec()),
+        ("last login", LastLogin { logged_in_at_ms: 1 }.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-sign-in.txt", &lines);

@@ -11,7 +11,7 @@ use crate::tables;
 pub struct LastLogin {
     /// Cluster time in ms.
     #[prost(uint64, tag = "1")]
-    pub at_ms: u64,
+    pub logged_in_at_ms: u64,
 }
 
 /// Last sign-ins by realm and user.
@@ -35,11 +35,11 @@ impl BlindWriteTable for LastLogins {}
 /// When storage fails.
 pub fn last_login(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<Timestamp>, AbortError> {
     let stored = read.get::<LastLogins>(&(realm.clone(), user))?;
-    Ok(stored.map(|stored| Timestamp(stored.row.at_ms)))
+    Ok(stored.map(|stored| Timestamp(stored.row.logged_in_at_ms)))
 }
 
 pub(super) fn record_login(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
-    let row = LastLogin { at_ms: tx.now().0 };
+    let row = LastLogin { logged_in_at_ms: tx.now().0 };
     tx.put_blind::<LastLogins>(&(realm.clone(), user), &row)
 }
 

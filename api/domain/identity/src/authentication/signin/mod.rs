@@ -12,7 +12,7 @@ mod certificate;
 mod change_password;
 mod complete;
 mod counters;
-mod device;
+mod device_cookie;
 pub(crate) mod last_login;
 mod outcome;
 mod passkey;
@@ -35,7 +35,7 @@ pub use certificate::{CertificateSignInError, accepts_certificates, certificate_
 pub use change_password::{ChangePasswordError, change_password};
 pub use complete::{PasswordProof, PasswordSignInError, complete};
 pub use counters::{AttemptCounter, AttemptCounters, cancel_attempt};
-pub use device::{DEVICE_COOKIE_LIFETIME, DeviceToken};
+pub use device_cookie::{DEVICE_COOKIE_LIFETIME, DeviceToken};
 pub use last_login::{LastLogin, LastLogins};
 pub use outcome::{CompletedSignIn, NewSession, SignInProgress};
 pub use passkey::{PasskeySignInError, with_passkey};

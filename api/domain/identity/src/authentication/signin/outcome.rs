@@ -3,16 +3,16 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value, json};
 
-use super::device::{DeviceId, DeviceToken};
+use super::device_cookie::{DeviceId, DeviceToken};
 use super::last_login;
 use crate::access::{Caller, WriteAccess};
-use crate::access_blocker::AccessBlocker;
+use crate::authentication::required_action::{self, PendingSignIn};
+use crate::authentication::session::{self, Amr, AuthenticationEvidence, LiveSession, SessionParams};
 use crate::ids::SourceId;
-use crate::opaque::TokenHash;
-use crate::pending::{self, PendingSignIn};
-use crate::realm::Realms;
-use crate::session::{self, Amr, AuthenticationEvidence, LiveSession, SessionParams};
-use crate::user::{CertificateIdentity, Users};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::AccessBlocker;
+use crate::users::user::{CertificateIdentity, Users};
 
 /// The parameters of the session that a sign-in creates.
 #[derive(Clone, Debug)]
@@ -22,8 +22,8 @@ pub struct NewSession {
     /// The browser's previous session, which is terminated.
     pub previous_session: Option<TokenHash>,
     /// Fresh random bytes: the ID for a browser without a valid device cookie.
-    pub device: [u8; 16],
-    /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
+    pub new_device_id: [u8; 16],
+    /// The user's destination, as a [continuation](crate::authentication::continuation); empty for their account page.
     pub return_to: String,
 }
 
@@ -85,7 +85,7 @@ pub(super) fn start_session_or_pending(
         return_to: new.return_to.clone(),
         ..PendingSignIn::default()
     };
-    pending::create(tx, &realm.key, new.params.hash, row)?;
+    required_action::create(tx, &realm.key, new.params.hash, row)?;
     let mut changes = Map::new();
     changes.insert("missing".into(), required_action.name().into());
     changes.insert("amr".into(), amr_names(&new.params.amr));
@@ -127,7 +127,7 @@ fn begin_session(
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
     let (id, previous_login) = (context.user.key.1, context.previous_login);
-    let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.device))?;
+    let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.new_device_id))?;
     let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;
     let mut changes = Map::new();
     changes.insert("session".into(), session.id().to_string().into());

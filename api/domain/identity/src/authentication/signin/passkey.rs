@@ -2,16 +2,17 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::device::DeviceToken;
+use super::device_cookie::DeviceToken;
 use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::{Caller, WriteAccess};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
-use crate::factor::{self, Assertion, PasskeyError};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::session::SessionParams;
-use crate::{TxResult, reject, user};
+use crate::authentication::factor::{self, Assertion, PasskeyError};
+use crate::authentication::session::SessionParams;
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user;
+use crate::{TxResult, reject};
 
 /// The reason why a passkey cannot sign a user in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -2,14 +2,14 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::device::DeviceToken;
+use super::device_cookie::DeviceToken;
 use super::last_login;
 use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::Caller;
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::ids::SourceId;
-use crate::realm::Realms;
-use crate::user::Users;
+use crate::realms::realm::Realms;
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user::Users;
 use crate::{TxResult, reject};
 
 /// Creates a session for a user whom a provider has just authenticated, or a pending sign-in if an action is required.

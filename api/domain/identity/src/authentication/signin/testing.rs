@@ -9,11 +9,11 @@ use super::{
     begin, complete,
 };
 use crate::access::Caller;
+use crate::authentication::password::{HashParams, PasswordHash, hash};
+use crate::authentication::session::testing::create_user;
+use crate::authentication::session::{Amr, SessionParams};
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::password::{HashParams, PasswordHash, hash};
-use crate::session::testing::create_user;
-use crate::session::{Amr, SessionParams};
+use crate::opaque_token::TokenHash;
 use crate::testing::{TestRealm, vo};
 
 pub(crate) const ANNA: UserId = UserId([1; 16]);
@@ -82,7 +82,7 @@ pub(crate) fn complete_attempt(
         user_agent: "Browser/1".into(),
     };
     let device = [random, random].concat().try_into().unwrap();
-    let new = NewSession { params: seed, previous_session: old, device, return_to: "there".into() };
+    let new = NewSession { params: seed, previous_session: old, new_device_id: device, return_to: "there".into() };
     let proof = PasswordProof { verified, rehash: None };
     fixture.transact(|tx| complete(tx, &realm, attempt, &proof, &new, &caller_from(HOME_IP)))
 }

@@ -7,12 +7,12 @@ use super::testing::{
     sign_in,
 };
 use super::*;
-use crate::access_blocker::AccessBlocker;
-use crate::opaque::TokenHash;
-use crate::password;
-use crate::session::testing::set_active;
-use crate::session::{Amr, SessionParams, validate};
+use crate::authentication::password;
+use crate::authentication::session::testing::set_active;
+use crate::authentication::session::{Amr, SessionParams, validate};
+use crate::opaque_token::TokenHash;
 use crate::testing::{START, TestRealm, root, vo};
+use crate::users::access_blocker::AccessBlocker;
 
 fn has_valid_session(fixture: &TestRealm, hash: &TokenHash) -> bool {
     fixture.store.with_view(|view| validate(view, &vo(), hash)).unwrap().is_ok()
@@ -23,7 +23,7 @@ fn correct_password_creates_a_session_and_terminates_the_previous_one() {
     let fixture = setup();
     for login in ["anna", "ANNA", "\u{ff41}nna", "anna@example.org", "Anna@Example.ORG"] {
         let attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
-        assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).ok, "{login}");
+        assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).matches, "{login}");
         let first = complete_to_session(&fixture, &attempt, true, None).unwrap();
         assert_eq!(first.session.user().key.1, ANNA);
         assert_eq!(first.session.amr(), [Amr::Password]);
@@ -98,7 +98,7 @@ fn weak_hash_is_replaced_without_revoking_access() {
         ip: None,
         user_agent: String::new(),
     };
-    let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
     let proof = PasswordProof { verified: true, rehash: Some(stronger.clone()) };
     fixture.transact(|tx| complete(tx, &realm, &attempt, &proof, &new, &caller_from(HOME_IP))).unwrap();
     assert_eq!(begin_attempt(&fixture, "anna", HOME_IP, None).unwrap().hash(), stronger);
@@ -125,8 +125,9 @@ fn attempt_can_be_completed_only_in_its_own_realm() {
 fn device_cookie_is_valid_only_for_its_user_and_until_it_expires() {
     let fixture = setup();
     let device = sign_in(&fixture, HOME_IP, None).unwrap();
-    let known =
-        |text: &str| fixture.store.with_view(|view| device::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap();
+    let known = |text: &str| {
+        fixture.store.with_view(|view| device_cookie::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap()
+    };
     let other = crate::ids::UserId([2; 16]);
     assert!(known(&device).is_some());
     assert_eq!(fixture.store.with_view(|view| DeviceToken::verify(view, &vo(), other, &device)).unwrap(), None);

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::testing::{ANNA, ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, setup, sign_in};
 use super::throttle::FIRST_DELAY_MS;
 use super::*;
-use crate::signin;
+use crate::authentication::signin;
 use crate::testing::{TestRealm, vo};
 
 const MAX_DELAY_SECONDS: u64 = MAX_DELAY_MS / 1000;

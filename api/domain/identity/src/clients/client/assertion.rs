@@ -3,12 +3,12 @@
 use raft_store_core::Timestamp;
 use serde::Deserialize;
 
+use super::field_enums::AssertionAlg;
 use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
-use super::kinds::AssertionAlg;
 use crate::ids::ClientId;
-use crate::token::OneOrMany;
 use crate::tokens::endpoints::{PAR_PATH, TOKEN_PATH, is_endpoint};
+use crate::tokens::token::OneOrMany;
 
 /// The only supported `client_assertion_type`.
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";

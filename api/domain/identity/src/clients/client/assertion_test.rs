@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::public_key::PublicKey;
 use super::*;
-use crate::realm::{RealmPatch, SettingsPatch};
+use crate::realms::realm::{RealmPatch, SettingsPatch};
 use crate::restore::testing::{begin_restore, fork_restore_point};
 use crate::testing::{SECRET, START, TestRealm, id, root, vo};
 
@@ -154,7 +154,7 @@ impl TestRealm {
     pub(super) fn enable_certificates(&self) {
         let settings = SettingsPatch { certificate_host: Some("vo.example.org".into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        self.transact(|tx| crate::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+        self.transact(|tx| crate::realms::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
     }
 }
 

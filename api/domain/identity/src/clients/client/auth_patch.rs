@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, ClusterLevel};
 
 use super::certificate;
+use super::field_enums::{AssertionAlg, AuthMethod, CertificateName};
 use super::key_set::KeySet;
-use super::kinds::{AssertionAlg, AuthMethod, CertificateName};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::Client;
-use crate::realm::Realm;
+use crate::realms::realm::Realm;
 
 /// The cluster level from which clients can use certificate-based methods. Nodes of the previous release cannot read
 /// such clients.
@@ -51,7 +51,7 @@ impl ClientPatch {
         }
         let method = row.auth_method()?;
         if let Some(name) = self.token_endpoint_auth_signing_alg.as_ref().filter(|name| !name.is_empty()) {
-            match AssertionAlg::by_name(name) {
+            match AssertionAlg::from_name(name) {
                 Some(alg) if alg.method() == method => row.token_endpoint_auth_signing_alg = alg.stored(),
                 Some(_) => return Ok(invalid(ALG_FIELD, "an algorithm of the client's authentication method")),
                 None => {

@@ -4,15 +4,15 @@ use raft_store_core::{AbortError, Read, SealedValue, StoredRecord, Table as _, T
 
 use super::assertion::{Assertion, AssertionError};
 use super::certificate::ClientCertificate;
+use super::field_enums::AuthMethod;
 use super::key_set::KeySet;
-use super::kinds::AuthMethod;
 use super::record::{Client, Clients};
 use super::secret::{MAX_SECRET_BYTES, SecretKey};
 use super::used_assertion::{self, UsedAssertions};
-use crate::binding::{Confirmation, ProofOfPossession};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::Realms;
+use crate::realms::realm::Realms;
 use crate::restore;
+use crate::tokens::sender_constraint::{Confirmation, ProofOfPossession};
 
 /// The client's credentials in a request.
 #[derive(Clone, Copy)]

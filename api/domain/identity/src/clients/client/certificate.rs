@@ -6,12 +6,12 @@ use raft_store_core::AbortError;
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use super::field_enums::CertificateName;
 use super::key_set::KeySet;
-use super::kinds::CertificateName;
 use super::patch::InvalidClientError;
 use super::public_key::PublicKey;
 use super::record::Client;
-use crate::user::DistinguishedName;
+use crate::users::user::DistinguishedName;
 
 /// Maximum length of a registered name, in bytes.
 const MAX_NAME_BYTES: usize = 1024;

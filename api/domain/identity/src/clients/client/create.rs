@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::kinds::{AuthMethod, IdTokenAlg};
+use super::field_enums::{AuthMethod, IdTokenAlg};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use super::role_audiences;
@@ -11,11 +11,12 @@ use super::secret::{self, ClientSecret};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realm::Realms;
+use crate::realms::realm::Realms;
 use crate::references::ReferenceTarget;
 use crate::references::cascade::remove_references;
-use crate::user::Users;
-use crate::{TxResult, realm_scope, reject};
+use crate::tokens::realm_scope;
+use crate::users::user::Users;
+use crate::{TxResult, reject};
 
 /// A client to create.
 #[derive(Clone, Debug)]
@@ -62,7 +63,7 @@ pub struct CreatedClient {
     /// The client's record.
     pub client: Client,
     /// Whether the client uses the secret that was passed to [`create`]. Show the secret only if it does.
-    pub with_secret: bool,
+    pub uses_secret: bool,
 }
 
 /// Creates a client. `secret` must be fresh; it is used only if the client's authentication method needs one.
@@ -129,7 +130,7 @@ pub(super) fn create_unchecked(
         secret::set(tx, &realm.key, &new.id, &mut row, secret)?;
     }
     super::put(tx, &realm.key, &new.id, &row)?;
-    Ok(Ok(CreatedClient { client: row, with_secret }))
+    Ok(Ok(CreatedClient { client: row, uses_secret: with_secret }))
 }
 
 fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, StoredRecord, View};
 
-use super::kinds::GrantType;
+use super::field_enums::GrantType;
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
@@ -62,7 +62,7 @@ pub(crate) fn list_with_home_page(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::client::{self, ClientPatch};
+    use crate::clients::client::{self, ClientPatch};
     use crate::testing::{TestRealm, id, new_realm, root, vo};
 
     #[test]

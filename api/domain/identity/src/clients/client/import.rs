@@ -10,7 +10,7 @@ use super::secret::{self, ClientSecret, MAX_SECRET_BYTES, MIN_SECRET_CHARS};
 use super::{AuthMethod, Client, GrantType, uris};
 use crate::access::{self, Caller, Permission};
 use crate::ids::ClientId;
-use crate::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms};
 use crate::{TxResult, reject, text};
 
 /// Fields that an import must not drop: without them the client would authenticate more weakly, or see more, than
@@ -88,7 +88,7 @@ fn adapt_fields(
     }
     let has_redirects =
         fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
-    let can_be_used = |name: &str| match GrantType::by_name(name) {
+    let can_be_used = |name: &str| match GrantType::from_name(name) {
         Some(GrantType::AuthorizationCode | GrantType::Implicit) => has_redirects,
         grant => grant.is_some(),
     };

@@ -7,8 +7,8 @@ use serde::de::{Error as _, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
+use super::field_enums::AssertionAlg;
 use super::key_set::{self, KeySet};
-use super::kinds::AssertionAlg;
 use super::public_key::PublicKey;
 
 /// An error from parsing a JWS.
@@ -58,7 +58,7 @@ impl Jws {
         if header.crit.is_some() || !types.iter().any(|candidate| candidate.eq_ignore_ascii_case(kind)) {
             return Err(malformed);
         }
-        let alg = AssertionAlg::by_name(&header.alg).ok_or(JwsError::UnsupportedAlgorithm)?;
+        let alg = AssertionAlg::from_name(&header.alg).ok_or(JwsError::UnsupportedAlgorithm)?;
         let (claims, signature) = (decode(claims)?, decode(signature)?);
         Ok((Self { signing_input: signing_input.to_owned(), signature, alg, kid: header.kid, jwk: header.jwk }, claims))
     }

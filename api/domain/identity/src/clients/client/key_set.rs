@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 use x509_parser::pem::Pem;
 
-use super::kinds::AssertionAlg;
+use super::field_enums::AssertionAlg;
 use super::public_key::{PublicKey, PublicKeyError};
 
 /// Maximum number of keys in a set. A client normally has one, or two during a rotation.
@@ -111,7 +111,7 @@ fn parse_entry(jwk: &Map<String, Value>) -> Option<KeyEntry> {
     let verifies = text("use").is_none_or(|purpose| purpose == "sig")
         && operations.is_none_or(|all| all.iter().any(|operation| operation == "verify"));
     let alg = match text("alg") {
-        Some(name) => Some(AssertionAlg::by_name(name)?),
+        Some(name) => Some(AssertionAlg::from_name(name)?),
         None => None,
     };
     let key = PublicKey::from_jwk(jwk).ok().filter(|_| verifies)?;

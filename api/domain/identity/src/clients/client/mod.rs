@@ -5,15 +5,14 @@ mod auth_patch;
 mod authenticate;
 mod certificate;
 mod create;
+mod field_enums;
+mod field_validators;
 mod home_page;
 pub(crate) mod import;
+mod indigo_format;
 pub(crate) mod jws;
 mod key_set;
-mod kinds;
-mod lifecycle;
-mod limits;
-pub(crate) mod locks;
-mod object;
+pub(crate) mod locked_fields;
 mod patch;
 mod public_key;
 mod record;
@@ -25,6 +24,7 @@ mod role_audiences;
 pub(crate) mod saml;
 mod search;
 mod secret;
+mod update_delete;
 mod uris;
 pub(crate) mod used_assertion;
 
@@ -46,18 +46,14 @@ pub use authenticate::{
 };
 pub use certificate::ClientCertificate;
 pub use create::{CreateClientError, CreatedClient, NewClient, create};
-pub use home_page::ClientsWithHomePage;
-pub(crate) use home_page::list_with_home_page;
-pub use jws::verify_jwt_signature;
-pub use key_set::{KeySet, KeySetError, MAX_KEYS};
-pub use kinds::{
+pub use field_enums::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
-pub use lifecycle::{
-    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, delete, is_current_secret,
-    rotate_secret, set_active, update,
-};
-pub use object::{ClientObject, to_object};
+pub use home_page::ClientsWithHomePage;
+pub(crate) use home_page::list_with_home_page;
+pub use indigo_format::{ClientObject, to_object};
+pub use jws::verify_jwt_signature;
+pub use key_set::{KeySet, KeySetError, MAX_KEYS};
 pub use patch::{ClientPatch, InvalidClientError};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
 pub use record::{Client, ClientNotBefore, Clients, FederationTrust};
@@ -69,12 +65,16 @@ pub use role_audiences::has_unknown_role_audience;
 pub use saml::SamlSettings;
 pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
+pub use update_delete::{
+    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, delete, is_current_secret,
+    rotate_secret, set_active, update,
+};
 pub use uris::is_redirect as is_redirect_uri;
 
-pub(crate) use lifecycle::delete_unchecked;
+pub(crate) use update_delete::delete_unchecked;
 
 use crate::ids::{ClientId, RealmId};
-use crate::realm;
+use crate::realms::realm;
 
 /// Maximum number of clients in one page of a listing.
 pub const MAX_PAGE: usize = 100;

@@ -4,15 +4,17 @@ use raft_store_core::{AbortError, ClusterLevel};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
-use super::limits::{MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server};
+use super::field_enums::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
+use super::field_validators::{
+    MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server,
+};
 use super::record::Client;
 use super::{key_set, role_audiences, secret, uris};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::json::given;
-use crate::realm::Realm;
-use crate::scope::{ScopeList, canonicalise};
+use crate::realms::realm::Realm;
 use crate::text;
+use crate::tokens::scope::{ScopeList, canonicalise};
 
 /// The cluster level from which ID tokens can be signed with algorithms other than RS256 and ES256. Older nodes cannot
 /// read such a client.
@@ -173,14 +175,14 @@ impl ClientPatch {
         level: ClusterLevel,
     ) -> Result<Result<(), InvalidClientError>, AbortError> {
         let previous_jwks_uri = row.jwks_uri.clone();
-        self.copy_plain(row);
+        self.copy_plain_fields(row);
         // Earlier releases accepted URIs that no node fetches from. A client that has one can still change its other
         // fields.
         if row.jwks_uri != previous_jwks_uri && !row.jwks_uri.is_empty() && !uris::is_fetchable(&row.jwks_uri) {
             return Ok(Err(InvalidClientError { field: "jwks_uri", reason: "an https URL of at most 2048 bytes" }));
         }
         if let Err(error) = self
-            .set_kinds(row)
+            .set_enum_fields(row)
             .and_then(|()| self.set_saml(row, level))
             .and_then(|()| self.set_scope(row, realm))
             .and_then(|()| self.end_legacy_role_access(row, level))
@@ -207,7 +209,7 @@ impl ClientPatch {
         Ok(Ok(()))
     }
 
-    fn copy_plain(&self, row: &mut Client) {
+    fn copy_plain_fields(&self, row: &mut Client) {
         self.copy_declared(row);
         set(&mut row.client_name, self.client_name.as_ref());
         set(&mut row.jwks_uri, self.jwks_uri.as_ref());
@@ -220,17 +222,17 @@ impl ClientPatch {
         );
     }
 
-    fn set_kinds(&self, row: &mut Client) -> Result<(), InvalidClientError> {
+    fn set_enum_fields(&self, row: &mut Client) -> Result<(), InvalidClientError> {
         if let Some(names) = &self.grant_types {
-            let kinds = names.iter().map(|name| GrantType::by_name(name).map(GrantType::stored)).collect();
+            let kinds = names.iter().map(|name| GrantType::from_name(name).map(GrantType::stored)).collect();
             row.grant_types = deduplicate(kinds, "grant_types")?;
         }
         if let Some(names) = &self.response_types {
-            let kinds = names.iter().map(|name| ResponseType::by_name(name).map(ResponseType::stored)).collect();
+            let kinds = names.iter().map(|name| ResponseType::from_name(name).map(ResponseType::stored)).collect();
             row.response_types = deduplicate(kinds, "response_types")?;
         }
         if let Some(name) = &self.token_endpoint_auth_method {
-            let Some(method) = AuthMethod::by_name(name) else {
+            let Some(method) = AuthMethod::from_name(name) else {
                 return invalid("token_endpoint_auth_method", "unknown");
             };
             row.token_endpoint_auth_method = method.stored();
@@ -243,7 +245,7 @@ impl ClientPatch {
             row.userinfo_signed_response_alg = parse_alg(USERINFO_ALG, name)?.map_or(0, IdTokenAlg::stored);
         }
         if let Some(name) = &self.code_challenge_method {
-            row.code_challenge_method = match (name.as_str(), CodeChallengeMethod::by_name(name)) {
+            row.code_challenge_method = match (name.as_str(), CodeChallengeMethod::from_name(name)) {
                 ("", _) => 0,
                 (_, Some(method)) => method.stored(),
                 _ => return invalid("code_challenge_method", "unknown"),
@@ -282,7 +284,7 @@ impl ClientPatch {
 
 /// Parses an algorithm name. Returns `None` if the name is empty.
 fn parse_alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClientError> {
-    match IdTokenAlg::by_name(name) {
+    match IdTokenAlg::from_name(name) {
         None if !name.is_empty() => {
             invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256")
         }

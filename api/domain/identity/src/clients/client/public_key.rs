@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use x509_parser::prelude::{FromDer, SubjectPublicKeyInfo};
 use x509_parser::public_key::PublicKey as X509PublicKey;
 
-use super::kinds::AssertionAlg;
+use super::field_enums::AssertionAlg;
 
 /// Accepted size of an RSA modulus: 2048 to 8192 bits. Smaller keys are too weak, and larger ones could be used to
 /// waste CPU time.

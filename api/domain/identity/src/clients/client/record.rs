@@ -2,15 +2,15 @@
 
 use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 
+use super::field_enums::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
 use super::home_page::ClientsWithHomePage;
-use super::kinds::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
 use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
 use super::saml::SamlSettings;
 use crate::ids::{ClientId, RealmId};
-use crate::keys::SigningAlg;
-use crate::realm::Realm;
-use crate::scope::ScopeList;
+use crate::realms::realm::Realm;
 use crate::tables;
+use crate::tokens::keys::SigningAlg;
+use crate::tokens::scope::ScopeList;
 
 /// The stored hash of a client secret.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -41,7 +41,7 @@ pub struct FederationTrust {
     pub anchor: String,
     /// The expiry of the chain, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_at_ms: u64,
     /// The time at which the chain was resolved, in milliseconds of cluster time.
     #[prost(uint64, tag = "3")]
     pub resolved_ms: u64,
@@ -236,7 +236,7 @@ impl Client {
     /// Whether the client is usable at this time: it is not suspended, and its trust chain has not expired.
     #[must_use]
     pub fn is_active_at(&self, now: Timestamp) -> bool {
-        self.active && self.trust.as_ref().is_none_or(|trust| now.0 < trust.ends_ms)
+        self.active && self.trust.as_ref().is_none_or(|trust| now.0 < trust.expires_at_ms)
     }
 
     /// Whether the client may use a grant type.

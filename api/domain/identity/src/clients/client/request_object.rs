@@ -7,11 +7,11 @@ use serde_json::{Map, Value};
 
 use super::assertion::{LEEWAY_SECONDS, MAX_LIFETIME_SECONDS};
 use super::authenticate::{FetchedKeys, resolve_keys};
+use super::field_enums::AuthMethod;
 use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
-use super::kinds::AuthMethod;
 use super::record::Client;
-use crate::token::OneOrMany;
+use crate::tokens::token::OneOrMany;
 
 /// Maximum size of a request object.
 const MAX_BYTES: usize = 16 * 1024;

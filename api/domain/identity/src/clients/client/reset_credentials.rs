@@ -2,16 +2,16 @@
 
 use raft_store_core::Tx;
 
-use super::lifecycle::{
-    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, rotate_secret, set_active,
-};
 use super::registration;
 use super::secret::ClientSecret;
+use super::update_delete::{
+    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, rotate_secret, set_active,
+};
 use crate::TxResult;
 use crate::access::Caller;
 use crate::domain_error::DomainError;
 use crate::ids::{ClientId, RealmId};
-use crate::step::{self, HandlerError, TransactionStep};
+use crate::transaction_step::{self, HandlerError, TransactionStep};
 
 /// Revokes a client's secret, registration access token and all its tokens, sets `secret`, which must be fresh, and
 /// enables the client. Returns whether the secret was set: a client whose authentication method uses none gets none.
@@ -25,7 +25,7 @@ pub fn reset_credentials(
     secret: &ClientSecret,
     caller: &Caller,
 ) -> TxResult<bool, DomainError> {
-    step::run_all(tx, |tx| {
+    transaction_step::run_all(tx, |tx| {
         let revocation = RevocationScope::IncludingTokens;
         let with_secret = match rotate_secret(tx, realm, id, secret, revocation, caller)?.into_inner() {
             Ok(_) => true,

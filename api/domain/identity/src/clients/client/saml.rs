@@ -4,7 +4,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx};
 use woad_saml::{NameId, SamlSp};
 
-use super::kinds::{AuthMethod, GrantType};
+use super::field_enums::{AuthMethod, GrantType};
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
@@ -25,7 +25,7 @@ const MAX_ATTRIBUTES: usize = 32;
 pub struct SamlSettings {
     /// The service provider's parsed metadata.
     #[prost(message, required, tag = "1")]
-    pub application: SamlSp,
+    pub service_provider: SamlSp,
     /// The kind of `NameID` that identifies users; empty for the kind that the service provider requests.
     #[prost(string, tag = "2")]
     pub name_id: String,
@@ -86,7 +86,7 @@ pub(super) fn sync_entity_id(
     (realm, id): (&RealmId, &ClientId),
     rows: [Option<&Client>; 2],
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
-    let [old, new] = rows.map(|row| Some(entity_key(realm, &row?.saml.as_ref()?.application.entity_id)));
+    let [old, new] = rows.map(|row| Some(entity_key(realm, &row?.saml.as_ref()?.service_provider.entity_id)));
     if old == new {
         return Ok(Ok(()));
     }
@@ -118,7 +118,7 @@ impl SamlSettings {
             invalid("saml_name_id", "persistent, transient, email or username")
         } else if self.attributes.len() > MAX_ATTRIBUTES || !self.attributes.iter().all(|line| is_mapping(line)) {
             invalid("saml_attributes", "at most 32, each as ATTRIBUTE=claim")
-        } else if self.encrypt && self.application.encryption_certificate.is_empty() {
+        } else if self.encrypt && self.service_provider.encryption_certificate.is_empty() {
             invalid("saml_encrypt", "must be false: the metadata has no RSA encryption key of at least 2048 bits")
         } else {
             Ok(())
@@ -137,8 +137,7 @@ impl ClientPatch {
                 ));
             }
             let application = SamlSp::parse(metadata).map_err(invalid)?;
-            row.redirect_uris =
-                application.consumers.values().chain([&application.default_consumer]).cloned().collect();
+            row.redirect_uris = application.acs_urls.values().chain([&application.default_acs_url]).cloned().collect();
             row.redirect_uris.sort();
             row.redirect_uris.dedup();
             if !row.redirect_uris.iter().all(|uri| uri.starts_with("http") && super::is_redirect_uri(uri)) {
@@ -147,7 +146,7 @@ impl ClientPatch {
             if self.backchannel_logout_uri.is_none() {
                 row.backchannel_logout_uri.clone_from(&application.soap_logout_url);
             }
-            row.saml.get_or_insert_default().application = application;
+            row.saml.get_or_insert_default().service_provider = application;
         }
         let Some(saml) = &mut row.saml else {
             let has_saml_fields =

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use raft_store_core::StoredRecord;
 
-use super::kinds::GrantType;
+use super::field_enums::GrantType;
 use super::record::{Client, Clients};
 use crate::ids::ClientId;
 

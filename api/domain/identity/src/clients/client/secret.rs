@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::record::{Client, Clients, SecretHash};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 
 /// Maximum length of a secret, the same as in INDIGO IAM.
 pub(super) const MAX_SECRET_BYTES: usize = 512;

@@ -83,7 +83,7 @@ fn a_public_client_has_no_secret() {
             })),
         )
         .unwrap();
-    assert!(!created.with_secret);
+    assert!(!created.uses_secret);
     assert!(created.client.secrets.is_empty());
     assert_eq!(created.client.scope, "openid profile email address phone");
     assert_eq!(fixture.authenticate_client("app", None, AuthMethod::None).unwrap().method(), AuthMethod::None);

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::record::{AuditKey, AuditKeys, Checkpoint, Checkpoints, Retentions};
 use super::redaction;
 use crate::ids::Kid;
-use crate::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
+use crate::tokens::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
 
 /// Number of new events after which a chain's head is signed immediately.
 pub const CHECKPOINT_AFTER_EVENTS: u64 = 1_000;
@@ -23,7 +23,7 @@ pub enum CheckpointAction {
     /// Remove the chain's oldest events.
     Prune {
         /// The number of the first event to remove.
-        from: u64,
+        first_event: u64,
     },
 }
 
@@ -37,7 +37,7 @@ pub struct CheckpointTask {
     /// The head to sign: the chain's current head, or the head after the last event to remove.
     pub head: ChainHead,
     /// The time at which the task was found to be due.
-    pub at: Timestamp,
+    pub due_at: Timestamp,
 }
 
 /// The data needed to verify a chain, and the chain's retention.
@@ -70,7 +70,7 @@ pub fn load_verification_info(read: &impl Read, chain: &AuditChain) -> Result<Ch
 /// When storage fails.
 pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<CheckpointTask>, AbortError> {
     let (now, name) = (view.now(), chain.name().to_owned());
-    let task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, at: now });
+    let task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, due_at: now });
     let head = view.audit_head(chain.name())?;
     let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();
     let new_events = head.count.saturating_sub(last.count);
@@ -83,9 +83,10 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     let cutoff = now.0.saturating_sub(u64::from(retention.row.keep_days).saturating_mul(DAY_MS));
     let from = view.audit_base(chain.name())?.head.count + 1;
     let oldest = view.audit_events(chain.name(), from, usize::try_from(MAX_PRUNED).unwrap_or(usize::MAX))?;
-    let last = oldest.iter().take_while(|event| event.stamp.0 < cutoff).last();
-    Ok(last
-        .and_then(|last| task(CheckpointAction::Prune { from }, ChainHead { count: last.number, digest: last.head })))
+    let last = oldest.iter().take_while(|event| event.timestamp.0 < cutoff).last();
+    Ok(last.and_then(|last| {
+        task(CheckpointAction::Prune { first_event: from }, ChainHead { count: last.number, digest: last.head })
+    }))
 }
 
 /// Generates the key that signs checkpoints, for a cluster that has none.
@@ -127,7 +128,7 @@ pub fn sign_head(read: &impl Read, task: &CheckpointTask) -> Result<Option<Resul
         "chain": task.chain.name(),
         "count": task.head.count,
         "head": digest,
-        "at_ms": task.at.0,
+        "at_ms": task.due_at.0,
     });
     Ok(Some(signer.sign_jwt(claims.to_string().as_bytes())))
 }
@@ -143,10 +144,10 @@ pub fn apply_task(tx: &mut Tx<'_>, task: &CheckpointTask, jws: &str) -> Result<T
             if tx.get::<Checkpoints>(&name)?.is_some_and(|stored| stored.row.count >= task.head.count) {
                 return Ok(TxDecision::NoWrite(()));
             }
-            let row = Checkpoint { count: task.head.count, at_ms: task.at.0, jws: jws.to_owned() };
+            let row = Checkpoint { count: task.head.count, at_ms: task.due_at.0, jws: jws.to_owned() };
             let _ = tx.put::<Checkpoints>(name, row)?;
         }
-        CheckpointAction::Prune { from } => {
+        CheckpointAction::Prune { first_event: from } => {
             // An operator may have removed the retention in the meantime.
             if tx.get::<Retentions>(&name)?.is_none() {
                 return Ok(TxDecision::NoWrite(()));

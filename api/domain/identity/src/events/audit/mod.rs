@@ -24,4 +24,4 @@ pub(crate) use search::revision_before;
 pub(crate) use search::search_chain;
 pub use search::{AuditFilter, AuditSearchPage, EventName, MAX_SCANNED, UnknownEventError, search_cluster};
 
-pub use crate::event::{AuditActor, AuditEventBody};
+pub use crate::events::event::{AuditActor, AuditEventBody};

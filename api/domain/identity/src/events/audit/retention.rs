@@ -6,7 +6,7 @@ use serde_json::json;
 use super::record::{Retention, Retentions};
 use super::redaction;
 use crate::access::Caller;
-use crate::event;
+use crate::events::event;
 
 /// The longest retention that can be set: a century. Larger values are clamped; only `None` means forever.
 pub const MAX_KEEP_DAYS: u32 = 36_500;

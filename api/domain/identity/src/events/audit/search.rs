@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::log_line::is_known;
 use super::redaction::fill_redacted_bodies;
 use crate::access::Caller;
-use crate::event::AuditEventBody;
+use crate::events::event::AuditEventBody;
 use crate::ids::UserId;
 
 /// Maximum number of events that one call examines.
@@ -150,7 +150,7 @@ fn first_event_at(view: &View<'_>, chain: &str, range: std::ops::Range<u64>, at:
     while low < high {
         let middle = low.midpoint(high);
         match view.audit_events(chain, middle, 1)?.first() {
-            Some(event) if event.stamp < at => low = middle + 1,
+            Some(event) if event.timestamp < at => low = middle + 1,
             _ => high = middle,
         }
     }

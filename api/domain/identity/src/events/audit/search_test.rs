@@ -2,11 +2,11 @@ use raft_store_core::StoreError;
 
 use super::*;
 use crate::access::{self, Permission};
-use crate::group::{self, NewGroup};
+use crate::events::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
 use crate::ids::GroupId;
-use crate::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user::{self, NewUser, Provenance, UserPatch};
+use crate::users::group::{self, NewGroup};
+use crate::users::user::{self, NewUser, Provenance, UserPatch};
 
 const ALICE: UserId = UserId([1; 16]);
 const BOB: UserId = UserId([2; 16]);

@@ -59,7 +59,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     let now = tx.now();
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return reject(NotDueError) };
     // The message may have expired while a slow SMTP server was being asked whether it accepts it.
-    if !stored.row.has_state(MessageState::Waiting) || stored.row.next_ms > now.0 || stored.row.ends_ms <= now.0 {
+    if !stored.row.has_state(MessageState::Waiting) || stored.row.next_ms > now.0 || stored.row.deadline_ms <= now.0 {
         return reject(NotDueError);
     }
     if restore::is_pre_restore(tx, stored.revision)? {
@@ -130,9 +130,9 @@ pub fn resolve_interrupted(
 ///
 /// # Errors
 /// When storage fails.
-pub fn give_up(tx: &mut Tx<'_>, key: &MessageKey) -> Result<TxDecision<()>, AbortError> {
+pub fn mark_expired(tx: &mut Tx<'_>, key: &MessageKey) -> Result<TxDecision<()>, AbortError> {
     let is_expired =
-        |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.ends_ms <= tx.now().0;
+        |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.deadline_ms <= tx.now().0;
     let Some(stored) = tx.get::<Outbox>(key)?.filter(is_expired) else { return Ok(TxDecision::NoWrite(())) };
     let reason = stored.row.answer.is_empty().then(|| "it could not be sent in time".to_owned());
     finish(tx, stored, MessageState::Failed, reason)?;
@@ -148,8 +148,8 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
             mark_in_doubt(tx, stored, reason)
         }
         DeliveryOutcome::Deferred(response) | DeliveryOutcome::Unknown(response) => {
-            stored.row.put_off += 1;
-            let next = now.plus_ms(backoff_ms(stored.row.put_off));
+            stored.row.deferrals += 1;
+            let next = now.plus_ms(backoff_ms(stored.row.deferrals));
             stored.row.answer = truncate_response(response);
             requeue(tx, stored, next)
         }
@@ -183,7 +183,7 @@ fn requeue(tx: &mut Tx<'_>, mut stored: StoredMessage, next: Timestamp) -> Resul
     }
     stored.row.state = MessageState::Waiting.stored().into();
     // The message is examined again at its deadline at the latest.
-    stored.row.next_ms = next.0.min(stored.row.ends_ms);
+    stored.row.next_ms = next.0.min(stored.row.deadline_ms);
     stored.row.since_ms = tx.now().0;
     write_row(tx, &stored.key, stored.row)
 }
@@ -200,13 +200,16 @@ pub(super) fn finish(
     if state == MessageState::Failed {
         if let Some(content) = tx.get::<MessageContents>(&stored.key)? {
             // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-            let _ = tx.put::<MessageContents>(stored.key.clone(), SealedContent { kept_until_ms, ..content.row })?;
+            let _ = tx.put::<MessageContents>(
+                stored.key.clone(),
+                SealedContent { retain_until_ms: kept_until_ms, ..content.row },
+            )?;
         }
     } else {
         tx.delete::<MessageContents>(&stored.key)?;
     }
     stored.row.state = state.stored().into();
-    (stored.row.since_ms, stored.row.kept_until_ms) = (now.0, kept_until_ms);
+    (stored.row.since_ms, stored.row.retain_until_ms) = (now.0, kept_until_ms);
     if let Some(response) = response {
         stored.row.answer = truncate_response(response);
     }

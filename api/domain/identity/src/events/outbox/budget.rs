@@ -53,7 +53,7 @@ fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, Ab
 pub struct QueueLimit {
     /// A [`Priority`]: the queue rejects it and all less urgent ones.
     #[prost(uint32, tag = "1")]
-    pub rejects: u32,
+    pub rejected_priority: u32,
 }
 
 /// Limits by queue. A queue without one accepts everything.
@@ -82,7 +82,7 @@ pub fn is_rejecting(read: &impl Read, queue: &Queue, priority: Priority) -> Resu
         return shared_limit::is_reached(read);
     }
     let Some(limit) = read.get::<QueueLimits>(&queue.to_key())? else { return Ok(false) };
-    Ok(priority >= Priority::from_stored(limit.row.rejects)?)
+    Ok(priority >= Priority::from_stored(limit.row.rejected_priority)?)
 }
 
 /// Whether a job may write emails of this priority for a realm, given the current length of its queue.
@@ -107,7 +107,7 @@ pub struct LimitChange {
     /// The queue.
     pub queue: Queue,
     /// The most urgent priority that the queue must reject; `None` if it accepts everything again.
-    pub rejects: Option<Priority>,
+    pub rejected_priority: Option<Priority>,
 }
 
 /// Counts every queue, and returns the limits that have to be [stored](apply_limit_change).
@@ -123,13 +123,13 @@ pub fn compute_limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, AbortE
         stored.insert(Queue::from_message(&head.key, &head.row)?, None);
     }
     for limit in view.scan::<QueueLimits>(&(), None, usize::MAX)? {
-        stored.insert(Queue::from_key(limit.key)?, Some(Priority::from_stored(limit.row.rejects)?));
+        stored.insert(Queue::from_key(limit.key)?, Some(Priority::from_stored(limit.row.rejected_priority)?));
     }
     let mut changes = Vec::new();
     for (queue, before) in stored {
         let rejects = first_rejected(view, &queue)?;
         if rejects != before {
-            changes.push(LimitChange { queue, rejects });
+            changes.push(LimitChange { queue, rejected_priority: rejects });
         }
     }
     Ok(changes)
@@ -141,9 +141,9 @@ pub fn compute_limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, AbortE
 /// When storage fails.
 pub fn apply_limit_change(tx: &mut Tx<'_>, change: &LimitChange) -> Result<TxDecision<()>, AbortError> {
     let key = change.queue.to_key();
-    match change.rejects {
+    match change.rejected_priority {
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        Some(priority) => drop(tx.put::<QueueLimits>(key, QueueLimit { rejects: priority.stored().into() })?),
+        Some(priority) => drop(tx.put::<QueueLimits>(key, QueueLimit { rejected_priority: priority.stored().into() })?),
         None => drop(tx.delete::<QueueLimits>(&key)?),
     }
     Ok(TxDecision::Commit(()))

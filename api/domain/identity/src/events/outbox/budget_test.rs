@@ -113,7 +113,7 @@ fn messages_in_doubt_hold_back_no_job() {
 #[test]
 fn the_limit_of_a_queue_that_has_become_empty_is_removed() {
     let fixture = TestRealm::new();
-    let full = LimitChange { queue: Queue::emails(&vo()), rejects: Some(Priority::Urgent) };
+    let full = LimitChange { queue: Queue::emails(&vo()), rejected_priority: Some(Priority::Urgent) };
     fixture.store.run(|tx| apply_limit_change(tx, &full)).unwrap();
     assert_eq!(accepted_priorities(&fixture, &vo(), &email()), [Priority::Revocation]);
     update_limits(&fixture);

@@ -9,7 +9,7 @@ use url::Url;
 use super::enqueue::{MAX_CONTENT_BYTES, OutboxError};
 use super::record::{MessageContents, MessageKey, MessageKind, SealedContent};
 use crate::text;
-use crate::user::validation::is_email;
+use crate::users::user::validation::is_email;
 
 /// Maximum length of a subject. Email clients truncate longer ones.
 const MAX_SUBJECT_CHARS: usize = 200;
@@ -49,7 +49,7 @@ pub struct WebhookContent {
     pub key: Vec<u8>,
 }
 
-/// A POST request that notifies a client of [the end of a session](crate::backchannel). Its token is regenerated for
+/// A POST request that notifies a client of [the end of a session](crate::authentication::backchannel_logout). Its token is regenerated for
 /// each attempt.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
@@ -97,7 +97,7 @@ hidden!(EmailContent WebhookContent LogoutContent);
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 struct EncodedContent {
     #[prost(message, optional, tag = "1")]
-    mail: Option<EmailContent>,
+    email: Option<EmailContent>,
     #[prost(message, optional, tag = "2")]
     webhook: Option<WebhookContent>,
     #[prost(message, optional, tag = "3")]
@@ -134,13 +134,13 @@ impl MessageContent {
 
     pub(super) fn write(&self, tx: &mut Tx<'_>, key: &MessageKey) -> Result<(), AbortError> {
         let encoded = match self.clone() {
-            Self::Email(email) => EncodedContent { mail: Some(email), ..EncodedContent::default() },
+            Self::Email(email) => EncodedContent { email: Some(email), ..EncodedContent::default() },
             Self::Webhook(webhook) => EncodedContent { webhook: Some(webhook), ..EncodedContent::default() },
             Self::Logout(logout) => EncodedContent { logout: Some(logout), ..EncodedContent::default() },
         };
         let SealedValue(sealed) = tx.seal::<MessageContents>(key, &encoded.encode_to_vec())?;
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<MessageContents>(key.clone(), SealedContent { sealed, kept_until_ms: 0 })?;
+        let _ = tx.put::<MessageContents>(key.clone(), SealedContent { sealed, retain_until_ms: 0 })?;
         Ok(())
     }
 }
@@ -151,7 +151,7 @@ pub(super) fn load(read: &impl Read, key: &MessageKey) -> Result<Option<MessageC
     let plain = read.open::<MessageContents>(key, &SealedValue(stored.row.sealed))?;
     let encoded = EncodedContent::decode(plain.as_slice()).map_err(|_| AbortError::corrupt("content of a message"))?;
     Ok(encoded
-        .mail
+        .email
         .map(MessageContent::Email)
         .or(encoded.webhook.map(MessageContent::Webhook))
         .or(encoded.logout.map(MessageContent::Logout)))

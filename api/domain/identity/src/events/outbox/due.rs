@@ -34,7 +34,7 @@ pub struct DueMessages {
 impl DueMessages {
     fn add_page(&mut self, page: Vec<StoredMessage>, now: u64) {
         for stored in page.into_iter().filter(|stored| stored.row.next_ms <= now) {
-            if stored.row.ends_ms <= now {
+            if stored.row.deadline_ms <= now {
                 self.expired.push(stored.key);
             } else {
                 self.due.push(stored);
@@ -138,7 +138,7 @@ pub fn is_email_stuck(view: &View<'_>) -> Result<bool, AbortError> {
     let now = view.now().0;
     let first = view.page_index::<MessagesByDueTime>(&(MessageKind::Mail.stored(),), None, PAGE_SIZE)?;
     Ok(first.iter().any(|stored| {
-        let threshold_ms = if stored.row.put_off == 0 { STUCK_AFTER_MS } else { DEFERRED_STUCK_AFTER_MS };
+        let threshold_ms = if stored.row.deferrals == 0 { STUCK_AFTER_MS } else { DEFERRED_STUCK_AFTER_MS };
         stored.row.created_ms.saturating_add(threshold_ms) <= now
     }))
 }

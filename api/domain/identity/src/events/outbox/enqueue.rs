@@ -89,7 +89,7 @@ pub fn enqueue(
         about: new.about.to_owned(),
         created_ms: now.0,
         next_ms: now.0,
-        ends_ms: deadline_ms(now, valid_until_ms),
+        deadline_ms: deadline_ms(now, valid_until_ms),
         valid_until_ms,
         since_ms: now.0,
         topic: new.topic.to_owned(),

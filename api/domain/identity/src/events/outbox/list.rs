@@ -9,7 +9,7 @@ use super::record::{MessageKey, MessageKind, MessageState, Outbox, OutboxMessage
 use super::shared_limit;
 use crate::access::Caller;
 use crate::ids::MessageId;
-use crate::realm;
+use crate::realms::realm;
 
 /// Number of messages read per batch.
 const BATCH_SIZE: usize = 1_000;

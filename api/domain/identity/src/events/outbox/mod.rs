@@ -31,7 +31,9 @@ mod budget_test;
 #[cfg(test)]
 mod tests;
 
-pub use attempt::{DeliveryOutcome, NotDueError, SenderProcess, claim, give_up, record_outcome, resolve_interrupted};
+pub use attempt::{
+    DeliveryOutcome, NotDueError, SenderProcess, claim, mark_expired, record_outcome, resolve_interrupted,
+};
 pub use budget::{
     LimitChange, MAX_WAITING, QueueLimit, QueueLimits, apply_limit_change, compute_limit_changes, has_room_for_email,
     is_rejecting,

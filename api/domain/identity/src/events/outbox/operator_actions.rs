@@ -11,8 +11,9 @@ use super::record::{
 };
 use crate::access::Caller;
 use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::events::event;
 use crate::ids::MessageId;
-use crate::{TxResult, event, reject};
+use crate::{TxResult, reject};
 
 /// An error from retrying or discarding a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -80,12 +81,12 @@ pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(),
     }
     record_event(tx, &stored, "message.retry", caller)?;
     // Neither write can fail with `DuplicateKeyError`: no other message with this topic is waiting.
-    let _ = tx.put::<MessageContents>(key.clone(), SealedContent { kept_until_ms: 0, ..content.row })?;
+    let _ = tx.put::<MessageContents>(key.clone(), SealedContent { retain_until_ms: 0, ..content.row })?;
     stored.row.state = MessageState::Waiting.stored().into();
-    (stored.row.next_ms, stored.row.since_ms, stored.row.kept_until_ms) = (now.0, now.0, 0);
-    stored.row.ends_ms = deadline_ms(now, stored.row.valid_until_ms);
+    (stored.row.next_ms, stored.row.since_ms, stored.row.retain_until_ms) = (now.0, now.0, 0);
+    stored.row.deadline_ms = deadline_ms(now, stored.row.valid_until_ms);
     // The backoff starts again.
-    (stored.row.attempts, stored.row.put_off) = (0, 0);
+    (stored.row.attempts, stored.row.deferrals) = (0, 0);
     write_row(tx, key, stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
 }

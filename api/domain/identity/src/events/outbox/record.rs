@@ -39,7 +39,7 @@ macro_rules! stored {
 
             /// Parses a name.
             #[must_use]
-            pub fn by_name(name: &str) -> Option<Self> {
+            pub fn from_name(name: &str) -> Option<Self> {
                 Self::ALL.iter().copied().find(|value| value.name() == name)
             }
 
@@ -137,7 +137,7 @@ pub struct OutboxMessage {
     pub next_ms: u64,
     /// The delivery deadline.
     #[prost(uint64, tag = "7")]
-    pub ends_ms: u64,
+    pub deadline_ms: u64,
     /// The time at which the content becomes invalid and must no longer be sent; zero means never.
     #[prost(uint64, tag = "8")]
     pub valid_until_ms: u64,
@@ -158,7 +158,7 @@ pub struct OutboxMessage {
     pub since_ms: u64,
     /// The expiry of the record; zero until the message reaches a final state.
     #[prost(uint64, tag = "14")]
-    pub kept_until_ms: u64,
+    pub retain_until_ms: u64,
     /// Of several waiting messages with the same topic, only the newest is sent. Empty if the message has no topic.
     #[prost(string, tag = "15")]
     pub topic: String,
@@ -166,7 +166,7 @@ pub struct OutboxMessage {
     /// with `attempts`: after an hour-long outage, an SMTP server that asks for a retry in a minute must not cause
     /// hours of delay.
     #[prost(uint32, tag = "16")]
-    pub put_off: u32,
+    pub deferrals: u32,
     /// A [`Priority`]; zero if it was written below [`ClusterLevel::RELEASE_0_4`].
     #[prost(uint32, tag = "17")]
     pub priority: u32,
@@ -226,7 +226,7 @@ impl Table for Outbox {
     const NAME: &'static str = "outbox";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &OutboxMessage) -> Option<Timestamp> {
-        Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.retain_until_ms)).filter(|at| at.0 != 0)
     }
 }
 
@@ -242,7 +242,7 @@ pub struct MessagesByDueTime;
 impl Index for MessagesByDueTime {
     type Table = Outbox;
     type Key = (u8, String, u64);
-    const ID: IndexId = tables::MESSAGES_BY_TURN;
+    const ID: IndexId = tables::MESSAGES_BY_DUE_TIME;
     const NAME: &'static str = "messages by turn";
     const UNIQUE: bool = false;
     fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
@@ -293,7 +293,7 @@ impl RecordSet for WaitingMessages {
     type Table = Outbox;
     type Prefix = (u8,);
     const ID: SetId = tables::WAITING_MESSAGES;
-    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::MESSAGES_BY_TURN);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::MESSAGES_BY_DUE_TIME);
     fn prefixes(key: &MessageKey, row: &OutboxMessage) -> Vec<Self::Prefix> {
         MessagesByDueTime::keys(key, row).into_iter().map(|(kind, ..)| (kind,)).collect()
     }
@@ -321,7 +321,7 @@ pub struct SealedContent {
     pub sealed: Vec<u8>,
     /// The expiry of the record; zero until the message reaches a final state.
     #[prost(uint64, tag = "2")]
-    pub kept_until_ms: u64,
+    pub retain_until_ms: u64,
 }
 
 /// Contents by the key of their message.
@@ -337,7 +337,7 @@ impl Table for MessageContents {
     const NAME: &'static str = "contents of messages";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &SealedContent) -> Option<Timestamp> {
-        Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
+        Some(Timestamp(row.retain_until_ms)).filter(|at| at.0 != 0)
     }
 }
 

@@ -34,7 +34,7 @@ pub fn renew_shared_limit(
     if emails < MAX_WAITING || tx.level() >= QueueLimits::SINCE {
         return Ok(TxDecision::NoWrite(false));
     }
-    let row = OutboxMessage { kept_until_ms: tx.now().plus_ms(LIFETIME_MS).0, ..OutboxMessage::default() };
+    let row = OutboxMessage { retain_until_ms: tx.now().plus_ms(LIFETIME_MS).0, ..OutboxMessage::default() };
     // Cannot fail with `DuplicateKeyError`: it has no topic.
     let _ = tx.put::<Outbox>(placeholder_key(), row)?;
     Ok(TxDecision::Commit(true))

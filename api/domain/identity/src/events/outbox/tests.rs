@@ -167,7 +167,7 @@ fn the_backoff_grows_until_the_message_fails() {
             assert!(try_claim(&fixture, &key, &FIRST));
             finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Deferred("503".into()));
         } else {
-            fixture.store.run(|tx| give_up(tx, &turns.expired[0])).unwrap();
+            fixture.store.run(|tx| mark_expired(tx, &turns.expired[0])).unwrap();
         }
     }
     assert_eq!(delays[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
@@ -266,7 +266,7 @@ fn an_expired_link_is_never_sent() {
     let over = fixture.store.with_view(list_due).unwrap().expired;
     assert_eq!(over, [("vo".to_owned(), id)]);
     assert!(!try_claim(&fixture, &over[0], &FIRST), "a mail server may have taken long to say that it takes it");
-    fixture.store.run(|tx| give_up(tx, &over[0])).unwrap();
+    fixture.store.run(|tx| mark_expired(tx, &over[0])).unwrap();
     assert_eq!(fixture.transact(|tx| retry(tx, &over[0], &root())), Err(MessageActionError::Expired));
 }
 
@@ -340,16 +340,16 @@ fn bytes_of_the_record() {
         about: "test".into(),
         created_ms: 3,
         next_ms: 4,
-        ends_ms: 5,
+        deadline_ms: 5,
         valid_until_ms: 6,
         attempts: 7,
         answer: "451".into(),
         node: 8,
         process: 9,
         since_ms: 10,
-        kept_until_ms: 11,
+        retain_until_ms: 11,
         topic: "reminder".into(),
-        put_off: 12,
+        deferrals: 12,
         priority: 0,
     };
     compare("outbox.txt", &format!("message: {}\n", hex(&message.encode_to_vec())));

@@ -163,7 +163,7 @@ impl RejectionCounter {
     }
 
     /// Abandons a batch that can never be written. Its attempts count as dropped, and its number remains a gap.
-    pub fn give_up(&self, chain: &AuditChain, batch: &RejectionBatch) {
+    pub fn drop_batch(&self, chain: &AuditChain, batch: &RejectionBatch) {
         self.confirm_written(chain, batch.number);
         self.dropped.fetch_add(batch.total(), Ordering::Relaxed);
     }

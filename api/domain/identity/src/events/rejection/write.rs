@@ -8,8 +8,10 @@ use serde_json::{Value, json};
 
 use super::counter::{ProcessRun, RejectionBatch, RejectionOrigin};
 use crate::access::Caller;
+use crate::events::event;
 use crate::ids::{RealmId, UserId};
-use crate::{erasure, event, tables};
+use crate::lifecycle::erasure;
+use crate::tables;
 
 /// The last batch written for each chain and node, so that no batch is written twice.
 pub struct RejectionBatches;

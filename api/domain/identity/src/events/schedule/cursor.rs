@@ -7,11 +7,11 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, Tx, TxDec
 use super::events;
 use super::record::{ScheduledEvent, ScheduledEvents, ScheduledEventsByTime, Transition};
 use crate::access::{Caller, WriteAccess};
-use crate::audit::AuditEventBody;
+use crate::events::audit::AuditEventBody;
+use crate::events::subscription::SubscriptionsOfRealm;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::RoleHolder;
-use crate::subscription::SubscriptionsOfRealm;
-use crate::{group, user};
+use crate::users::admin_role::RoleHolder;
+use crate::users::{group, user};
 
 /// Maximum number of users, groups, audit events or scheduled events per transaction.
 const BATCH_SIZE: usize = 100;

@@ -7,11 +7,11 @@ use serde_json::json;
 
 use super::record::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::access::WriteAccess;
-use crate::app_role::{CatalogueCache, RoleAssignments, RoleName, effective};
-use crate::group::Memberships;
 use crate::ids::RealmId;
-use crate::role::{self, RoleGrants, RoleHolder, RolesOfHolder};
-use crate::{group, user};
+use crate::users::admin_role::{self, RoleGrants, RoleHolder, RolesOfHolder};
+use crate::users::app_role::{CatalogueCache, RoleAssignments, RoleName, effective};
+use crate::users::group::Memberships;
+use crate::users::{group, user};
 
 pub(super) fn holder_exists(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<bool, AbortError> {
     Ok(match holder {
@@ -78,7 +78,9 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
             has_group(*group)? && membership(id, *group)?.is_none()
         }
         // Some permanent roles are stored outside `RoleGrants`.
-        (Transition::RoleEnd(role), RoleHolder::User(id)) if role::has_permanently(read, realm, *role, id)? => false,
+        (Transition::RoleEnd(role), RoleHolder::User(id)) if admin_role::has_permanently(read, realm, *role, id)? => {
+            false
+        }
         (Transition::RoleEnd(role), _) => {
             role.group().map_or(Ok(true), has_group)?
                 && read.get::<RoleGrants>(&(realm.clone(), *holder, *role))?.is_none()

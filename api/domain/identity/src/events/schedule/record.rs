@@ -6,10 +6,10 @@ use raft_store_core::{
     AbortError, ClusterLevel, Index, IndexId, Key, KeyReader, KeyWriter, Read as _, Table, TableId, Tx,
 };
 
-use crate::app_role::RoleName;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{Role, RoleHolder};
 use crate::tables;
+use crate::users::admin_role::{Role, RoleHolder};
+use crate::users::app_role::RoleName;
 
 /// A change of access that takes effect at a scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,7 +72,7 @@ pub struct ScheduledEvent {
     /// The time of the transition, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub due_ms: u64,
-    /// For an application role, its [`created_revision`](crate::app_role::RoleDefinition::created_revision); otherwise
+    /// For an application role, its [`created_revision`](crate::users::app_role::RoleDefinition::created_revision); otherwise
     /// zero.
     #[prost(uint64, tag = "2")]
     pub created_revision: u64,

@@ -17,7 +17,7 @@ pub struct ClientStatsRecord {
     pub tokens: u64,
     /// The expiry of the record, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
-    pub kept_until_ms: u64,
+    pub retain_until_ms: u64,
 }
 
 /// Token counts by realm, [day](super::day_number) and client.
@@ -34,7 +34,7 @@ impl Table for ClientStats {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
     fn expires(row: &ClientStatsRecord) -> Option<Timestamp> {
-        Some(Timestamp(row.kept_until_ms))
+        Some(Timestamp(row.retain_until_ms))
     }
 }
 
@@ -81,7 +81,7 @@ pub fn write_client_counts(
     }
     for (realm, client, tokens) in counts {
         let key = (realm.clone(), day, client.clone());
-        let empty = ClientStatsRecord { tokens: 0, kept_until_ms: tx.now().plus_ms(RETENTION_MS).0 };
+        let empty = ClientStatsRecord { tokens: 0, retain_until_ms: tx.now().plus_ms(RETENTION_MS).0 };
         let old = tx.get::<ClientStats>(&key)?.map_or(empty, |stored| stored.row);
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ClientStats>(key, ClientStatsRecord { tokens: old.tokens + tokens, ..old })?;

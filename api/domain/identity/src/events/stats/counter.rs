@@ -6,8 +6,8 @@ use parking_lot::Mutex;
 use raft_store_core::Timestamp;
 
 use super::{WINDOW_DAYS, day_number};
+use crate::authentication::signin::CompletedSignIn;
 use crate::ids::RealmId;
-use crate::signin::CompletedSignIn;
 
 /// The usage counts of one realm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

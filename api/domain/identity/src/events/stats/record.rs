@@ -28,7 +28,7 @@ pub struct DailyStatsRecord {
     pub tokens: u64,
     /// The expiry of the record, in milliseconds of cluster time.
     #[prost(uint64, tag = "4")]
-    pub kept_until_ms: u64,
+    pub retain_until_ms: u64,
 }
 
 /// Statistics by realm, [day](super::day_number) and node.
@@ -44,7 +44,7 @@ impl Table for DailyStats {
     const NAME: &'static str = "daily figures";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &DailyStatsRecord) -> Option<Timestamp> {
-        Some(Timestamp(row.kept_until_ms))
+        Some(Timestamp(row.retain_until_ms))
     }
 }
 
@@ -86,8 +86,10 @@ pub fn write_counts(
         total.merge(more);
         let UsageCounts { sign_ins, users, tokens } = total;
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ =
-            tx.put::<DailyStats>(key, DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, kept_until_ms })?;
+        let _ = tx.put::<DailyStats>(
+            key,
+            DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, retain_until_ms: kept_until_ms },
+        )?;
     }
     Ok(TxDecision::Commit(()))
 }

@@ -1,7 +1,7 @@
 //! The acceptable use policy (AUP) that every user of a realm signs, and the validity of signatures.
 //!
 //! Users sign on a page, or with their registration request. A user who must sign and has not is blocked by
-//! [`AccessBlocker::AupUnsigned`](crate::access_blocker::AccessBlocker::AupUnsigned). A first AUP, a new version or a
+//! [`AccessBlocker::AupUnsigned`](crate::users::access_blocker::AccessBlocker::AupUnsigned). A first AUP, a new version or a
 //! shorter validity does not immediately block a user who had access before: they have until
 //! [`AupTerms::grace_until_ms`]. Service accounts do not sign.
 //!
@@ -27,8 +27,8 @@ pub use sign::{SignAupError, require_new_signature, sign, sign_at_registration, 
 pub use terms::{AupTerms, DEFAULT_GRACE_MS};
 
 use crate::ids::RealmId;
-use crate::realm;
-use crate::user::User;
+use crate::realms::realm;
+use crate::users::user::User;
 
 /// Stored in a user's record in place of a signature's time: the user was asked to sign again, regardless of earlier
 /// signatures.
@@ -38,7 +38,7 @@ const SIGNATURE_REQUESTED: u64 = 1;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AcceptableUsePolicy {
     /// The policy's content.
-    pub row: AupDocument,
+    pub document: AupDocument,
     /// The terms that decide which signatures are valid, and until when.
     pub terms: AupTerms,
 }
@@ -50,7 +50,7 @@ pub struct AcceptableUsePolicy {
 pub fn get(read: &impl Read, realm: &RealmId) -> Result<Option<AcceptableUsePolicy>, AbortError> {
     let terms = realm::get(read, realm)?.and_then(|realm| realm.row.rules);
     let Some(terms) = terms.filter(|_| read.level() >= AupDocuments::SINCE) else { return Ok(None) };
-    Ok(read.get::<AupDocuments>(realm)?.map(|stored| AcceptableUsePolicy { row: stored.row, terms }))
+    Ok(read.get::<AupDocuments>(realm)?.map(|stored| AcceptableUsePolicy { document: stored.row, terms }))
 }
 
 /// Returns the time of a user's last AUP signature, in milliseconds of cluster time. `None` if they never signed, or

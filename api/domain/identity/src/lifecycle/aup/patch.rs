@@ -6,7 +6,7 @@ use super::AcceptableUsePolicy;
 use super::record::AupDocument;
 use super::terms::{AupTerms, DEFAULT_GRACE_MS};
 use crate::text;
-use crate::user::is_web_url;
+use crate::users::user::is_web_url;
 
 /// Maximum size of the AUP's text, which is read for every page that shows it.
 const MAX_TEXT_BYTES: usize = 48 * 1024;
@@ -29,7 +29,7 @@ pub enum SignatureRenewal {
     /// Signatures remain valid, for example when a typo is fixed.
     Keep,
     /// All users must sign again by this time, in milliseconds of cluster time.
-    By(u64),
+    Deadline(u64),
     /// No user can continue without a new signature.
     Immediately,
 }
@@ -82,7 +82,7 @@ impl AupPatch {
         before: Option<&AcceptableUsePolicy>,
         now: Timestamp,
     ) -> Result<AcceptableUsePolicy, InvalidAupError> {
-        let old = before.map(|before| before.row.clone()).unwrap_or_default();
+        let old = before.map(|before| before.document.clone()).unwrap_or_default();
         let old_days = before.map_or(0, |before| before.terms.validity_days);
         let days = self.validity_days.unwrap_or(old_days);
         let row = AupDocument {
@@ -94,14 +94,15 @@ impl AupPatch {
                 None if before.is_some() && days == old_days => old.reminder_days,
                 None => DEFAULT_REMINDER_DAYS.into_iter().filter(|reminder| *reminder < days).collect(),
             },
-            created_ms: before.map_or(now.0, |before| before.row.created_ms),
+            created_ms: before.map_or(now.0, |before| before.document.created_ms),
         };
         let row = validate(row, days)?;
-        let has_new_content = before.is_none_or(|before| (&before.row.url, &before.row.text) != (&row.url, &row.text));
+        let has_new_content =
+            before.is_none_or(|before| (&before.document.url, &before.document.text) != (&row.url, &row.text));
         let sign_by_ms = match self.renewal {
             SignatureRenewal::Immediately => Some(now.0),
-            SignatureRenewal::By(at) if at <= now.0 => return Err(InvalidAupError::DeadlinePassed),
-            SignatureRenewal::By(at) => Some(at),
+            SignatureRenewal::Deadline(at) if at <= now.0 => return Err(InvalidAupError::DeadlinePassed),
+            SignatureRenewal::Deadline(at) => Some(at),
             SignatureRenewal::Keep if before.is_some() => None,
             SignatureRenewal::IfChanged if !has_new_content => None,
             SignatureRenewal::Keep | SignatureRenewal::IfChanged => Some(now.plus_ms(DEFAULT_GRACE_MS).0),
@@ -112,16 +113,21 @@ impl AupPatch {
             // A shorter validity must not block any user without warning.
             (None, Some(AcceptableUsePolicy { terms, .. })) => {
                 let until_ms = terms.grace_until_ms.max(now.plus_ms(DEFAULT_GRACE_MS).0);
-                AupTerms { since_ms: terms.since_ms, grace_until_ms: until_ms, void_before_ms, validity_days: days }
+                AupTerms {
+                    effective_at_ms: terms.effective_at_ms,
+                    grace_until_ms: until_ms,
+                    invalid_before_ms: void_before_ms,
+                    validity_days: days,
+                }
             }
             (until, _) => AupTerms {
-                since_ms: now.0,
+                effective_at_ms: now.0,
                 grace_until_ms: until.unwrap_or(now.0),
-                void_before_ms,
+                invalid_before_ms: void_before_ms,
                 validity_days: days,
             },
         };
-        Ok(AcceptableUsePolicy { row, terms })
+        Ok(AcceptableUsePolicy { document: row, terms })
     }
 }
 

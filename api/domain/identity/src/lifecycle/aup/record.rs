@@ -46,13 +46,13 @@ impl Table for AupDocuments {
 pub struct ReminderProgress {
     /// All reminders that were due up to this time have been sent. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
-    pub through_ms: u64,
+    pub sent_until_ms: u64,
     /// The time up to which the current run sends reminders; zero if no run is in progress.
     #[prost(uint64, tag = "2")]
-    pub to_ms: u64,
+    pub run_until_ms: u64,
     /// The last user that the current run has examined; empty if none yet.
     #[prost(bytes = "vec", tag = "3")]
-    pub after: Vec<u8>,
+    pub last_user: Vec<u8>,
 }
 
 /// The [`ReminderProgress`] of each realm.

@@ -10,7 +10,7 @@ use super::{AcceptableUsePolicy, get};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::realm::{self, Realm, Realms};
+use crate::realms::realm::{self, Realm, Realms};
 use crate::{TxResult, reject};
 
 /// An error from changing a realm's AUP.
@@ -75,14 +75,14 @@ pub fn set(
         return Ok(TxDecision::NoWrite(Ok(rules)));
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<AupDocuments>(realm.clone(), rules.row.clone())?;
+    let _ = tx.put::<AupDocuments>(realm.clone(), rules.document.clone())?;
     put_terms(tx, realm, Some(rules.terms))?;
     let action = match before {
         None => "rules.create",
         Some(_) if patch.renewal == SignatureRenewal::Immediately => "rules.touch",
         Some(_) => "rules.update",
     };
-    let needs_new_signatures = before.is_none_or(|before| before.terms.since_ms != rules.terms.since_ms);
+    let needs_new_signatures = before.is_none_or(|before| before.terms.effective_at_ms != rules.terms.effective_at_ms);
     let changes = json!({
         "validity_days": rules.terms.validity_days,
         "sign_by_ms": needs_new_signatures.then_some(rules.terms.grace_until_ms),
@@ -128,7 +128,7 @@ pub fn import(
         Ok(rules) => rules.terms,
         Err(error) => return reject(error),
     };
-    let since_ms = since_ms.clamp(super::SIGNATURE_REQUESTED + 1, terms.since_ms);
-    put_terms(tx, realm, Some(AupTerms { since_ms, grace_until_ms: since_ms, ..terms }))?;
+    let since_ms = since_ms.clamp(super::SIGNATURE_REQUESTED + 1, terms.effective_at_ms);
+    put_terms(tx, realm, Some(AupTerms { effective_at_ms: since_ms, grace_until_ms: since_ms, ..terms }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -7,8 +7,8 @@ use super::{SIGNATURE_REQUESTED, get};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::realm::Realms;
-use crate::user::{self, User, Users};
+use crate::realms::realm::Realms;
+use crate::users::user::{self, User, Users};
 use crate::{TxResult, reject};
 
 /// The maximum time, in ms, by which the clock of a client that supplies a signature time may be ahead.
@@ -43,7 +43,7 @@ impl ClassifiedError for SignAupError {
 }
 
 /// Records a user's own signature, whether or not one is due yet. `shown_version` is the
-/// [`AupTerms::since_ms`](super::AupTerms::since_ms) of the version that the user read; `None` accepts the current
+/// [`AupTerms::effective_at_ms`](super::AupTerms::effective_at_ms) of the version that the user read; `None` accepts the current
 /// version.
 ///
 /// # Errors
@@ -71,7 +71,7 @@ pub(crate) fn accept(
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<StoredRecord<Users>, SignAupError>, AbortError> {
     let Some(aup) = get(tx, &user.key.0)? else { return Ok(Err(SignAupError::AupNotFound)) };
-    if shown_version.is_some_and(|shown_version| shown_version != aup.terms.since_ms) {
+    if shown_version.is_some_and(|shown_version| shown_version != aup.terms.effective_at_ms) {
         return Ok(Err(SignAupError::VersionChanged));
     }
     let (at, id) = (tx.now().0, user.key.1);

@@ -3,7 +3,7 @@
 use raft_store_core::{DAY_MS, Timestamp};
 
 use super::SIGNATURE_REQUESTED;
-use crate::user::User;
+use crate::users::user::User;
 
 /// The default grace period: how long users can continue without a new signature after the AUP changes.
 pub const DEFAULT_GRACE_MS: u64 = 14 * DAY_MS;
@@ -14,14 +14,14 @@ pub const DEFAULT_GRACE_MS: u64 = 14 * DAY_MS;
 pub struct AupTerms {
     /// When this version of the AUP took effect. Signatures from then on apply to it.
     #[prost(uint64, tag = "1")]
-    pub since_ms: u64,
+    pub effective_at_ms: u64,
     /// The end of the grace period for users who were not blocked at the last change.
     #[prost(uint64, tag = "2")]
     pub grace_until_ms: u64,
     /// Signatures older than this were already invalid at the last change. Zero means that all were valid and no user
     /// needed one.
     #[prost(uint64, tag = "3")]
-    pub void_before_ms: u64,
+    pub invalid_before_ms: u64,
     /// The number of days for which a signature is valid, or zero for as long as the version is current.
     #[prost(uint32, tag = "4")]
     pub validity_days: u32,
@@ -35,7 +35,7 @@ impl AupTerms {
     /// Returns whether a signature made at this time applies to the current version.
     #[must_use]
     pub const fn is_current_version(&self, signed_ms: u64) -> bool {
-        signed_ms >= self.since_ms
+        signed_ms >= self.effective_at_ms
     }
 
     /// Returns the time from which a user is blocked until they sign again. Zero means that they already are; `None`
@@ -54,7 +54,7 @@ impl AupTerms {
             0 => return None,
             _ => signature_ms.saturating_add(self.validity_ms()),
         };
-        Some(if signature_ms < self.void_before_ms { expiry_ms } else { expiry_ms.max(self.grace_until_ms) })
+        Some(if signature_ms < self.invalid_before_ms { expiry_ms } else { expiry_ms.max(self.grace_until_ms) })
     }
 
     /// Returns whether a user must sign before they can continue.
@@ -66,9 +66,9 @@ impl AupTerms {
     /// Returns the cutoff time: users who signed before it are blocked at `now`.
     pub(super) fn validity_cutoff_ms(&self, now: Timestamp) -> u64 {
         if now.0 < self.grace_until_ms {
-            return self.void_before_ms;
+            return self.invalid_before_ms;
         }
         let expired_before = if self.validity_days == 0 { 0 } else { (now.0 + 1).saturating_sub(self.validity_ms()) };
-        self.void_before_ms.max(self.since_ms).max(expired_before)
+        self.invalid_before_ms.max(self.effective_at_ms).max(expired_before)
     }
 }

@@ -6,17 +6,18 @@ use raft_store_core::{Batch, ClusterLevel, DAY_MS, Kv as _, Timestamp};
 
 use super::*;
 use crate::access::Caller;
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
+use crate::authentication::password;
+use crate::authentication::required_action::{self, SignAupStepError};
+use crate::authentication::session::SessionParams;
+use crate::authentication::signin::testing::{begin_attempt, caller_from, complete_attempt, correct_password_hash};
+use crate::authentication::signin::{NewSession, SignInProgress};
 use crate::golden::{compare, hex};
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::pending::{self, SignAupStepError};
-use crate::session::SessionParams;
-use crate::signin::testing::{begin_attempt, caller_from, complete_attempt, correct_password_hash};
-use crate::signin::{NewSession, SignInProgress};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user::{Provenance, UserPatch};
-use crate::{access_blocker, password, user};
+use crate::users::user::{Provenance, UserPatch};
+use crate::users::{access_blocker, user};
 
 const DAY: u64 = 24 * 3600;
 const URL: &str = "https://vo.example.org/rules";
@@ -52,7 +53,7 @@ fn new_aup_blocks_no_running_job_before_its_deadline() {
     let fixture = &flow.fixture;
     let mut token = flow.issue_refresh_token("web");
     let in_two_days = START.0 + 2 * DAY_MS;
-    set_aup(fixture, &patch(SignatureRenewal::By(in_two_days))).unwrap();
+    set_aup(fixture, &patch(SignatureRenewal::Deadline(in_two_days))).unwrap();
     token = flow.refresh("web", &token).unwrap();
     fixture.advance_seconds(3 * DAY);
     let error = flow.refresh("web", &token).unwrap_err();
@@ -102,7 +103,7 @@ fn signatures_expire_and_can_be_renewed_early() {
     let fixture = &flow.fixture;
     let yearly = AupPatch { validity_days: Some(365), ..patch(SignatureRenewal::IfChanged) };
     let aup = set_aup(fixture, &yearly).unwrap();
-    assert_eq!(aup.row.reminder_days, [30, 15, 1]);
+    assert_eq!(aup.document.reminder_days, [30, 15, 1]);
     sign_as(fixture, ANNA).unwrap();
     let ends = |fixture: &TestRealm| aup.terms.blocked_from_ms(&load_user(fixture, ANNA)).unwrap();
     assert_eq!(ends(fixture), START.0 + 365 * DAY_MS);
@@ -117,7 +118,7 @@ fn signatures_expire_and_can_be_renewed_early() {
     // to sign.
     let weekly = AupPatch { validity_days: Some(1), ..AupPatch::default() };
     let terms = set_aup(fixture, &weekly).unwrap();
-    assert_eq!((terms.terms.since_ms, terms.row.reminder_days.len()), (aup.terms.since_ms, 0));
+    assert_eq!((terms.terms.effective_at_ms, terms.document.reminder_days.len()), (aup.terms.effective_at_ms, 0));
     assert!(!is_blocked(fixture, ANNA) && is_blocked(fixture, BEN));
     fixture.advance_seconds(14 * DAY);
     assert!(is_blocked(fixture, ANNA));
@@ -130,13 +131,16 @@ fn typo_is_fixed_without_new_signatures() {
     fixture.advance_seconds(DAY);
     let corrected = AupPatch { text: Some("Be kind".into()), renewal: SignatureRenewal::Keep, ..AupPatch::default() };
     let second = set_aup(&fixture, &corrected).unwrap();
-    assert_eq!((second.terms, second.row.text.as_str(), second.row.url.as_str()), (first.terms, "Be kind", URL));
+    assert_eq!(
+        (second.terms, second.document.text.as_str(), second.document.url.as_str()),
+        (first.terms, "Be kind", URL)
+    );
     let revision = fixture.revision();
     assert_eq!(set_aup(&fixture, &corrected).unwrap(), second);
     assert_eq!(fixture.revision(), revision, "nothing to do");
     let text = "\u{feff}Be kind.\r\n\tAlways. \r\n";
     let third = set_aup(&fixture, &AupPatch { text: Some(text.into()), ..AupPatch::default() }).unwrap();
-    assert_eq!(third.row.text, "Be kind.\n    Always.");
+    assert_eq!(third.document.text, "Be kind.\n    Always.");
     assert_eq!(third.terms.grace_until_ms, START.0 + 15 * DAY_MS);
     let events: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     assert!(events.ends_with(&["rules.create", "rules.update", "rules.update"].map(str::to_owned)), "{events:?}");
@@ -160,7 +164,7 @@ fn invalid_aup_is_rejected() {
             AupPatch { validity_days: Some(10), reminder_days: Some(vec![2, 2]), ..base() },
             InvalidAupError::BadReminders,
         ),
-        (patch(SignatureRenewal::By(START.0)), InvalidAupError::DeadlinePassed),
+        (patch(SignatureRenewal::Deadline(START.0)), InvalidAupError::DeadlinePassed),
     ] {
         assert_eq!(set_aup(&fixture, &patch), Err(error.into()), "{patch:?}");
     }
@@ -231,22 +235,24 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::AupUnsigned));
 
     let next = TokenHash::digest(b"next");
-    let accept =
-        |item| fixture.transact(|tx| pending::sign_aup(tx, &vo(), &token, item, next, &caller_from("198.51.100.1")));
+    let accept = |item| {
+        fixture.transact(|tx| required_action::sign_aup(tx, &vo(), &token, item, next, &caller_from("198.51.100.1")))
+    };
     assert_eq!(
-        accept(aup.terms.since_ms - 1),
+        accept(aup.terms.effective_at_ms - 1),
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)),
         "another version"
     );
-    accept(aup.terms.since_ms).unwrap();
+    accept(aup.terms.effective_at_ms).unwrap();
     assert!(
-        matches!(accept(aup.terms.since_ms), Err(SignAupStepError::InvalidSignIn(_))),
+        matches!(accept(aup.terms.effective_at_ms), Err(SignAupStepError::InvalidSignIn(_))),
         "each step has a token of its own"
     );
     let seed = SessionParams { hash: TokenHash::digest(b"s"), amr: Vec::new(), ip: None, user_agent: String::new() };
-    let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+    let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
     let realm = fixture.realm();
-    let finished = fixture.transact(|tx| pending::finish(tx, &realm, &next, &new, None, &caller_from("198.51.100.1")));
+    let finished =
+        fixture.transact(|tx| required_action::finish(tx, &realm, &next, &new, None, &caller_from("198.51.100.1")));
     assert!(matches!(finished, Ok(SignInProgress::SignedIn(_))), "{finished:?}");
 }
 
@@ -279,7 +285,7 @@ fn aup_adds_no_read_to_a_token_request() {
 
 #[test]
 fn terms_determine_who_is_blocked_and_when() {
-    let terms = AupTerms { since_ms: 100, grace_until_ms: 200, void_before_ms: 50, validity_days: 0 };
+    let terms = AupTerms { effective_at_ms: 100, grace_until_ms: 200, invalid_before_ms: 50, validity_days: 0 };
     let user = |signed| User { aup_signed_ms: signed, ..User::default() };
     for (signed, stop) in [(0, Some(0)), (SIGNATURE_REQUESTED, Some(0)), (49, Some(0)), (50, Some(200)), (100, None)] {
         assert_eq!(terms.blocked_from_ms(&user(signed)), stop, "{signed}");
@@ -293,7 +299,7 @@ fn terms_determine_who_is_blocked_and_when() {
 /// A difference means that the on-disk format has changed.
 #[test]
 fn record_encoding_is_stable() {
-    let terms = AupTerms { since_ms: 1, grace_until_ms: 2, void_before_ms: 3, validity_days: 4 };
+    let terms = AupTerms { effective_at_ms: 1, grace_until_ms: 2, invalid_before_ms: 3, validity_days: 4 };
     let aup = AupDocument {
         url: "a".into(),
         text: "b".into(),
@@ -301,7 +307,7 @@ fn record_encoding_is_stable() {
         reminder_days: vec![30, 1],
         created_ms: 5,
     };
-    let reminded = ReminderProgress { through_ms: 1, to_ms: 2, after: vec![3; 16] };
+    let reminded = ReminderProgress { sent_until_ms: 1, run_until_ms: 2, last_user: vec![3; 16] };
     let lines =
         [("terms", terms.encode_to_vec()), ("rules", aup.encode_to_vec()), ("reminded", reminded.encode_to_vec())];
     compare("records-rules.txt", &lines.map(|(name, bytes)| format!("{name}: {}\n", hex(&bytes))).concat());

@@ -9,9 +9,9 @@ use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedUser, ErasedUsers};
 use super::start::build_record;
 use crate::access::Caller;
-use crate::event;
+use crate::events::event;
 use crate::ids::{RealmId, UserId};
-use crate::user::{self, UserNotBefore, Users};
+use crate::users::user::{self, UserNotBefore, Users};
 
 /// Number of users read per batch.
 const BATCH_SIZE: usize = 1_000;

@@ -6,14 +6,15 @@ use serde_json::json;
 use super::status_test::try_import;
 use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, run_erasure_job, setup, traces};
 use super::*;
+use crate::Caller;
+use crate::authentication::session::testing::{create_user, set_active};
+use crate::authentication::signin::testing::HOME_IP;
+use crate::events::{audit, event};
 use crate::ids::UserId;
 use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
-use crate::session::testing::{create_user, set_active};
-use crate::signin::testing::HOME_IP;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{self, CreateUserError};
-use crate::{Caller, audit, event};
+use crate::users::user::{self, CreateUserError};
 
 /// Restores `point` as a new incarnation, and repeats the erasures found in `last`.
 fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
@@ -87,6 +88,6 @@ fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
     }
     let found = find_revocations(&before, &fixture);
     let deleted =
-        found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.object.clone());
+        found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.target.clone());
     assert_eq!(deleted.collect::<Vec<_>>(), [RevocationTarget::User(BERT)]);
 }

@@ -7,15 +7,16 @@ use super::identifiers::UserIdentifiers;
 use super::record::{ErasedUser, ErasedUsers, RemovalCount, UserTraces};
 use super::scan::ErasureStep;
 use super::table_scanner::{ClearOutcome, DeletionRule};
-use super::{manager, sets};
+use super::{manager_attribute, sets};
 use crate::access::Caller;
+use crate::events::outbox::{MessageContents, MessageKey};
+use crate::events::{audit, event};
 use crate::ids::{RealmId, UserId};
-use crate::outbox::{MessageContents, MessageKey};
-use crate::refresh::ExchangedOfUser;
+use crate::protocols::oauth::refresh::ExchangedOfUser;
+use crate::tables;
 use crate::tables::{PERSONAL_DATA, PersonalData, REGISTRATION_REQUESTS, SEARCHES};
-use crate::token::ConsentNotBefore;
-use crate::user::{self, PurgeProgress};
-use crate::{audit, event, tables};
+use crate::tokens::token::ConsentNotBefore;
+use crate::users::user::{self, PurgeProgress};
 
 /// Returns which of a table's records that mention the user are deleted, or `None` if the table is not scanned.
 pub(super) fn deletion_rule(table: TableId, user_data: &PersonalData) -> Option<DeletionRule> {
@@ -81,7 +82,7 @@ pub fn apply_step(
                     tx.delete::<MessageContents>(&MessageKey::from_bytes(key)?)?;
                 }
                 if result == ClearOutcome::Pseudonymised && *table == tables::USERS {
-                    manager::clear_manager(tx, key, identifiers.pseudonym)?;
+                    manager_attribute::clear_manager(tx, key, identifiers.pseudonym)?;
                 }
             }
             row.add_removed(scanner.name, cleared);
@@ -99,7 +100,7 @@ pub fn apply_step(
         }
         ErasureStep::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
         ErasureStep::Finish => {
-            sets::forget(tx, &erased, &identifiers)?;
+            sets::remove_sets_and_marker(tx, &erased, &identifiers)?;
             (row.traces, row.done_ms) = (None, tx.now().0);
             let removed: Value =
                 row.removed.iter().map(|RemovalCount { kind, count }| (kind.clone(), json!(count))).collect();

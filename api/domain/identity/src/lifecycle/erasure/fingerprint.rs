@@ -4,9 +4,9 @@ use aws_lc_rs::hmac;
 use raft_store_core::{AbortError, Read};
 
 use crate::ids::{RealmId, UserId};
-use crate::realm::secrets::load_client_secret_key;
+use crate::realms::realm::secrets::load_client_secret_key;
 use crate::text::fold;
-use crate::user::{Certificate, LinkedIdentity, SshKey, User};
+use crate::users::user::{Certificate, LinkedIdentity, SshKey, User};
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad erased people v1";

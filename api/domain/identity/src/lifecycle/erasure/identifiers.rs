@@ -77,7 +77,7 @@ impl UserIdentifiers {
     }
 
     /// Whether the bytes contain an address that only this user has.
-    pub(super) fn is_address_in(&self, bytes: &[u8]) -> bool {
+    pub(super) fn is_email_or_author_in(&self, bytes: &[u8]) -> bool {
         let lower_case = bytes.to_ascii_lowercase();
         let has = |part: &[u8]| memmem::find(&lower_case, part).is_some();
         self.patterns.iter().any(|address| has(&address.in_field) || has(&address.in_key))

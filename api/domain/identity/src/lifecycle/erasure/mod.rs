@@ -14,7 +14,7 @@ mod fingerprint;
 mod identifiers;
 mod in_progress;
 mod lookup;
-mod manager;
+mod manager_attribute;
 mod notice;
 mod readmit;
 mod record;

@@ -2,10 +2,10 @@
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
+use crate::events::subscription::SubscriptionsOfRealm;
 use crate::ids::{RealmId, UserId};
-use crate::subscription::SubscriptionsOfRealm;
 use crate::tables;
-use crate::token::pairwise;
+use crate::tokens::token::pairwise;
 
 /// A failing subscription is switched off after four days. This leaves ten more to repair it.
 const LIFETIME_MS: u64 = 14 * 86_400_000;

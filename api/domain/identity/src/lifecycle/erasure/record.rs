@@ -107,7 +107,7 @@ pub struct ErasedByFingerprint;
 impl Index for ErasedByFingerprint {
     type Table = ErasedUsers;
     type Key = (RealmId, [u8; 32]);
-    const ID: IndexId = tables::ERASED_BY_MARK;
+    const ID: IndexId = tables::ERASED_BY_FINGERPRINT;
     const NAME: &'static str = "erased people by hash";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, UserId), row: &ErasedUser) -> Vec<Self::Key> {
@@ -130,8 +130,8 @@ pub struct ErasedWithFingerprint;
 impl RecordSet for ErasedWithFingerprint {
     type Table = ErasedUsers;
     type Prefix = (RealmId, [u8; 32]);
-    const ID: SetId = tables::ERASED_WITH_MARK;
-    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::ERASED_BY_MARK);
+    const ID: SetId = tables::ERASED_WITH_FINGERPRINT;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::ERASED_BY_FINGERPRINT);
     fn prefixes(key: &(RealmId, UserId), row: &ErasedUser) -> Vec<Self::Prefix> {
         ErasedByFingerprint::keys(key, row)
     }

@@ -9,7 +9,7 @@ use memchr::memmem;
 use serde_json::Value;
 
 use super::identifiers::UserIdentifiers;
-use crate::event::AuditEventBody;
+use crate::events::event::AuditEventBody;
 use crate::ids::RequestId;
 
 /// The members of an event's details that hold the actor's name in human-readable form.
@@ -85,7 +85,7 @@ impl UserIdentifiers {
 
     /// Returns the networks of the user's IP addresses, as rejected attempts record them.
     fn networks(&self) -> impl Iterator<Item = IpAddr> {
-        self.ips.iter().map(|ip| crate::rejection::source_network(*ip))
+        self.ips.iter().map(|ip| crate::events::rejection::source_network(*ip))
     }
 
     /// Whether the body might mention the user, and is worth parsing.

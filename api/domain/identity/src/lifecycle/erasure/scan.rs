@@ -10,7 +10,7 @@ use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
 use super::table_scanner::ScanPage;
 use super::{redact, sets};
-use crate::audit;
+use crate::events::audit;
 use crate::ids::{ClientId, RealmId, RequestId, UserId};
 use crate::tables::{PERSONAL_DATA, SEARCHES};
 

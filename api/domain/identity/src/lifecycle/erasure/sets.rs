@@ -4,19 +4,19 @@ use raft_store_core::{AbortError, StoredRecord, Tx, View};
 
 use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
-use crate::app_role::AssignmentsOfHolder;
-use crate::client::registration::ClientsOfOwner;
-use crate::consent::ConsentsOfUser;
-use crate::group::{GroupsManagedBy, GroupsOfUser};
-use crate::group_request::GroupRequestsOfUser;
+use crate::authentication::session::SessionsOfUser;
+use crate::clients::client::registration::ClientsOfOwner;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::refresh::{EXCHANGED_SHARDS, ExchangedOfUser, FamiliesOfUser};
-use crate::registration::RequestsOfAccount;
+use crate::lifecycle::group_request::GroupRequestsOfUser;
+use crate::lifecycle::registration::RequestsOfAccount;
+use crate::protocols::oauth::refresh::{EXCHANGED_SHARDS, ExchangedOfUser, FamiliesOfUser};
 use crate::restore::HeldDatesOfUser;
-use crate::role::{RoleHolder, RolesOfHolder};
-use crate::session::SessionsOfUser;
-use crate::token::ConsentNotBefore;
-use crate::user::{UserNotBefore, UsersWithEmail, email_key};
+use crate::tokens::consent::ConsentsOfUser;
+use crate::tokens::token::ConsentNotBefore;
+use crate::users::admin_role::{RoleHolder, RolesOfHolder};
+use crate::users::app_role::AssignmentsOfHolder;
+use crate::users::group::{GroupsManagedBy, GroupsOfUser};
+use crate::users::user::{UserNotBefore, UsersWithEmail, email_key};
 
 /// Number of markers that one step removes.
 pub(super) const MARKER_BATCH_SIZE: usize = 200;
@@ -32,7 +32,7 @@ pub(super) fn list_consent_markers(
 
 /// Forgets each of the user's sets, which are empty by now, and the marker that revoked their tokens: the user is gone,
 /// and so are the tokens.
-pub(super) fn forget(
+pub(super) fn remove_sets_and_marker(
     tx: &mut Tx<'_>,
     erased: &StoredRecord<ErasedUsers>,
     identifiers: &UserIdentifiers,
@@ -54,7 +54,7 @@ pub(super) fn forget(
         tx.forget_set::<ExchangedOfUser>(&(realm.clone(), identifiers.id, part))?;
     }
     if raft_store_core::Read::marker::<UserNotBefore>(tx, &user_key)?.is_some() {
-        crate::token::record_erased_user(tx, realm, identifiers.id)?;
+        crate::tokens::token::record_erased_user(tx, realm, identifiers.id)?;
     }
     tx.forget_marker::<UserNotBefore>(&user_key);
     for address in erased.row.traces.iter().flat_map(|traces| &traces.emails) {

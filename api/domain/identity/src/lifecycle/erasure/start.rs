@@ -8,8 +8,9 @@ use super::notice;
 use super::record::{ErasedUser, ErasedUsers, UserTraces};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::user::{self, DeleteUserError, User, UserNotBefore};
-use crate::{TxResult, registration, reject};
+use crate::lifecycle::registration;
+use crate::users::user::{self, DeleteUserError, User, UserNotBefore};
+use crate::{TxResult, reject};
 
 /// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
 /// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random ID.
@@ -31,7 +32,7 @@ pub fn erase(
         return reject(DeleteUserError::NotFound);
     }
     if let Some(user) = &found
-        && user::administrators::is_last(tx, realm, user)?
+        && user::administrators::is_last_administrator(tx, realm, user)?
     {
         return reject(DeleteUserError::LastAdministrator);
     }

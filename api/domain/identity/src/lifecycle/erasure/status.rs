@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, Table as _};
 use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedOfRealm, ErasedUsers, ErasedWithFingerprint};
 use crate::ids::{RealmId, UserId};
-use crate::user::{self, User};
+use crate::users::user::{self, User};
 
 /// The erasure status of a prospective user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

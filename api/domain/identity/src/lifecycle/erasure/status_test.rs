@@ -6,10 +6,10 @@ use super::tests::{
     BERT, MIRA, PSEUDONYM, certificate, erase_completely, remaining_traces, run_erasure_job, setup, traces,
 };
 use super::*;
+use crate::authentication::session::testing::create_user;
 use crate::ids::UserId;
-use crate::session::testing::create_user;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{
+use crate::users::user::{
     self, CreateUserError, Email, LinkIdentityError, LinkedIdentity, NewUser, Provenance, UpdateUserError, UserPatch,
 };
 
@@ -87,9 +87,9 @@ fn a_user_cannot_be_readmitted_while_the_erasure_is_in_progress() {
 #[test]
 fn a_shared_email_and_a_short_external_id_block_no_other_user() {
     let fixture = TestRealm::new();
-    let settings = crate::realm::SettingsPatch { email_unique: Some(false), ..Default::default() };
-    let patch = crate::realm::RealmPatch { settings, ..Default::default() };
-    fixture.transact(|tx| crate::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+    let settings = crate::realms::realm::SettingsPatch { email_unique: Some(false), ..Default::default() };
+    let patch = crate::realms::realm::RealmPatch { settings, ..Default::default() };
+    fixture.transact(|tx| crate::realms::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
     for (id, name) in [(MIRA, "mira"), (BERT, "bert")] {
         let numbered = UserPatch { external_id: Some("4711".into()), ..user_fields(name, &["office@example.org"]) };
         try_create(&fixture, &NewUser { id, fields: numbered, provenance: Provenance::Provisioning }).unwrap();

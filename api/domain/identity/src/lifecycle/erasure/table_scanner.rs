@@ -69,7 +69,7 @@ fn scan_table<T: Table>(
     let records = view.scan::<T>(realm, after.as_ref(), BATCH_SIZE)?;
     let next = records.last().filter(|_| records.len() == BATCH_SIZE).map(|last| last.key.to_bytes());
     let keys = records.iter().map(|record| (record.key.to_bytes(), record.row.encode_fields()));
-    let mentions_user = |bytes: &[u8]| identifiers.is_id_in(bytes) || identifiers.is_address_in(bytes);
+    let mentions_user = |bytes: &[u8]| identifiers.is_id_in(bytes) || identifiers.is_email_or_author_in(bytes);
     let found = keys.filter(|(key, fields)| mentions_user(key) || mentions_user(fields)).map(|(key, _)| key).collect();
     Ok(ScanPage { keys: found, next })
 }
@@ -83,7 +83,7 @@ fn clear_record<T: Table>(
     let typed_key = T::Key::from_bytes(key)?;
     let Some(record) = tx.get::<T>(&typed_key)? else { return Ok(ClearOutcome::Unchanged) };
     let fields = record.row.encode_fields();
-    let has_address = identifiers.is_address_in(key) || identifiers.is_address_in(&fields);
+    let has_address = identifiers.is_email_or_author_in(key) || identifiers.is_email_or_author_in(&fields);
     if !has_address && !identifiers.is_id_in(key) && !identifiers.is_id_in(&fields) {
         return Ok(ClearOutcome::Unchanged);
     }

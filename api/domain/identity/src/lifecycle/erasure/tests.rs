@@ -5,24 +5,28 @@ use raft_store_core::{AuditChain, Read as _, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::audit::{self, AuditFilter, RedactedEvent};
-use crate::client::{Client, Clients};
+use crate::Caller;
+use crate::authentication::one_time_link;
+use crate::authentication::one_time_link::OneTimeLinks;
+use crate::authentication::session::testing::{create_user, start_session};
+use crate::authentication::session::{Amr, SessionParams};
+use crate::authentication::signin::testing::{
+    ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, correct_password_hash,
+};
+use crate::clients::client::{Client, Clients};
+use crate::events::audit::{self, AuditFilter, RedactedEvent};
+use crate::events::outbox::{EmailContent, MessageContent, NewMessage, Outbox, Priority};
+use crate::events::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
+use crate::events::{event, outbox};
 use crate::golden::{compare, hex};
 use crate::ids::{RequestId, UserId};
-use crate::link::OneTimeLinks;
-use crate::opaque::TokenHash;
-use crate::outbox::{EmailContent, MessageContent, NewMessage, Outbox, Priority};
-use crate::registration::{RegistrationRequest, RegistrationRequests};
-use crate::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
-use crate::session::testing::{create_user, start_session};
-use crate::session::{Amr, SessionParams};
-use crate::signin::testing::{ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, correct_password_hash};
+use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
+use crate::opaque_token::TokenHash;
 use crate::testing::{TestRealm, id, root, vo};
-use crate::user::{
+use crate::users::user::erasure_test::put_all_user_records;
+use crate::users::user::{
     self, Authority, CertificateIdentity, Email, EnterpriseAttributes, NewCertificate, Provenance, UserPatch,
 };
-use crate::users::user::erasure_test::put_all_user_records;
-use crate::{Caller, event, link, outbox};
 
 pub(super) const MIRA: UserId = UserId([0xa7; 16]);
 pub(super) const BERT: UserId = UserId([0xb2; 16]);
@@ -126,8 +130,11 @@ pub(super) fn setup() -> TestRealm {
         let (content, valid_until) = (MessageContent::Email(mail), None);
         let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
         outbox::enqueue(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
-        let one_time =
-            link::OneTimeLink { user: MIRA.0.to_vec(), expires_ms: u64::MAX, ..link::OneTimeLink::default() };
+        let one_time = one_time_link::OneTimeLink {
+            user: MIRA.0.to_vec(),
+            expires_ms: u64::MAX,
+            ..one_time_link::OneTimeLink::default()
+        };
         tx.put::<OneTimeLinks>((realm, TokenHash::digest(b"link")), one_time).unwrap().unwrap();
     });
     let rejections = RejectionCounter::default();

@@ -4,8 +4,8 @@ use raft_store_core::{AbortError, Read, Tx};
 
 use super::record::{ExpiryState, ExpiryStates};
 use super::subject::LifecycleSubject;
+use crate::events::outbox::{MessageState, Outbox};
 use crate::ids::RealmId;
-use crate::outbox::{MessageState, Outbox};
 use crate::restore;
 
 /// An email that takes longer than an hour to send is considered late.
@@ -60,7 +60,7 @@ fn delay_ms(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<Op
     };
     let sent = match &email {
         Some(email) => match email.state()? {
-            MessageState::Waiting | MessageState::InFlight if read.now().0 < email.ends_ms => return Ok(None),
+            MessageState::Waiting | MessageState::InFlight if read.now().0 < email.deadline_ms => return Ok(None),
             MessageState::Sent => email.since_ms,
             _ => 0,
         },

@@ -6,9 +6,9 @@ use super::record::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates};
 use super::subject::LifecycleSubject;
 use super::{is_exempt, is_stage_label};
 use crate::ids::{RealmId, UserId};
-use crate::last_use::{self, TimestampKey};
-use crate::realm::Realms;
-use crate::user::{User, Users, has_expired};
+use crate::lifecycle::last_use::{self, TimestampKey};
+use crate::realms::realm::Realms;
+use crate::users::user::{User, Users, has_expired};
 
 /// Whether the realm lets users keep their access after their end date, until a job suspends them.
 fn has_grace_period(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {

@@ -22,7 +22,7 @@ pub(crate) use grace::restart;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 
 use crate::ids::{RealmId, UserId};
-use crate::user::Label;
+use crate::users::user::Label;
 
 /// The label with which INDIGO IAM exempts a user from the lifecycle. Only administrators set labels.
 pub const IGNORE_LABEL: &str = "lifecycle.ignore";

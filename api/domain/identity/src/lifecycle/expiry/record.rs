@@ -86,7 +86,7 @@ pub struct ExpiryState {
     pub approved: bool,
     /// The [ID](MessageId) of the email that announced the stage; empty if there was no recipient.
     #[prost(bytes = "vec", tag = "6")]
-    message: Vec<u8>,
+    message_id: Vec<u8>,
 }
 
 impl ExpiryState {
@@ -99,12 +99,12 @@ impl ExpiryState {
     /// Records the deadline that the stage's email gives, and the email's ID.
     #[must_use]
     pub fn with_notice(self, until_ms: u64, message: Option<MessageId>) -> Self {
-        Self { until_ms, message: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
+        Self { until_ms, message_id: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
     }
 
     /// Postpones the stage by `ms` milliseconds, and forgets its email.
     pub(super) fn postponed_by(self, ms: u64) -> Self {
-        Self { since_ms: self.since_ms + ms, until_ms: self.until_ms + ms, message: Vec::new(), ..self }
+        Self { since_ms: self.since_ms + ms, until_ms: self.until_ms + ms, message_id: Vec::new(), ..self }
     }
 
     /// Returns the current stage.
@@ -126,7 +126,7 @@ impl ExpiryState {
     /// Returns the ID of the email that announced the stage.
     #[must_use]
     pub fn message(&self) -> Option<MessageId> {
-        <[u8; 16]>::try_from(self.message.as_slice()).ok().map(MessageId)
+        <[u8; 16]>::try_from(self.message_id.as_slice()).ok().map(MessageId)
     }
 }
 

@@ -6,13 +6,13 @@ use prost::Message as _;
 use raft_store_core::{DAY_MS, Key as _, Read as _, Timestamp};
 
 use super::*;
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::golden::{compare, hex};
 use crate::ids::{ClientId, MessageId};
-use crate::last_use::{LastUse, TimestampKey};
-use crate::realm::{self, RealmPatch, SettingsPatch};
+use crate::lifecycle::last_use::{LastUse, TimestampKey};
+use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user::{self, NewUser, Provenance, UserNotBefore, UserPatch};
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user::{self, NewUser, Provenance, UserNotBefore, UserPatch};
 
 const HOUR_MS: u64 = 3_600_000;
 const MIRA: UserId = UserId([1; 16]);
@@ -108,7 +108,7 @@ fn a_user_who_expired_before_the_grace_period_was_enabled_stays_blocked() {
 
 #[test]
 fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
-    use crate::outbox::{EmailContent, MessageContent, MessageState, NewMessage, Outbox, Priority, enqueue};
+    use crate::events::outbox::{EmailContent, MessageContent, MessageState, NewMessage, Outbox, Priority, enqueue};
 
     let fixture = TestRealm::new();
     let email = EmailContent {
@@ -135,7 +135,7 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     fixture.commit(|tx| {
         let at = ("vo".to_owned(), message);
         let row = tx.get::<Outbox>(&at).unwrap().unwrap().row;
-        let sent = crate::outbox::OutboxMessage { state: 4, since_ms: START.0 + DAY_MS, ..row };
+        let sent = crate::events::outbox::OutboxMessage { state: 4, since_ms: START.0 + DAY_MS, ..row };
         assert_eq!(sent.state().unwrap(), MessageState::Sent);
         tx.put::<Outbox>(at, sent).unwrap().unwrap();
     });

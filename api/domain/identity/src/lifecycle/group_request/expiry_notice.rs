@@ -11,13 +11,13 @@ use crate::tables;
 pub struct ExpiryNotice {
     /// All members whose membership expires up to this time have been notified. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
-    pub until_ms: u64,
+    pub notified_until_ms: u64,
     /// The expiry up to which members are being notified now; zero if none are.
     #[prost(uint64, tag = "2")]
-    pub next_ms: u64,
+    pub notifying_until_ms: u64,
     /// The last member examined.
     #[prost(bytes = "vec", tag = "3")]
-    pub after: Vec<u8>,
+    pub last_member: Vec<u8>,
     /// The number of members notified in the current run.
     #[prost(uint32, tag = "4")]
     pub notified_count: u32,
@@ -40,7 +40,7 @@ impl Table for ExpiryNotices {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     /// By then, the memberships of all notified members have expired.
     fn expires(row: &ExpiryNotice) -> Option<Timestamp> {
-        Some(Timestamp(row.until_ms.max(row.next_ms)))
+        Some(Timestamp(row.notified_until_ms.max(row.notifying_until_ms)))
     }
 }
 

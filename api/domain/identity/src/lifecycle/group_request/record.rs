@@ -174,7 +174,7 @@ mod tests {
 
     use super::*;
     use crate::golden::{compare, hex};
-    use crate::group_request::ExpiryNotice;
+    use crate::lifecycle::group_request::ExpiryNotice;
 
     /// A difference means that the format on disk has changed.
     #[test]
@@ -191,9 +191,9 @@ mod tests {
             kept_until_ms: 4,
         };
         let notice = ExpiryNotice {
-            until_ms: 1,
-            next_ms: 2,
-            after: vec![3; 16],
+            notified_until_ms: 1,
+            notifying_until_ms: 2,
+            last_member: vec![3; 16],
             notified_count: 4,
             first_notified: vec![vec![5; 16]],
         };

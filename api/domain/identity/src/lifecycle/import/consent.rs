@@ -4,11 +4,13 @@ use raft_store_core::{Read as _, Tx, TxDecision};
 
 use super::NotImportedError;
 use crate::access::{self, Caller, Permission};
-use crate::consent::{self, ConsentTarget};
+use crate::clients::client;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::scope::ScopeList;
-use crate::token::ConsentNotBefore;
-use crate::{TxResult, client, reject, user};
+use crate::tokens::consent::{self, ConsentTarget};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::ConsentNotBefore;
+use crate::users::user;
+use crate::{TxResult, reject};
 
 /// Stores the consent for each of the client's redirect URIs that allows remembered consent. An `expires_ms` of zero
 /// means until it is revoked.

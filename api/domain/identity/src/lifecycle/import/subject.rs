@@ -5,7 +5,7 @@ use raft_store_core::{Read as _, Tx, TxDecision};
 use super::{ImportLedger, LedgerEntry, NotImportedError};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::token::pairwise::{SUBJECT_TO_USER, USER_TO_SUBJECT, import_key};
+use crate::tokens::token::pairwise::{SUBJECT_TO_USER, USER_TO_SUBJECT, import_key};
 use crate::{TxResult, reject};
 
 /// Makes the clients of this sector know the user by this subject from now on.
@@ -30,7 +30,7 @@ pub fn set_pairwise_subject(
         }
     }
     for (name, id) in mappings {
-        let entry = LedgerEntry { at_ms: tx.now().0, id: id.0, suspended: false };
+        let entry = LedgerEntry { imported_at_ms: tx.now().0, id: id.0, suspended: false };
         ledger.record(tx, &name, entry)?;
     }
     super::record_import(tx, &write_access, user, "pairwise subject")?;

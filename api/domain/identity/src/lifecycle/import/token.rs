@@ -4,15 +4,15 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::NotImportedError;
 use crate::access::{self, Caller, Permission};
-use crate::client::{self, ClientNotBefore};
-use crate::consent;
-use crate::grant::Grant;
+use crate::clients::client::{self, ClientNotBefore};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realm::{RealmNotBefore, Realms};
-use crate::refresh::{self, RefreshFamilies, RefreshFamily};
-use crate::scope::ScopeList;
-use crate::token::ConsentNotBefore;
-use crate::user::{self, UserNotBefore, UserStatus};
+use crate::protocols::oauth::refresh::{self, RefreshFamilies, RefreshFamily};
+use crate::realms::realm::{RealmNotBefore, Realms};
+use crate::tokens::consent;
+use crate::tokens::grant::Grant;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::ConsentNotBefore;
+use crate::users::user::{self, UserNotBefore, UserStatus};
 use crate::{TxResult, reject};
 
 /// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.
@@ -90,7 +90,7 @@ pub fn create_refresh_token(
     let created_ms = imported.issued_ms.min(now);
     let row = RefreshFamily {
         grant: Some(grant),
-        current,
+        current_hash: current,
         rotated_ms: now,
         created_ms,
         expires_ms,

@@ -5,13 +5,14 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::LedgerEntry;
 use crate::access::{self, Caller, Permission};
-use crate::factor::{self, ImportedFactors};
+use crate::authentication::factor::{self, ImportedFactors};
+use crate::authentication::password::{self, PasswordHash, Passwords};
+use crate::authentication::signin::{LastLogin, LastLogins};
 use crate::ids::{RealmId, UserId};
-use crate::password::{self, PasswordHash, Passwords};
-use crate::realm::Realms;
-use crate::signin::{LastLogin, LastLogins};
-use crate::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch, UserStatus, Users};
-use crate::{TxResult, expiry, reject};
+use crate::lifecycle::expiry;
+use crate::realms::realm::Realms;
+use crate::users::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch, UserStatus, Users};
+use crate::{TxResult, reject};
 
 /// A user exported from another server. Times are in milliseconds; zero means unknown or never.
 #[derive(Clone, Debug)]
@@ -82,14 +83,14 @@ pub fn create_user(
     };
     let now = tx.now().0;
     if let Some(hash) = imported.password.as_ref().filter(|_| imported.is_password_temporary) {
-        password::put_with(tx, &realm.key, imported.id, hash, (now, true))?;
+        password::put_with_temporary_flag(tx, &realm.key, imported.id, hash, (now, true))?;
     }
     if !factors.is_empty() {
         factors.write(tx, &realm, imported.id)?;
         super::record_import(tx, &write_access, imported.id, "second factor")?;
     }
     if imported.last_login_ms != 0 {
-        tx.put_blind::<LastLogins>(&key, &LastLogin { at_ms: imported.last_login_ms.min(now) })?;
+        tx.put_blind::<LastLogins>(&key, &LastLogin { logged_in_at_ms: imported.last_login_ms.min(now) })?;
     }
     // Not through `set_end_time`, which would start a grace period for a user who left long ago.
     let dated = User {
@@ -125,7 +126,7 @@ pub fn diff_user(
     let password = match (password::load_hash(read, realm, key.1)?, &imported.password) {
         // A hash that was upgraded at a sign-in cannot be compared.
         (Some((local, _)), Some(at_source)) => {
-            changed_ms != Some(entry.at_ms) || (local.is_foreign() && local != *at_source)
+            changed_ms != Some(entry.imported_at_ms) || (local.is_imported() && local != *at_source)
         }
         (local, at_source) => local.is_some() != at_source.is_some(),
     };

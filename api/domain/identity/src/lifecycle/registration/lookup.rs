@@ -8,8 +8,8 @@ use super::record::{
     hash_prefix,
 };
 use crate::ids::{RealmId, RequestId, UserId};
-use crate::opaque::TokenHash;
-use crate::user::email_key;
+use crate::opaque_token::TokenHash;
+use crate::users::user::email_key;
 
 fn is_available(read: &impl Read) -> bool {
     read.level() >= RegistrationRequests::SINCE

@@ -6,7 +6,7 @@ use raft_store_core::{
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
 use crate::tables;
-use crate::user::{Certificate, Label, LinkedIdentity, email_key};
+use crate::users::user::{Certificate, Label, LinkedIdentity, email_key};
 
 /// The status of a registration request. Approved and rejected are final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -115,13 +115,13 @@ pub struct RegistrationRequest {
     pub changed_ms: u64,
     /// The hash of the secret in the most recently emailed link, which is the only valid one.
     #[prost(bytes = "vec", tag = "16")]
-    pub link: Vec<u8>,
+    pub link_hash: Vec<u8>,
     /// The expiry of the record; zero if it is kept until the request is decided.
     #[prost(uint64, tag = "17")]
     pub ends_ms: u64,
     /// The outbox ID of the last email to the applicant.
     #[prost(bytes = "vec", tag = "18")]
-    pub message: Vec<u8>,
+    pub message_id: Vec<u8>,
     /// Whether the applicant has verified the email address through the emailed link.
     #[prost(bool, tag = "19")]
     pub proved: bool,
@@ -130,7 +130,7 @@ pub struct RegistrationRequest {
     pub reason: String,
     /// An existing member who may be the applicant, and was asked to confirm it.
     #[prost(bytes = "vec", tag = "21")]
-    pub member: Vec<u8>,
+    pub matching_user: Vec<u8>,
     /// The member who decided the request or offered to merge it; empty if undecided, or decided by an operator or a
     /// client.
     #[prost(bytes = "vec", tag = "22")]
@@ -186,18 +186,18 @@ impl RegistrationRequest {
     ///
     /// # Errors
     /// When the record holds an invalid ID.
-    pub fn message(&self) -> Result<Option<MessageId>, AbortError> {
-        let is_set = !self.message.is_empty();
-        is_set.then(|| decode_id(&self.message, "message of a registration request").map(MessageId)).transpose()
+    pub fn message_id(&self) -> Result<Option<MessageId>, AbortError> {
+        let is_set = !self.message_id.is_empty();
+        is_set.then(|| decode_id(&self.message_id, "message of a registration request").map(MessageId)).transpose()
     }
 
     /// Returns the existing member who may be the applicant, and was asked to confirm it.
     ///
     /// # Errors
     /// When the record holds an invalid ID.
-    pub fn member(&self) -> Result<Option<UserId>, AbortError> {
-        let is_set = !self.member.is_empty();
-        is_set.then(|| decode_id(&self.member, "member of a registration request").map(UserId)).transpose()
+    pub fn matching_user(&self) -> Result<Option<UserId>, AbortError> {
+        let is_set = !self.matching_user.is_empty();
+        is_set.then(|| decode_id(&self.matching_user, "member of a registration request").map(UserId)).transpose()
     }
 
     /// Returns the member who decided the request.
@@ -244,7 +244,7 @@ impl Index for RequestByLink {
     const NAME: &'static str = "registration request by link";
     const UNIQUE: bool = true;
     fn keys((realm, _): &(RealmId, RequestId), row: &RegistrationRequest) -> Vec<Self::Key> {
-        if row.link.is_empty() { Vec::new() } else { vec![(realm.clone(), row.link.clone())] }
+        if row.link_hash.is_empty() { Vec::new() } else { vec![(realm.clone(), row.link_hash.clone())] }
     }
 }
 

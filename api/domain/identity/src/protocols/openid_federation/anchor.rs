@@ -3,7 +3,7 @@
 use serde_json::{Deserializer, Value};
 use url::Url;
 
-use crate::client::KeySet;
+use crate::clients::client::KeySet;
 
 /// The required format of a trust anchor setting, for error messages.
 pub const TRUST_ANCHORS_FORMAT: &str = "at most 8 KiB of https URLs, each optionally followed by its JSON Web Key Set";

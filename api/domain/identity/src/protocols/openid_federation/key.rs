@@ -18,7 +18,7 @@ use crate::tables;
 pub(crate) struct FederationKey {
     /// The private key in PKCS#8, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    pub(crate) sealed: Vec<u8>,
+    pub(crate) sealed_key: Vec<u8>,
 }
 
 /// Federation keys by realm.
@@ -84,7 +84,7 @@ impl EntityKey {
 /// When storage fails, or this node is sealed.
 pub fn load_key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, AbortError> {
     let Some(stored) = read.get::<FederationKeys>(realm)? else { return Ok(None) };
-    let pkcs8 = read.open::<FederationKeys>(realm, &SealedValue(stored.row.sealed))?;
+    let pkcs8 = read.open::<FederationKeys>(realm, &SealedValue(stored.row.sealed_key))?;
     EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| AbortError::corrupt("key for OpenID Federation"))
 }
 
@@ -102,6 +102,6 @@ pub fn store_key_if_absent(
     }
     let SealedValue(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed })?;
+    let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed_key: sealed })?;
     Ok(TxDecision::Commit(EntityKey::parse(pkcs8)))
 }

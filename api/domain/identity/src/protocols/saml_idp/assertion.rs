@@ -6,14 +6,15 @@ use woad_saml::{AssertionContent, FailureStatus};
 use super::attributes::{build_attributes, build_name_id};
 use super::logout::build_session_index;
 use super::request::PendingSamlRequest;
-use crate::access_blocker::AccessMethod;
-use crate::client::{GrantType, registration};
-use crate::code::Codes;
-use crate::grant::{self, Grant};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::session::LiveSession;
-use crate::{backchannel, token};
+use crate::authentication::backchannel_logout;
+use crate::authentication::session::LiveSession;
+use crate::clients::client::{GrantType, registration};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::code::Codes;
+use crate::realms::realm::Realms;
+use crate::tokens::grant::{self, Grant};
+use crate::tokens::token;
+use crate::users::access_blocker::AccessMethod;
 
 /// Redeems the code for a request, once, and only in the session in which it was issued. Returns `None` if there is no
 /// such code.
@@ -29,11 +30,11 @@ pub fn redeem(
     let found = TokenHash::from_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
     let Some(code) = found.flatten() else { return Ok(TxDecision::NoWrite(None)) };
     let grant = code.row.grant()?;
-    let Some(client) = crate::client::get(tx, &realm.key, &grant.client()?)? else {
+    let Some(client) = crate::clients::client::get(tx, &realm.key, &grant.client()?)? else {
         return Ok(TxDecision::NoWrite(None));
     };
     if grant.client_id != pending.client
-        || grant.sid != backchannel::client_sid(tx, &client, session.user().key.1, &session.sid())?
+        || grant.sid != backchannel_logout::client_sid(tx, &client, session.user().key.1, &session.sid())?
         || code.row.redirect_uri != pending.request.consumer
     {
         return Ok(TxDecision::NoWrite(None));
@@ -41,7 +42,7 @@ pub fn redeem(
     tx.delete::<Codes>(&code.key)?;
     let statement = build_statement(tx, realm, pending, (grant, session))?;
     if let Ok(statement) = &statement {
-        backchannel::add_participant(
+        backchannel_logout::add_participant(
             tx,
             &session.user().key,
             (&session.sid(), &grant.sid),
@@ -80,11 +81,11 @@ fn build_statement(
     let name_id = build_name_id(&saml, &pending.request.name_format, &claims, &session_index);
     Ok(name_id.ok_or(FailureStatus::InvalidNameIdPolicy).map(|name_id| AssertionContent {
         attributes: build_attributes(&saml, &claims),
-        audience: saml.application.entity_id,
-        encryption_certificate: saml.encrypt.then_some(saml.application.encryption_certificate),
+        audience: saml.service_provider.entity_id,
+        encryption_certificate: saml.encrypt.then_some(saml.service_provider.encryption_certificate),
         name_id,
         session_index,
         authn_instant: session.auth_time_ms() / 1000,
-        context,
+        authn_context: context,
     }))
 }

@@ -4,8 +4,8 @@ use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Map, Value};
 use woad_saml::{NameId, attribute};
 
-use crate::client::SamlSettings;
-use crate::client::saml::NAME_ID_FORMATS;
+use crate::clients::client::SamlSettings;
+use crate::clients::client::saml::NAME_ID_FORMATS;
 use crate::text::hex;
 
 /// The attributes for an application that has none configured, as far as its scopes release the claims.

@@ -1,6 +1,6 @@
 //! Single logout between Woad and SAML applications.
 //!
-//! An application with a SOAP endpoint is notified by [back-channel logout](crate::backchannel) like any client,
+//! An application with a SOAP endpoint is notified by [back-channel logout](crate::authentication::backchannel_logout) like any client,
 //! however the session ends. The others can only be reached through the browser of a user who signs out, which visits
 //! them in a [`LogoutRound`].
 
@@ -11,16 +11,17 @@ use woad_saml::{LocalIdp, LogoutRequest, NameId, ReceivedMessage, SamlError};
 use super::provider::load_provider;
 use super::request::{MAX_RELAY_STATE_BYTES, SamlRequestError, find_sender};
 use crate::access::Caller;
-use crate::authorize::MAX_WAIT;
-use crate::client::{self, Clients};
-use crate::continuation::{self, ContinuationKind};
+use crate::authentication::backchannel_logout;
+use crate::authentication::continuation::{self, ContinuationKind};
+use crate::authentication::session::{self, LiveSession};
+use crate::clients::client::{self, Clients};
+use crate::events::outbox::LogoutContent;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::outbox::LogoutContent;
-use crate::realm::{self, Realms};
-use crate::session::{self, LiveSession};
+use crate::protocols::oauth::authorize::REQUEST_LIFETIME;
+use crate::realms::realm::{self, Realms};
 use crate::text::hex;
-use crate::token::pairwise;
-use crate::{TxResult, backchannel, reject};
+use crate::tokens::token::pairwise;
+use crate::{TxResult, reject};
 
 /// Maximum size of a round in bytes. It is carried in a cookie, which holds 4,096 bytes after encoding, so beyond about
 /// a dozen applications the earliest are not notified.
@@ -69,7 +70,7 @@ pub fn build_soap_request(
     let (index, id) =
         (build_session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
     Ok(idp
-        .single_logout(&saml.application)
+        .single_logout(&saml.service_provider)
         .build_soap_request(&logout.url, (name, &index), &id, read.now().seconds())
         .ok())
 }
@@ -109,13 +110,15 @@ impl LogoutRound {
         end: LogoutDestination,
     ) -> Result<Self, AbortError> {
         let mut round = Self { left: Vec::new(), end };
-        for participant in backchannel::get(read, user_key)?.into_iter().filter(|participant| participant.sid == sid) {
+        for participant in
+            backchannel_logout::get(read, user_key)?.into_iter().filter(|participant| participant.sid == sid)
+        {
             let (Some(name), Some(client)) =
                 (participant.name_id.clone(), find_client(read, &user_key.0, &participant.client)?)
             else {
                 continue;
             };
-            let accepts_redirects = client.row.saml.is_some_and(|saml| !saml.application.logout_url.is_empty());
+            let accepts_redirects = client.row.saml.is_some_and(|saml| !saml.service_provider.logout_url.is_empty());
             if accepts_redirects && client.row.backchannel_logout_uri.is_empty() {
                 let index = build_session_index(read, user_key, &participant.client, participant.client_sid())?;
                 round.left.push([participant.client, name.value, name.format, index]);
@@ -154,7 +157,7 @@ impl LogoutRound {
     /// # Errors
     /// When storage fails.
     pub fn from_continuation(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
-        let opened = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, MAX_WAIT)?;
+        let opened = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, REQUEST_LIFETIME)?;
         Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
     }
 
@@ -175,7 +178,7 @@ impl LogoutRound {
             let name = NameId { value, format, ..NameId::default() };
             if let Some(url) = row
                 .saml
-                .and_then(|saml| idp.single_logout(&saml.application).build_request_url((&name, &index), id, now))
+                .and_then(|saml| idp.single_logout(&saml.service_provider).build_request_url((&name, &index), id, now))
             {
                 return Ok(LogoutStep::Notify(url, row.client_name, self));
             }
@@ -184,7 +187,7 @@ impl LogoutRound {
             LogoutDestination::At(url) => Some(url),
             LogoutDestination::Response(client, request, relay_state) => {
                 (find_client(read, realm, &client)?.and_then(|client| client.row.saml)).and_then(|saml| {
-                    idp.single_logout(&saml.application).build_response_url((&request, &relay_state), id, now)
+                    idp.single_logout(&saml.service_provider).build_response_url((&request, &relay_state), id, now)
                 })
             }
         }))
@@ -224,7 +227,7 @@ pub fn handle_request(
         Err(error) => return reject(error),
     };
     let Some(saml) = &client.row.saml else { return reject(SamlRequestError::UnknownIssuer) };
-    let request = match idp.single_logout(&saml.application).verify_request(received, tx.now().seconds()) {
+    let request = match idp.single_logout(&saml.service_provider).verify_request(received, tx.now().seconds()) {
         Ok(request) if request.id.len() <= MAX_RELAY_STATE_BYTES => request,
         Ok(_) => return reject(SamlError::TooLarge("1024 bytes of an ID").into()),
         Err(failure) => return reject(failure.into()),
@@ -232,16 +235,16 @@ pub fn handle_request(
     let end = LogoutDestination::Response(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
     if let Some((user, sid)) = find_target_session(tx, &client.key, &request, browser_session)? {
         let user_key = (realm.key.clone(), user);
-        let mut participants = backchannel::get(tx, &user_key)?;
+        let mut participants = backchannel_logout::get(tx, &user_key)?;
         let is_named = |name: &NameId| name.value == request.name_id.value;
-        let is_target = |participant: &backchannel::SessionParticipant| {
+        let is_target = |participant: &backchannel_logout::SessionParticipant| {
             (participant.sid == sid || participant.client_sid() == sid)
                 && participant.client == client.key.1.as_str()
                 && participant.name_id.as_ref().is_some_and(is_named)
         };
         if let Some(position) = participants.iter().position(is_target) {
             let sid = participants.remove(position).sid;
-            backchannel::put(tx, &user_key, participants)?;
+            backchannel_logout::put(tx, &user_key, participants)?;
             let round = LogoutRound::build(tx, &user_key, &sid, end)?;
             session::terminate_for_client(tx, &user_key, &sid, caller)?;
             return Ok(TxDecision::Commit(Ok(round)));

@@ -1,6 +1,6 @@
 //! The SAML identity provider, which signs users in to SAML applications (service providers).
 //!
-//! Such an application is a [client](crate::client::SamlSettings). [`begin_login`] converts its request to an
+//! Such an application is a [client](crate::clients::client::SamlSettings). [`begin_login`] converts its request to an
 //! authorization request, so that login, second factors, the AUP, consent and scope policies work as for any client.
 //! The code goes not to the application but to one of Woad's own pages, which calls [`redeem`] to get the content of
 //! the assertion.

@@ -5,17 +5,17 @@ use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, StoredRecord,
 use woad_saml::{LocalIdp, SamlKeyPairs};
 
 use super::{LOGOUT_PATH, METADATA_PATH, SSO_PATH};
-use crate::discovery::endpoint_url;
 use crate::ids::RealmId;
-use crate::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms};
 use crate::tables;
+use crate::tokens::discovery::endpoint_url;
 
 /// The stored record of a realm's SAML key and certificate.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct SamlKey {
     /// The key and the certificate in PEM, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    pub(crate) sealed: Vec<u8>,
+    pub(crate) sealed_pem: Vec<u8>,
 }
 
 /// SAML keys by realm.
@@ -43,7 +43,7 @@ pub(super) fn endpoint_url_for(realm: &Realm, path: &str) -> String {
 pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<LocalIdp>, AbortError> {
     let stored = if read.level() < SamlKeys::SINCE { None } else { read.get::<SamlKeys>(&realm.key)? };
     let Some(stored) = stored else { return Ok(None) };
-    let pem = read.open::<SamlKeys>(&realm.key, &SealedValue(stored.row.sealed))?;
+    let pem = read.open::<SamlKeys>(&realm.key, &SealedValue(stored.row.sealed_pem))?;
     let keys = str::from_utf8(&pem).ok().and_then(|pem| SamlKeyPairs::parse(pem).ok());
     let [entity_id, sign_in_url, logout_url] =
         [METADATA_PATH, SSO_PATH, LOGOUT_PATH].map(|path| endpoint_url_for(&realm.row, path));
@@ -66,6 +66,6 @@ pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Resul
     }
     let SealedValue(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed })?;
+    let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed_pem: sealed })?;
     Ok(TxDecision::Commit(()))
 }

@@ -7,12 +7,12 @@ use woad_saml::{ReceivedMessage, SamlError, VerifiedAuthnRequest};
 
 use super::SSO_PATH;
 use super::provider::endpoint_url_for;
-use crate::authorize::MAX_WAIT;
-use crate::client::{self, Clients};
-use crate::continuation::{self, ContinuationKind};
+use crate::authentication::continuation::{self, ContinuationKind};
+use crate::authentication::session::{Acr, Amr};
+use crate::clients::client::{self, Clients};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::Realms;
-use crate::session::{Acr, Amr};
+use crate::protocols::oauth::authorize::REQUEST_LIFETIME;
+use crate::realms::realm::Realms;
 
 /// Maximum size of `RelayState` in bytes. The standard says 80, but many applications send a whole URL.
 pub(super) const MAX_RELAY_STATE_BYTES: usize = 1024;
@@ -58,7 +58,8 @@ impl PendingSamlRequest {
     /// # Errors
     /// When storage fails.
     pub fn from_state(read: &impl Read, realm: &RealmId, state: &str) -> Result<Option<Self>, AbortError> {
-        let Some(opened) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, MAX_WAIT)? else {
+        let Some(opened) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, REQUEST_LIFETIME)?
+        else {
             return Ok(None);
         };
         Ok(serde_json::from_slice(&opened.payload).ok().map(|pending| Self { came_ms: opened.issued_ms, ..pending }))
@@ -149,8 +150,11 @@ pub fn begin_login(
         Err(error) => return Ok(Err(error)),
     };
     let Some(saml) = &client.row.saml else { return Ok(Err(SamlRequestError::UnknownIssuer)) };
-    match saml.application.verify_authn_request(received, &endpoint_url_for(&realm.row, SSO_PATH), read.now().seconds())
-    {
+    match saml.service_provider.verify_authn_request(
+        received,
+        &endpoint_url_for(&realm.row, SSO_PATH),
+        read.now().seconds(),
+    ) {
         Ok(request) => build_authorization_url(read, &client, request, &received.relay_state),
         Err(failure) => Ok(Err(failure.into())),
     }
@@ -171,7 +175,9 @@ pub fn begin_idp_initiated_login(
         return Ok(None);
     };
     let Some(saml) = &client.row.saml else { return Ok(None) };
-    let request =
-        VerifiedAuthnRequest { consumer: saml.application.default_consumer.clone(), ..VerifiedAuthnRequest::default() };
+    let request = VerifiedAuthnRequest {
+        consumer: saml.service_provider.default_acs_url.clone(),
+        ..VerifiedAuthnRequest::default()
+    };
     Ok(build_authorization_url(read, &client, request, relay_state)?.ok())
 }

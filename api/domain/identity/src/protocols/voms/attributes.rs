@@ -4,11 +4,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::fqan::Fqan;
 use super::record::Vos;
-use super::select::{FqanRequest, select};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod, UserBlockedError};
-use crate::group;
+use super::select_fqans::{FqanRequest, select};
 use crate::ids::UserId;
-use crate::user::{self, CertificateIdentity};
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod, UserBlockedError};
+use crate::users::group;
+use crate::users::user::{self, CertificateIdentity};
 
 /// The maximum number of bytes of all FQANs in a certificate, and likewise of all generic attributes. The certificate
 /// is sent in the handshake of every connection to a site, and Java servers reject a handshake message of more than 32
@@ -31,13 +31,13 @@ pub struct VomsAttributes {
     /// Whether the first FQAN is the one that the client asked to be first. True if it requested no order.
     pub is_order_satisfied: bool,
     /// The names and values of the user's attributes, which VOMS calls generic attributes.
-    pub generic: Vec<(String, String)>,
+    pub generic_attributes: Vec<(String, String)>,
     /// The number of FQANs and generic attributes that were omitted, because there are too many or the client's proxy
     /// may not get them. The client must be warned about them.
-    pub omitted: usize,
+    pub omitted_count: usize,
     /// When the account or its membership in the VO expires, as cluster time in ms; zero means never. No certificate
     /// may last longer.
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// The reason why no attribute certificate is issued. Clients match on these messages.
@@ -143,7 +143,15 @@ pub fn resolve_attributes(
     let attributes =
         nickname.into_iter().chain(row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)));
     omitted += fill_within_limit(&mut generic, attributes, |(name, value)| name.len() + value.len());
-    Ok(Ok(VomsAttributes { user_id: user, user_name, fqans, is_order_satisfied: in_order, generic, omitted, ends_ms }))
+    Ok(Ok(VomsAttributes {
+        user_id: user,
+        user_name,
+        fqans,
+        is_order_satisfied: in_order,
+        generic_attributes: generic,
+        omitted_count: omitted,
+        expires_ms: ends_ms,
+    }))
 }
 
 /// Adds items until their total size reaches [`MAX_BYTES`], and returns how many were omitted.

@@ -7,11 +7,11 @@ use proptest::prelude::*;
 
 use super::tests::{VoFixture, vo_name};
 use super::*;
-use crate::group::{self, MembershipPeriod};
 use crate::testing::{START, root, vo as realm};
-use crate::token::JwtProfile;
-use crate::token::testing::{gid, uid};
-use crate::user::{self, Provenance};
+use crate::tokens::token::JwtProfile;
+use crate::tokens::token::testing::{gid, uid};
+use crate::users::group::{self, MembershipPeriod};
+use crate::users::user::{self, Provenance};
 
 const USERS: u8 = 3;
 const GROUPS: u8 = 10;

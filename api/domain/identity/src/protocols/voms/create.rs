@@ -8,7 +8,8 @@ use super::settings::{VoSettings, VoSettingsError};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, VoName};
-use crate::{TxResult, realm, reject};
+use crate::realms::realm;
+use crate::{TxResult, reject};
 
 /// The maximum number of VOs in a cluster. Each node has a listener for every VO.
 pub const MAX_VOS: usize = 64;

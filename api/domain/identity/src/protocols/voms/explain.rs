@@ -4,8 +4,8 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::fqan::{Fqan, FqanKind, NoFqanReason};
 use super::record::Vos;
-use crate::group;
 use crate::ids::UserId;
+use crate::users::group;
 
 /// An explanation of how one of a user's groups appears in attribute certificates and tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]

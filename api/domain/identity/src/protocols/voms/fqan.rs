@@ -10,9 +10,9 @@
 use std::fmt;
 
 use super::record::Vo;
-use crate::group::EffectiveGroup;
 use crate::ids::VoName;
-use crate::user::Label;
+use crate::users::group::EffectiveGroup;
+use crate::users::user::Label;
 
 /// The maximum length of an FQAN without `/Capability=NULL`. This is the size of VOMS's database column, which site
 /// software still expects.

@@ -5,9 +5,10 @@ use woad_attribute_certificates::X500Name;
 
 use super::fqan::Fqan;
 use super::record::Vos;
-use crate::access_blocker::{self, AccessMethod};
 use crate::ids::UserId;
-use crate::{group, realm, user};
+use crate::realms::realm;
+use crate::users::access_blocker::{self, AccessMethod};
+use crate::users::{group, user};
 
 /// A user who is in a VO or one of its groups, or has one of its roles.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,8 +7,8 @@ use raft_store_core::{AbortError, Read};
 use woad_attribute_certificates::AttributeCertificate;
 
 use super::fqan::Fqan;
-use crate::group::{self, EffectiveGroup};
 use crate::ids::{RealmId, UserId, VoName};
+use crate::users::group::{self, EffectiveGroup};
 
 /// Returns the groups and roles in the attribute certificates of a client's proxies, or `None` if there are no such
 /// certificates. `proxies` holds the certificates of each proxy. With `vo`, only certificates of that VO are

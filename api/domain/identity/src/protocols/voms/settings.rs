@@ -1,7 +1,7 @@
 //! Settings of a VO and their limits.
 
 use super::record::Vo;
-use crate::realm::HostName;
+use crate::realms::realm::HostName;
 use crate::text;
 
 /// The limits of a VO's settings.

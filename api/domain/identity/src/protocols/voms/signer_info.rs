@@ -14,7 +14,7 @@ pub struct SignerInfo {
     /// The issuer.
     pub issuer: X500Name,
     /// When the certificate expires, in ms since 1970.
-    pub ends_ms: u64,
+    pub not_after_ms: u64,
 }
 
 impl VoSigner {
@@ -30,7 +30,7 @@ impl VoSigner {
         Ok(Some(SignerInfo {
             subject: name(certificate.subject().as_raw())?,
             issuer: name(certificate.issuer().as_raw())?,
-            ends_ms: u64::try_from(certificate.validity().not_after.timestamp())
+            not_after_ms: u64::try_from(certificate.validity().not_after.timestamp())
                 .unwrap_or_default()
                 .saturating_mul(1000),
         }))

@@ -8,11 +8,11 @@ use raft_store_core::{Batch, ClusterLevel, Kv as _, StoreError, StoredRecord};
 use super::*;
 use crate::access::Caller;
 use crate::golden::{compare, hex};
-use crate::group::{self, MembershipPeriod, NewGroup};
 use crate::testing::{START, TestRealm, root, vo as realm};
-use crate::token::JwtProfile;
-use crate::token::testing::{TokenFixture, gid, uid};
-use crate::user::{self, Attribute, CertificateIdentity, Label, NewCertificate, Provenance, UserPatch};
+use crate::tokens::token::JwtProfile;
+use crate::tokens::token::testing::{TokenFixture, gid, uid};
+use crate::users::group::{self, MembershipPeriod, NewGroup};
+use crate::users::user::{self, Attribute, CertificateIdentity, Label, NewCertificate, Provenance, UserPatch};
 
 const HOST: &str = "voms.example.org";
 
@@ -203,7 +203,7 @@ fn proxy_gets_no_fqan_that_it_does_not_already_have() {
         let held = Some(held.iter().map(|text| Fqan::parse(text).unwrap()).collect());
         let request = FqanRequest { fqans: texts(fqans), order: texts(order), proxy_fqans: held, all: false };
         let issued = fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap();
-        issued.map(|issued| (issued.fqans.join(" "), issued.omitted, issued.is_order_satisfied))
+        issued.map(|issued| (issued.fqans.join(" "), issued.omitted_count, issued.is_order_satisfied))
     };
     let issued = |fqans: &str, left_out, in_order| Ok((fqans.to_owned(), left_out, in_order));
     let long = "/cms/prod/Role=pilot/Capability=NULL";
@@ -244,7 +244,7 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
     assert_eq!(fetch("CN=Alice,O=Lab").map(drop), inactive);
     fixture.transact(|tx| user::set_status(tx, &realm(), uid(1), true, &root())).unwrap();
     fixture.transact(|tx| user::set_end_time(tx, &realm(), uid(1), Some(START.0 + 5_000), &root())).unwrap();
-    assert_eq!(fetch("CN=Alice,O=Lab").unwrap().ends_ms, START.0 + 5_000);
+    assert_eq!(fetch("CN=Alice,O=Lab").unwrap().expires_ms, START.0 + 5_000);
     fixture.advance_seconds(5);
     assert_eq!(fetch("CN=Alice,O=Lab").map(drop), inactive);
 }
@@ -266,12 +266,12 @@ fn user_attributes_are_included() {
     let fixture = VoFixture::new();
     let issued = || fixture.request_attributes("CN=Alice,O=Lab", &FqanRequest::default()).unwrap();
     let pair = |name: &str, value: &str| (name.to_owned(), value.to_owned());
-    assert_eq!(issued().generic, [pair("nickname", &issued().user_name), pair("nick", "ally")]);
+    assert_eq!(issued().generic_attributes, [pair("nickname", &issued().user_name), pair("nick", "ally")]);
     let own = vec![Attribute { name: "nickname".into(), value: "al".into(), ..Attribute::default() }];
     let patch = UserPatch { attributes: Some(own), ..UserPatch::default() };
     let of = fixture.0.realm();
     fixture.transact(|tx| user::update(tx, &of, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
-    assert_eq!(issued().generic, [pair("nickname", "al")], "an administrator's word counts");
+    assert_eq!(issued().generic_attributes, [pair("nickname", "al")], "an administrator's word counts");
 }
 
 #[test]
@@ -293,14 +293,16 @@ fn attributes_too_large_for_a_handshake_are_omitted_and_counted() {
     assert!(issued.fqans[0].starts_with(&last), "what was asked for stays");
     let bytes: usize = issued.fqans.iter().map(String::len).sum();
     assert!(bytes <= super::attributes::MAX_BYTES && bytes > super::attributes::MAX_BYTES - 300);
-    assert_eq!(issued.fqans.len() + issued.generic.len() + issued.omitted, 71 + 61);
+    assert_eq!(issued.fqans.len() + issued.generic_attributes.len() + issued.omitted_count, 71 + 61);
 }
 
 #[test]
 fn names_and_ports_are_unique_in_the_cluster() {
     let fixture = VoFixture::new();
     let other = crate::testing::new_realm("other");
-    fixture.transact(|tx| crate::realm::create(tx, &other, crate::testing::key_pair(), &[8; 32], &root())).unwrap();
+    fixture
+        .transact(|tx| crate::realms::realm::create(tx, &other, crate::testing::key_pair(), &[8; 32], &root()))
+        .unwrap();
     let create_vo = |of: &RealmId, vo: &str, settings: &VoSettings| {
         fixture.transact(|tx| create(tx, of, &vo_name(vo), settings, &root())).map(drop)
     };

@@ -11,9 +11,10 @@ use super::settings::{SettingError, Settings};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::keys::{self, GeneratedKey, KeyState, SigningAlg};
 use crate::text::{self, InvalidTextError};
-use crate::{TxResult, policy, reject};
+use crate::tokens::keys::{self, GeneratedKey, KeyState, SigningAlg};
+use crate::tokens::scope_policy;
+use crate::{TxResult, reject};
 
 /// The maximum number of host names of one realm. Each is an index entry.
 pub const MAX_HOSTS: usize = 32;
@@ -120,7 +121,7 @@ pub fn create(
         });
     }
     secrets::store(tx, &new.id, client_secret_key)?;
-    policy::seed(tx, &new.id)?;
+    scope_policy::seed(tx, &new.id)?;
     for key in keys {
         if keys::store(tx, &new.id, key, KeyState::Active)?.is_err() {
             return reject(CreateRealmError::InvalidKeys);

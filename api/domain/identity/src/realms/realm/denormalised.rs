@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, Tx};
 
 use super::record::{Realm, Realms};
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::ids::RealmId;
 
 /// Records that a client requests an algorithm, so that the key set lists a key for it.

@@ -2,7 +2,7 @@
 
 use super::profile_fields::ProfileField;
 use super::record::Realm;
-use crate::user::{Attribute, Provenance, User, UserPatch};
+use crate::users::user::{Attribute, Provenance, User, UserPatch};
 
 /// Declares the profile fields that [`ProfileField`] lacks, because every user has them or they are never requested.
 macro_rules! declare_editable_field {

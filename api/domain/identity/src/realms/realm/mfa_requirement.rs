@@ -6,7 +6,7 @@ use raft_store_core::AbortError;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MfaRequirement {
     /// No users.
-    Nobody,
+    Optional,
     /// Administrators, including user administrators and client administrators.
     Administrators,
     /// All users who have a role, including readers and group managers.
@@ -17,13 +17,13 @@ pub enum MfaRequirement {
 
 impl MfaRequirement {
     /// All variants.
-    pub const ALL: [Self; 4] = [Self::Nobody, Self::Administrators, Self::RoleHolders, Self::AllUsers];
+    pub const ALL: [Self; 4] = [Self::Optional, Self::Administrators, Self::RoleHolders, Self::AllUsers];
 
     /// Returns the name used in the admin API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Nobody => "nobody",
+            Self::Optional => "nobody",
             Self::Administrators => "administrators",
             Self::RoleHolders => "roles",
             Self::AllUsers => "everybody",
@@ -32,7 +32,7 @@ impl MfaRequirement {
 
     pub(super) const fn stored(self) -> i32 {
         match self {
-            Self::Nobody => 0,
+            Self::Optional => 0,
             Self::Administrators => 1,
             Self::RoleHolders => 2,
             Self::AllUsers => 3,

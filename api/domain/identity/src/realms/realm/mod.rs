@@ -6,7 +6,6 @@ mod denormalised;
 mod editable_fields;
 mod host;
 mod issuer;
-pub(crate) mod limits;
 mod logo;
 mod mfa_requirement;
 mod profile_fields;
@@ -15,6 +14,7 @@ mod registration_mode;
 mod scim_include;
 pub mod secrets;
 mod setting_type;
+pub(crate) mod setting_validators;
 mod settings;
 mod update;
 

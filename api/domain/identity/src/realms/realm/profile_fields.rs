@@ -2,7 +2,7 @@
 //! the setting `profile_fields`.
 
 use super::record::Realm;
-use crate::user::{Attribute, InvalidUserError, Phone, PostalAddress, Provenance, User, UserPatch};
+use crate::users::user::{Attribute, InvalidUserError, Phone, PostalAddress, Provenance, User, UserPatch};
 
 /// The maximum number of fields that a realm can list. Each appears on the registration form.
 const MAX_FIELDS: usize = 30;
@@ -88,7 +88,7 @@ impl ProfileField {
         let attribute = || {
             let (kind, name) = name.split_at_checked(ATTRIBUTE_PREFIX.len())?;
             let attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
-            let valid = crate::user::check_attributes(&[attribute]).is_ok();
+            let valid = crate::users::user::check_attributes(&[attribute]).is_ok();
             (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid)
                 .then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
         };

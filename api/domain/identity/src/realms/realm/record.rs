@@ -9,12 +9,12 @@ use super::mfa_requirement::MfaRequirement;
 use super::registration_mode::RegistrationMode;
 use super::scim_include::ScimInclude;
 use super::setting_type::SettingType;
-use crate::aup::AupTerms;
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::ids::RealmId;
-use crate::keys::SigningAlg;
+use crate::lifecycle::aup::AupTerms;
 use crate::tables;
-use crate::token::JwtProfile;
+use crate::tokens::keys::SigningAlg;
+use crate::tokens::token::JwtProfile;
 
 // `woad_settings::realm_settings!` below calls this with every entry of its list.
 macro_rules! declare {
@@ -44,11 +44,11 @@ macro_rules! declare {
             /// operator has allowed it.
             #[prost(int32, repeated, tag = "32")]
             pub id_token_algs: Vec<i32>,
-            /// The names of the realm's custom scopes that take a path; see [`crate::realm_scope`].
+            /// The names of the realm's custom scopes that take a path; see [`crate::tokens::realm_scope`].
             #[prost(string, repeated, tag = "33")]
             pub path_scopes: Vec<String>,
             /// The terms that decide which AUP signatures are valid; `None` if the realm has no AUP. See
-            /// [`crate::aup`].
+            /// [`crate::lifecycle::aup`].
             #[prost(message, optional, tag = "53")]
             pub rules: Option<AupTerms>,
             $(

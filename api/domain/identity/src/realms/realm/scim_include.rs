@@ -1,6 +1,6 @@
 //! The attributes that a realm adds to each user at `/scim`, like INDIGO IAM's `scim.include_…` settings.
 
-use crate::user::{Attribute, Label};
+use crate::users::user::{Attribute, Label};
 
 /// The additional attributes that SCIM responses include.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use raft_store_core::AbortError;
 use super::client_registration_policy::ClientRegistrationPolicy;
 use super::mfa_requirement::MfaRequirement;
 use super::registration_mode::RegistrationMode;
-use crate::keys::SigningAlg;
-use crate::token::JwtProfile;
+use crate::tokens::keys::SigningAlg;
+use crate::tokens::token::JwtProfile;
 
 /// A type that realm settings can have.
 pub trait SettingType: Sized {

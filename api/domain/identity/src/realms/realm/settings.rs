@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 
 use super::client_registration_policy::ClientRegistrationPolicy;
 use super::host::HostName;
-use super::limits::{
-    anchors, any, bounded_text, domain_name, editable_fields, email_address, entity_ids, groups, language,
-    password_pattern, profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, web_url, within,
-    zero_or_within,
-};
 use super::mfa_requirement::MfaRequirement;
 use super::record::Realm;
 use super::registration_mode::RegistrationMode;
 use super::setting_type::SettingType;
+use super::setting_validators::{
+    anchors, any, bounded_text, domain_name, editable_fields, email_address, entity_ids, groups, language,
+    password_pattern, profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, web_url, within,
+    zero_or_within,
+};
 use crate::access::Permission;
 use crate::json::given;
-use crate::keys::SigningAlg;
-use crate::token::JwtProfile;
+use crate::tokens::keys::SigningAlg;
+use crate::tokens::token::JwtProfile;
 
 /// The error for a setting that is outside its limits.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

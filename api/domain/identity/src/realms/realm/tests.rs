@@ -1,6 +1,6 @@
 use super::*;
-use crate::keys::SigningAlg;
 use crate::testing::{TestRealm, key_pair, new_realm, root, vo};
+use crate::tokens::keys::SigningAlg;
 
 fn create_realm(fixture: &TestRealm, realm: &NewRealm) -> Result<Realm, CreateRealmError> {
     fixture.transact(|tx| create(tx, realm, key_pair(), &[1; 32], &root()))

@@ -9,11 +9,13 @@ use super::logo::{self, LogoError};
 use super::record::{Realm, Realms};
 use super::settings::{SettingError, SettingsPatch};
 use crate::access::{self, Caller, Permission};
+use crate::authentication::factor;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
+use crate::lifecycle::last_use;
 use crate::references::settings::bind_realm;
 use crate::text::{self, InvalidTextError};
-use crate::{TxResult, factor, last_use, reject};
+use crate::{TxResult, reject};
 
 /// Changes to a realm. Fields that are `None` are unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -4,10 +4,10 @@ use woad_settings::{FieldType, REALM_SETTINGS};
 
 use super::*;
 use crate::golden::{compare, hex};
-use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
 use crate::testing::{TestRealm, root, vo};
-use crate::token::JwtProfile;
+use crate::tokens::token::JwtProfile;
+use crate::users::group::{self, NewGroup};
 
 /// Returns the header of a PNG file with this width and height.
 fn png(width: u32, height: u32) -> Vec<u8> {

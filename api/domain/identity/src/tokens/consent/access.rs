@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::{is_entry_valid, list};
-use crate::access_blocker::AccessMethod;
-use crate::client::{self, Clients};
-use crate::grant;
+use crate::clients::client::{self, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::refresh::FamiliesOfUser;
-use crate::scope::{MAX_SCOPES, ScopeList};
+use crate::protocols::oauth::refresh::FamiliesOfUser;
+use crate::tokens::grant;
+use crate::tokens::scope::{MAX_SCOPES, ScopeList};
+use crate::users::access_blocker::AccessMethod;
 
 /// Maximum number of clients listed at a time, so that the page stays readable. Further clients appear as listed ones
 /// lose their access.
@@ -28,9 +28,9 @@ pub struct ClientAccess {
     /// The audiences that the user consented to.
     pub audiences: Vec<String>,
     /// When the user last granted access, in ms of cluster time.
-    pub since_ms: u64,
+    pub granted_ms: u64,
     /// Expiry time, in ms of cluster time; `None` if the access lasts until the user revokes it.
-    pub until_ms: Option<u64>,
+    pub expires_ms: Option<u64>,
     /// Whether consent is remembered, so that the user is not prompted again.
     pub remembered: bool,
 }
@@ -47,8 +47,8 @@ pub struct ClientAccessList {
 /// The access that one stored record grants.
 struct AccessRecord {
     scopes: ScopeList,
-    since_ms: u64,
-    until_ms: Option<u64>,
+    granted_ms: u64,
+    expires_ms: Option<u64>,
 }
 
 /// All records that grant access to one client.
@@ -69,14 +69,14 @@ impl ClientAccessRecords {
         let remembered = !self.consents.is_empty();
         let mut records = self.consents;
         records.extend(self.families);
-        records.sort_by_key(|record| std::cmp::Reverse(record.since_ms));
+        records.sort_by_key(|record| std::cmp::Reverse(record.granted_ms));
         let scopes: ScopeList = records.iter().flat_map(|record| record.scopes.iter().cloned()).collect();
-        let latest = records.iter().map(|record| record.until_ms).collect::<Option<Vec<_>>>();
+        let latest = records.iter().map(|record| record.expires_ms).collect::<Option<Vec<_>>>();
         Some(ClientAccess {
             client: self.client,
             audiences: self.audiences.into_iter().collect(),
-            since_ms: records.first()?.since_ms,
-            until_ms: latest.and_then(|all| all.into_iter().max()),
+            granted_ms: records.first()?.granted_ms,
+            expires_ms: latest.and_then(|all| all.into_iter().max()),
             scopes: scopes.iter().take(MAX_SCOPES).cloned().collect(),
             remembered,
         })
@@ -98,7 +98,11 @@ pub(crate) fn list_client_access(
         let mut records = ClientAccessRecords::new(client);
         for entry in consent.row.approvals.iter().filter(|item| is_entry_valid(item, &records.client, read.now())) {
             let until_ms = Some(entry.expires_ms).filter(|at| *at != 0);
-            records.consents.push(AccessRecord { scopes: entry.scopes()?, since_ms: entry.given_ms, until_ms });
+            records.consents.push(AccessRecord {
+                scopes: entry.scopes()?,
+                granted_ms: entry.given_ms,
+                expires_ms: until_ms,
+            });
             records.audiences.extend(entry.audiences.iter().cloned());
         }
         if let Some(exchange) = consent.row.exchange.filter(|exchange| read.now().0 < exchange.until_ms)
@@ -111,20 +115,25 @@ pub(crate) fn list_client_access(
             .is_ok()
         {
             let (since_ms, until_ms) = (exchange.since_ms, Some(exchange.until_ms));
-            records.families.push(AccessRecord { scopes: exchange.scopes()?, since_ms, until_ms });
+            records.families.push(AccessRecord {
+                scopes: exchange.scopes()?,
+                granted_ms: since_ms,
+                expires_ms: until_ms,
+            });
         }
         by_client.insert(consent.key.2, records);
     }
     for family in read.all::<FamiliesOfUser>(&(realm.clone(), user))? {
         let (grant, row) = (family.row.grant()?, &family.row);
         let Ok(active) = grant::validate_user_grant(read, realm, grant, AccessMethod::RefreshToken)? else { continue };
-        let record = AccessRecord { scopes: grant.scopes()?, since_ms: row.created_ms, until_ms: Some(row.expires_ms) };
+        let record =
+            AccessRecord { scopes: grant.scopes()?, granted_ms: row.created_ms, expires_ms: Some(row.expires_ms) };
         let records = by_client.entry(grant.client()?).or_insert_with(|| ClientAccessRecords::new(active.client));
         records.families.push(record);
         records.audiences.extend(grant.audience.iter().cloned());
     }
     let mut clients: Vec<ClientAccess> = by_client.into_values().filter_map(ClientAccessRecords::merge).collect();
-    clients.sort_by_key(|access| std::cmp::Reverse(access.since_ms));
+    clients.sort_by_key(|access| std::cmp::Reverse(access.granted_ms));
     let has_more = clients.len() > MAX_LISTED_CLIENTS;
     clients.truncate(MAX_LISTED_CLIENTS);
     Ok(ClientAccessList { clients, has_more })

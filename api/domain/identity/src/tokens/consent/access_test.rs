@@ -1,9 +1,9 @@
 //! Tests for the list of clients with access to a user's data, and for revoking that access.
 
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, public_client_query};
-use crate::client::ClientPatch;
+use crate::clients::client::ClientPatch;
 use crate::ids::UserId;
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, public_client_query};
 use crate::testing::{id, root, vo};
 
 const ALL: &str = "openid profile offline_access";
@@ -60,16 +60,16 @@ fn family_is_still_listed_after_consent_expires() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::OneHour))).unwrap();
     let now = flow.fixture.store.with_view(|view| Ok(view.now())).unwrap();
-    assert_eq!(list_access(&flow, ANNA)[0].until_ms, Some(now.plus_ms(ONE_HOUR_MS).0));
+    assert_eq!(list_access(&flow, ANNA)[0].expires_ms, Some(now.plus_ms(ONE_HOUR_MS).0));
     flow.issue_refresh_token("web");
     let access = list_access(&flow, ANNA).pop().unwrap();
     let family_ends = now.plus_ms(u64::from(flow.fixture.realm().row.refresh_token_seconds) * 1000).0;
-    assert_eq!((access.remembered, access.until_ms), (true, Some(family_ends)));
+    assert_eq!((access.remembered, access.expires_ms), (true, Some(family_ends)));
     flow.fixture.advance_seconds(3_600);
     assert_eq!(summarise_access(&flow), [("web".to_owned(), false, ALL.to_owned())]);
     flow.sign_in(ANNA);
     flow.approve(&format!("{WEB_QUERY}&prompt=consent"), Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
-    assert_eq!(list_access(&flow, ANNA)[0].until_ms, None, "what lasts has no end");
+    assert_eq!(list_access(&flow, ANNA)[0].expires_ms, None, "what lasts has no end");
 }
 
 #[test]

@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, Tx};
 
 use super::merge_scopes;
 use super::record::{Consent, Consents, ExchangeRecord};
-use crate::access_blocker::AccessMethod;
-use crate::client::Client;
-use crate::grant::{self, Grant};
+use crate::clients::client::Client;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::scope::HeldScopes;
+use crate::tokens::grant::{self, Grant};
+use crate::tokens::scope::HeldScopes;
+use crate::users::access_blocker::AccessMethod;
 
 /// How long the record outlives the service's latest refresh token, in ms. A service may get a refresh token every
 /// second, but its record is rewritten only once a day.

@@ -25,9 +25,9 @@ pub(crate) use revoke::purge;
 pub(crate) use user_count::count as count_users;
 pub use user_count::{ClientUserCount, MAX_COUNTED_USERS};
 
-use crate::client::{self, AuthMethod, Client, Clients};
+use crate::clients::client::{self, AuthMethod, Client, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::scope::{MAX_SCOPES, Scope, ScopeList, parse_single_claim};
+use crate::tokens::scope::{MAX_SCOPES, Scope, ScopeList, parse_single_claim};
 
 /// How long short-term consent lasts, in ms. One hour, as in INDIGO IAM.
 pub const ONE_HOUR_MS: u64 = 3_600_000;

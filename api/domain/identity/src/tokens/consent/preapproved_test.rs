@@ -1,8 +1,8 @@
 //! Tests for clients that the organisation has approved for all users.
 
 use super::*;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, public_client_query, query_parameter};
-use crate::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClientError, NewClient};
+use crate::clients::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClientError, NewClient};
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, public_client_query, query_parameter};
 use crate::testing::{id, root, vo};
 
 const ALL: &str = "openid profile offline_access";
@@ -31,7 +31,7 @@ fn preapproved_client_skips_consent_and_is_listed() {
     assert_eq!(summarise_access(&flow), [("web".to_owned(), ALL.to_owned())]);
     assert_eq!(
         flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(),
-        ClientUserCount::Some(1)
+        ClientUserCount::Exact(1)
     );
 
     flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();

@@ -5,8 +5,8 @@ use raft_store_core::{
 };
 
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::scope::ScopeList;
 use crate::tables;
+use crate::tokens::scope::ScopeList;
 
 /// A user's consent for one redirect URI.
 #[derive(Clone, PartialEq, Eq, prost::Message)]

@@ -7,10 +7,10 @@ use super::access::count_active_families;
 use super::list;
 use super::record::{Consent, Consents};
 use crate::access::{self, Caller, Permission};
-use crate::client;
+use crate::clients::client;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::token::ConsentNotBefore;
+use crate::tokens::token::ConsentNotBefore;
 use crate::{TxResult, reject};
 
 /// The client has no access to the user's data.

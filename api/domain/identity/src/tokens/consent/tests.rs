@@ -1,8 +1,8 @@
 //! Tests for which consent is remembered, for how long, and how it is revoked.
 
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, public_client_query};
-use crate::client::ClientPatch;
+use crate::clients::client::ClientPatch;
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, public_client_query};
 use crate::testing::{id, root, vo};
 
 const ALL: &str = "openid profile offline_access";

@@ -12,9 +12,9 @@ pub const MAX_COUNTED_USERS: usize = 1_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientUserCount {
     /// Exactly this number.
-    Some(usize),
+    Exact(usize),
     /// More than [`MAX_COUNTED_USERS`].
-    Many,
+    OverLimit,
     /// Not yet known after an upgrade.
     Unknown,
 }
@@ -26,7 +26,7 @@ pub(crate) fn count(view: &View<'_>, realm: &RealmId, client: &ClientId) -> Resu
             Ok(ClientUserCount::Unknown)
         }
         Err(abort) => Err(abort),
-        Ok(consents) if consents.len() > MAX_COUNTED_USERS => Ok(ClientUserCount::Many),
-        Ok(consents) => Ok(ClientUserCount::Some(consents.len())),
+        Ok(consents) if consents.len() > MAX_COUNTED_USERS => Ok(ClientUserCount::OverLimit),
+        Ok(consents) => Ok(ClientUserCount::Exact(consents.len())),
     }
 }

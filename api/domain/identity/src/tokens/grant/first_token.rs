@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::{ActiveUserGrant, Grant, GrantTokenRequest, InactiveGrantReason, authorize_token, validate_user_grant};
-use crate::access_blocker::AccessMethod;
-use crate::audience::Audience;
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::realm::Realms;
-use crate::token::{GrantId, GroupLimit, IssueTokenError, TokenPermit};
-use crate::user::Users;
+use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::token::{GrantId, GroupLimit, IssueTokenError, TokenPermit};
+use crate::users::access_blocker::AccessMethod;
+use crate::users::user::Users;
 
 /// The reason a client gets no token under its own grant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,14 +30,14 @@ pub enum GrantError {
 /// A client's request for the first token of its grant.
 pub(crate) struct FirstTokenRequest<'a> {
     /// The grant type of the request.
-    pub(crate) grant: GrantType,
+    pub(crate) grant_type: GrantType,
     /// The requested audiences, a subset of those granted; empty means all of them.
     pub(crate) audience: &'a Audience,
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
     /// The group limit, as in [`GrantTokenRequest`]. The limit is not stored, so a grant with one must not yield a
     /// refresh token.
-    pub(crate) groups: Option<&'a GroupLimit>,
+    pub(crate) group_limit: Option<&'a GroupLimit>,
 }
 
 /// The authorization of a grant's first token.
@@ -58,7 +58,7 @@ pub(crate) fn authorize_first_token(
     (id, record): (GrantId, &Grant),
     request: &FirstTokenRequest<'_>,
 ) -> Result<Result<FirstToken, GrantError>, AbortError> {
-    let method = AccessMethod::from_grant(request.grant, false);
+    let method = AccessMethod::from_grant(request.grant_type, false);
     let ActiveUserGrant { user, .. } = match validate_user_grant(read, &realm.key, record, method)? {
         Ok(active) => active,
         Err(reason) => return Ok(Err(reason.into())),
@@ -67,8 +67,9 @@ pub(crate) fn authorize_first_token(
         return Ok(Err(GrantError::AudienceNotGranted));
     };
     let scopes = record.scopes()?;
-    let FirstTokenRequest { grant, expires_in, groups, .. } = *request;
-    let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups };
+    let FirstTokenRequest { grant_type: grant, expires_in, group_limit: groups, .. } = *request;
+    let request =
+        GrantTokenRequest { grant_type: grant, scopes: &scopes, audience: &audience, expires_in, group_limit: groups };
     Ok(authorize_token(read, realm, client, (id, record), &request)?.map_err(GrantError::from).map(|permit| {
         let with_refresh_token =
             permit.scopes().has("offline_access") && client.record().allows_grant(GrantType::RefreshToken);

@@ -2,13 +2,13 @@
 
 use prost::Message;
 
-use crate::authorize::PushedRequest;
-use crate::code::AuthorizationCode;
-use crate::consent::{Consent, ConsentEntry, ExchangeRecord};
-use crate::device::DeviceCode;
 use crate::golden::{compare, hex};
-use crate::grant::Grant;
-use crate::refresh::RefreshFamily;
+use crate::protocols::oauth::authorize::PushedRequest;
+use crate::protocols::oauth::code::AuthorizationCode;
+use crate::protocols::oauth::device::DeviceCode;
+use crate::protocols::oauth::refresh::RefreshFamily;
+use crate::tokens::consent::{Consent, ConsentEntry, ExchangeRecord};
+use crate::tokens::grant::Grant;
 
 #[test]
 fn record_encodings_are_stable() {
@@ -44,13 +44,13 @@ fn record_encodings_are_stable() {
     };
     let family = RefreshFamily {
         grant: Some(grant),
-        current: vec![3; 4],
-        previous: vec![4; 4],
+        current_hash: vec![3; 4],
+        previous_hash: vec![4; 4],
         seed: vec![5; 4],
         rotated_ms: 7,
         created_ms: 8,
         expires_ms: 9,
-        bound_to: String::new(),
+        bound_thumbprint: String::new(),
     };
     let approval = ConsentEntry {
         audiences: Vec::new(),
@@ -68,7 +68,7 @@ fn record_encodings_are_stable() {
         created_ms: 12,
         valid_until_ms: 13,
         expires_ms: 14,
-        address: "192.0.2.1".into(),
+        ip: "192.0.2.1".into(),
         grant: family.grant.clone(),
         grant_id: vec![7; 16],
         redeemed_ms: 15,
@@ -83,8 +83,11 @@ fn record_encodings_are_stable() {
         ("exchange", Consent { approvals: Vec::new(), exchange: Some(exchange) }.encode_to_vec()),
         ("grant of a session", Grant { sid: "sid".into(), ..Grant::default() }.encode_to_vec()),
         ("bound code", AuthorizationCode { dpop_key: "key".into(), ..AuthorizationCode::default() }.encode_to_vec()),
-        ("bound family", RefreshFamily { bound_to: "key".into(), ..RefreshFamily::default() }.encode_to_vec()),
-        ("pushed request", PushedRequest { request: vec![1], browser: vec![2], expires_ms: 3 }.encode_to_vec()),
+        ("bound family", RefreshFamily { bound_thumbprint: "key".into(), ..RefreshFamily::default() }.encode_to_vec()),
+        (
+            "pushed request",
+            PushedRequest { request: vec![1], browser_token_hash: vec![2], expires_ms: 3 }.encode_to_vec(),
+        ),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-grants.txt", &lines);

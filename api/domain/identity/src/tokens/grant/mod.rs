@@ -18,13 +18,13 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
-use crate::audience::Audience;
-use crate::client::{AuthenticatedClient, GrantType};
+use crate::clients::client::{AuthenticatedClient, GrantType};
 use crate::ids::RealmId;
-use crate::realm::Realms;
-use crate::refresh::RefreshFamilies;
-use crate::scope::ScopeList;
-use crate::token::{
+use crate::protocols::oauth::refresh::RefreshFamilies;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{
     self, ExchangedSubject, GrantId, GroupLimit, IssueTokenError, IssueTokenRequest, TokenPermit, TokenSubject,
     UserSubject,
 };
@@ -45,7 +45,7 @@ impl fmt::Display for GrantId {
 /// A client's request for a token under a grant.
 pub(crate) struct GrantTokenRequest<'a> {
     /// The grant type of the request.
-    pub(crate) grant: GrantType,
+    pub(crate) grant_type: GrantType,
     /// The scopes, a subset of those granted.
     pub(crate) scopes: &'a ScopeList,
     /// The audience, a subset of that granted.
@@ -53,7 +53,7 @@ pub(crate) struct GrantTokenRequest<'a> {
     /// The requested token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
     /// The only groups of the user that the token may include; `None` means all.
-    pub(crate) groups: Option<&'a GroupLimit>,
+    pub(crate) group_limit: Option<&'a GroupLimit>,
 }
 
 /// Returns a permit to issue a token under a valid grant. As for every token, `token::decide` makes the decision.
@@ -67,21 +67,27 @@ pub(crate) fn authorize_token(
     let subject = if grant.is_exchanged() {
         TokenSubject::Exchanged(ExchangedSubject {
             delegated: grant.subject()?,
-            grant: Some(id),
+            grant_id: Some(id),
             actors: grant.actors.clone(),
-            groups: requested.groups.cloned(),
+            group_limit: requested.group_limit.cloned(),
             auth_time_ms: Some(grant.auth_time_ms).filter(|at| *at != 0),
             amr: grant.amr()?,
         })
     } else {
         let (user, amr) = (grant.user()?, grant.amr()?);
-        let groups = requested.groups.cloned();
-        TokenSubject::User(UserSubject { user, grant: id, auth_time_ms: grant.auth_time_ms, amr, groups })
+        let groups = requested.group_limit.cloned();
+        TokenSubject::User(UserSubject {
+            user,
+            grant_id: id,
+            auth_time_ms: grant.auth_time_ms,
+            amr,
+            group_limit: groups,
+        })
     };
     let request = IssueTokenRequest {
         client,
         subject,
-        grant: requested.grant,
+        grant_type: requested.grant_type,
         scopes: Some(requested.scopes),
         audience: requested.audience,
         expires_in: requested.expires_in,

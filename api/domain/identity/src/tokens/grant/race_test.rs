@@ -4,19 +4,24 @@
 use raft_store_core::{Tx, TxDecision};
 
 use super::*;
-use crate::audience::Audience;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
-use crate::authorize::{AuthorizeContext, CodeSeed, ConsentSource, approve};
-use crate::code::PresentedCode;
-use crate::consent::ConsentDuration;
-use crate::group::{self, NewGroup};
+use crate::TxResult;
+use crate::authentication::{password, session};
+use crate::clients::client;
 use crate::ids::GroupId;
-use crate::policy::{self, PolicyFields, PolicyRule};
-use crate::refresh::PresentedRefresh;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
+use crate::protocols::oauth::authorize::{AuthorizeContext, CodeSeed, ConsentSource, approve};
+use crate::protocols::oauth::code::PresentedCode;
+use crate::protocols::oauth::refresh::PresentedRefresh;
+use crate::protocols::oauth::{code, refresh};
+use crate::realms::realm;
 use crate::testing::{id, root, vo};
-use crate::user::Provenance;
-use crate::{TxResult, code, consent, password, realm, refresh, session};
-use crate::{client, user};
+use crate::tokens::audience::Audience;
+use crate::tokens::consent;
+use crate::tokens::consent::ConsentDuration;
+use crate::tokens::scope_policy::{self, PolicyFields, PolicyRule};
+use crate::users::group::{self, NewGroup};
+use crate::users::user;
+use crate::users::user::Provenance;
 
 fn expect_commit<T, E: std::fmt::Debug>(result: TxResult<T, E>) -> Result<TxDecision<()>, AbortError> {
     match result? {
@@ -52,7 +57,7 @@ fn revocation_conflicts_with_concurrent_issuance() {
         ("deleted client", &|tx| expect_commit(client::delete(tx, &vo(), &id("web"), &root()))),
         ("removed approval", &|tx| expect_commit(consent::revoke(tx, &vo(), ANNA, &id("web"), &root()))),
         ("left group", &|tx| expect_commit(group::remove_member(tx, &vo(), ANNA, group, &root()))),
-        ("new policy", &|tx| expect_commit(policy::create(tx, &vo(), &deny, &root()))),
+        ("new policy", &|tx| expect_commit(scope_policy::create(tx, &vo(), &deny, &root()))),
     ];
     let issues: [NamedWrite<'_>; 3] = [
         ("a code that is issued", &|tx| {
@@ -75,7 +80,7 @@ fn revocation_conflicts_with_concurrent_issuance() {
                 verifier: None,
                 audience: &audience,
                 expires_in: None,
-                secret: &[9; 32],
+                refresh_secret: &[9; 32],
             };
             expect_commit(code::redeem(tx, &realm, &client, &presented, &root()))
         }),

@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, Read};
 
-use crate::audience::Audience;
+use crate::authentication::session::{Amr, LiveSession};
 use crate::ids::{ClientId, UserId};
-use crate::scope::{ClaimDestinations, ScopeList};
-use crate::session::{Amr, LiveSession};
-use crate::token::DelegatedSubject;
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::{ClaimDestinations, ScopeList};
+use crate::tokens::token::DelegatedSubject;
 
 /// The access that a user has given a client.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -43,7 +43,7 @@ pub struct Grant {
     /// The actors of a token exchange, latest first. Empty if the user gave the grant directly.
     #[prost(string, repeated, tag = "10")]
     pub actors: Vec<String>,
-    /// The ID of the session in which the grant was given, for a client with [back-channel logout](crate::backchannel);
+    /// The ID of the session in which the grant was given, for a client with [back-channel logout](crate::authentication::backchannel_logout);
     /// otherwise empty.
     #[prost(string, tag = "11")]
     pub sid: String,

@@ -2,11 +2,11 @@
 //! issue 481).
 
 use super::*;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
-use crate::client;
-use crate::client::ClientPatch;
-use crate::consent::ConsentDuration;
+use crate::clients::client;
+use crate::clients::client::ClientPatch;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
 use crate::testing::{id, root, vo};
+use crate::tokens::consent::ConsentDuration;
 
 /// Deletes the client `web` and creates an identical one.
 fn recreate_client(flow: &FlowFixture) {
@@ -47,6 +47,6 @@ fn recreated_client_inherits_no_consent() {
     assert_eq!(flow.outcome(WEB_QUERY), "consent");
     flow.approve(WEB_QUERY, Some((all, ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!(flow.outcome(WEB_QUERY), "grant");
-    let listed = flow.fixture.store.with_view(|view| crate::consent::list(view, &vo(), ANNA)).unwrap();
+    let listed = flow.fixture.store.with_view(|view| crate::tokens::consent::list(view, &vo(), ANNA)).unwrap();
     assert_eq!(listed.len(), 1);
 }

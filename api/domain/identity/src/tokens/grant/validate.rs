@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::Grant;
-use crate::access_blocker::{self, AccessMethod, UserBlockedError};
-use crate::client::{self, ClientNotBefore, Clients};
+use crate::clients::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realm::RealmNotBefore;
+use crate::realms::realm::RealmNotBefore;
 use crate::restore;
-use crate::token::{ConsentNotBefore, DelegatedSubject};
-use crate::user::{self, UserNotBefore, Users};
+use crate::tokens::token::{ConsentNotBefore, DelegatedSubject};
+use crate::users::access_blocker::{self, AccessMethod, UserBlockedError};
+use crate::users::user::{self, UserNotBefore, Users};
 
 /// The reason a grant is no longer valid, for logging. Clients learn the reason only for [`Self::UserBlocked`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -7,10 +7,10 @@ use super::generate::GeneratedKey;
 use super::record::{ActiveKey, KeyState, SigningAlg, SigningKey, SigningKeys, store};
 use super::rotation::{put_key, replace};
 use crate::access::{self, Caller, Permission};
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
-use crate::realm;
+use crate::realms::realm;
 use crate::{TxResult, reject};
 
 /// The reason no key is added.

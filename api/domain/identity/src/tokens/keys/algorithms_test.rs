@@ -6,11 +6,11 @@ use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
 use serde_json::Value;
 
 use super::*;
-use crate::client::{self, ClientPatch, CreateClientError, GrantType, IdTokenAlg};
-use crate::discovery;
+use crate::clients::client::{self, ClientPatch, CreateClientError, GrantType, IdTokenAlg};
 use crate::testing::{SECRET, id, root, vo};
-use crate::token::testing::{TokenFixture, scope_list};
-use crate::token::{self, IdTokenRequest, verify_id_token};
+use crate::tokens::discovery;
+use crate::tokens::token::testing::{TokenFixture, scope_list};
+use crate::tokens::token::{self, IdTokenRequest, verify_id_token};
 
 const SCOPE: &str = "openid profile";
 
@@ -48,7 +48,7 @@ fn issue_id_token(fixture: &TokenFixture, name: &str) -> Result<String, KeyUnava
         let client = client::get(view, &vo(), &id(name))?.unwrap();
         fixture.keys.id_token_signer(view, &realm.row, &client)
     });
-    let request = IdTokenRequest { nonce: None, auth_time: false, access_token: "x" };
+    let request = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "x" };
     signer.unwrap().map(|signer| token::issue_id_token(&permit, &request, &signer, [1; 16]).unwrap())
 }
 

@@ -13,8 +13,8 @@ use zeroize::Zeroizing;
 use super::cache::{KeyCache, KeyUnavailableError};
 use super::rsa_variant;
 use super::signer::{JwtType, SignError, Signer, encoded_len};
-use crate::client::{Clients, IdTokenAlg};
-use crate::realm::Realm;
+use crate::clients::client::{Clients, IdTokenAlg};
+use crate::realms::realm::Realm;
 
 /// The signer of a client's ID tokens or userinfo responses, using a realm key or the client's secret.
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use super::record::{KeyState, SigningAlg};
 use super::rsa_variant;
 use crate::ids::RealmId;
-use crate::realm;
+use crate::realms::realm;
 
 /// Renders the key set with the public part of every key that signs or verifies, ordered by ID. An RSA key appears once
 /// for each ID token algorithm that a client has chosen.

@@ -51,21 +51,21 @@ struct PrivateKey {
     kty: String,
     kid: Option<String>,
     crv: Option<String>,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     d: Zeroizing<String>,
     #[serde(default)]
     n: String,
     #[serde(default)]
     e: String,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     p: Zeroizing<String>,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     q: Zeroizing<String>,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     dp: Zeroizing<String>,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     dq: Zeroizing<String>,
-    #[serde(default, deserialize_with = "secret")]
+    #[serde(default, deserialize_with = "deserialize_secret")]
     qi: Zeroizing<String>,
     #[serde(default)]
     x: String,
@@ -73,7 +73,7 @@ struct PrivateKey {
     y: String,
 }
 
-fn secret<'de, D: Deserializer<'de>>(from: D) -> Result<Zeroizing<String>, D::Error> {
+fn deserialize_secret<'de, D: Deserializer<'de>>(from: D) -> Result<Zeroizing<String>, D::Error> {
     String::deserialize(from).map(Zeroizing::new)
 }
 

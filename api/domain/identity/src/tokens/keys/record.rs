@@ -136,7 +136,7 @@ pub struct SigningKey {
     pub created_ms: u64,
     /// When the key began to sign, in ms of cluster time; zero if it has not yet, or has signed since its creation.
     #[prost(uint64, tag = "6")]
-    pub signs_since_ms: u64,
+    pub activated_ms: u64,
     /// When another key replaced this one, in ms of cluster time; zero if none has.
     #[prost(uint64, tag = "7")]
     pub replaced_ms: u64,
@@ -225,7 +225,7 @@ pub(crate) fn store(
         public_jwk: key.public_jwk.clone(),
         private_key,
         created_ms: tx.now().0,
-        signs_since_ms: 0,
+        activated_ms: 0,
         replaced_ms: 0,
     };
     tx.insert::<SigningKeys>(at, row)

@@ -7,10 +7,10 @@ use serde_json::json;
 use super::generate::GeneratedKey;
 use super::record::{KeyState, SigningAlg, SigningKey, SigningKeys, store};
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
-use crate::realm;
+use crate::realms::realm;
 use crate::{TxResult, reject};
 
 /// How long a key signs, in ms: the six months of the WLCG profile.
@@ -46,7 +46,7 @@ fn list_due_steps(read: &impl Read, realm: &RealmId) -> Result<Vec<RotationStep>
             }
         }
         let Some(active) = active else { continue };
-        let expiry = active.row.signs_since_ms.max(active.row.created_ms).saturating_add(LIFETIME_MS);
+        let expiry = active.row.activated_ms.max(active.row.created_ms).saturating_add(LIFETIME_MS);
         match next {
             None if now >= expiry.saturating_sub(PUBLISHED_AHEAD_MS) => steps.push(RotationStep::Publish(alg)),
             Some(next) if now >= next.row.created_ms.saturating_add(PUBLISHED_AHEAD_MS) => {
@@ -109,7 +109,7 @@ pub(super) fn replace(
 ) -> Result<(), AbortError> {
     let (now, kid, replaced) = (tx.now().0, next.key.1.to_string(), old.key.1.to_string());
     put_key(tx, old.key, SigningKey { replaced_ms: now, ..with_state(old.row, KeyState::Published)? })?;
-    put_key(tx, next.key, SigningKey { signs_since_ms: now, ..with_state(next.row, KeyState::Active)? })?;
+    put_key(tx, next.key, SigningKey { activated_ms: now, ..with_state(next.row, KeyState::Active)? })?;
     allowed.record_event(tx, "key.activate", &kid, json!({ "replaces": replaced }))
 }
 

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::*;
-use crate::client::ClientPatch;
+use crate::clients::client::ClientPatch;
 use crate::testing::{TestRealm, root, vo};
 
 const HOUR: u64 = 3600;
@@ -19,7 +19,7 @@ fn published_kids(fixture: &TestRealm) -> Vec<String> {
 }
 
 fn token_kid(token: &str) -> String {
-    crate::keys::parse_kid(token, MAX_TOKEN_BYTES).unwrap().to_string()
+    crate::tokens::keys::parse_kid(token, MAX_TOKEN_BYTES).unwrap().to_string()
 }
 
 #[test]

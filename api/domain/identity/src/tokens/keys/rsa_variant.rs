@@ -5,7 +5,7 @@ use raft_store_core::AbortError;
 use serde_json::{Map, Value};
 
 use super::record::SigningAlg;
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::ids::Kid;
 
 /// Formats the ID of a key that is used with an algorithm other than its own.
@@ -16,7 +16,7 @@ pub(super) fn format_kid(kid: &Kid, alg: IdTokenAlg) -> String {
 /// Parses such an ID into the base key's ID and the algorithm.
 pub(super) fn parse_kid(kid: &Kid) -> Option<(Kid, IdTokenAlg)> {
     let (base, alg) = kid.as_str().rsplit_once('-')?;
-    let alg = IdTokenAlg::by_name(&alg.to_ascii_uppercase()).filter(|alg| alg.is_rsa_variant())?;
+    let alg = IdTokenAlg::from_name(&alg.to_ascii_uppercase()).filter(|alg| alg.is_rsa_variant())?;
     Some((Kid::parse(base).ok()?, alg))
 }
 

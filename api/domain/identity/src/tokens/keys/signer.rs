@@ -11,7 +11,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use super::generate::KeyError;
 use super::low_s;
 use super::record::SigningAlg;
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::ids::Kid;
 
 /// The length in bytes of a P-256 signature (r ‖ s) and of an Ed25519 signature.
@@ -194,7 +194,7 @@ pub(super) const fn encoded_len(bytes: usize) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::generate;
+    use crate::tokens::keys::generate;
 
     #[test]
     fn header_has_only_kid_and_alg_and_the_length_is_predicted() {

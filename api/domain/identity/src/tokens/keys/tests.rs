@@ -89,7 +89,7 @@ fn debug_output_shows_no_key() {
 #[test]
 fn cached_token_is_verified_as_strictly() {
     let fixture = TestRealm::new();
-    fixture.add_client("robot", "openid", crate::client::ClientPatch::default());
+    fixture.add_client("robot", "openid", crate::clients::client::ClientPatch::default());
     let token = fixture.issue_token("robot");
     let issuer = fixture.realm().row.issuer;
     let es = Kid::parse("es1").unwrap();

@@ -1,4 +1,4 @@
-//! Verifies a token's signature and format. [`crate::token::check_active`] checks whether it is still active.
+//! Verifies a token's signature and format. [`crate::tokens::token::check_active`] checks whether it is still active.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use super::low_s;
 use super::record::SigningAlg;
 use super::signer::AT_JWT;
 use super::verified_tokens::{TokenFingerprint, VerifiedTokenCache};
-use crate::client::IdTokenAlg;
+use crate::clients::client::IdTokenAlg;
 use crate::ids::Kid;
 
 /// Maximum size of an access token in bytes, so that it fits in a request's headers.
@@ -141,7 +141,7 @@ fn verify_signature<C: DeserializeOwned>(
     use jsonwebtoken::errors::ErrorKind;
     let mut validation = Validation::new(alg);
     validation.algorithms = vec![alg];
-    // Times are checked against cluster time, not this machine's clock: see `crate::token::check_active`.
+    // Times are checked against cluster time, not this machine's clock: see `crate::tokens::token::check_active`.
     validation.validate_exp = false;
     validation.validate_nbf = false;
     validation.validate_aud = false;
@@ -206,12 +206,12 @@ struct StrictHeader {
     _kid: Option<IgnoredAny>,
     #[serde(rename = "alg")]
     _alg: IgnoredAny,
-    #[serde(default, deserialize_with = "given")]
+    #[serde(default, deserialize_with = "deserialize_non_null")]
     typ: Option<String>,
 }
 
 /// Rejects `null`, which never appears in a header that Woad issues.
-fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
+fn deserialize_non_null<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
     String::deserialize(from).map(Some)
 }
 

@@ -7,9 +7,10 @@ use super::record::{RealmScope, RealmScopeId, RealmScopes};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
-use crate::scope::{Scope, canonicalise};
-use crate::{TxResult, realm, reject, text};
+use crate::realms::realm;
+use crate::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
+use crate::tokens::scope::{Scope, canonicalise};
+use crate::{TxResult, reject, text};
 
 /// Maximum number of custom scopes per realm. The consent page and discovery read all of them.
 pub const MAX_REALM_SCOPES: usize = 200;

@@ -16,7 +16,7 @@ pub use manage::{
 pub use record::{RealmScope, RealmScopeId, RealmScopes, ScopesOfRealm};
 
 use crate::ids::RealmId;
-use crate::scope::system::SYSTEM_SCOPES;
+use crate::tokens::scope::system::SYSTEM_SCOPES;
 
 /// A system or custom scope that a realm defines for its clients.
 #[derive(Clone, Debug, PartialEq, Eq)]

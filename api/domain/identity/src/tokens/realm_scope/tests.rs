@@ -1,8 +1,8 @@
 use super::*;
-use crate::client::ClientPatch;
-use crate::discovery;
+use crate::clients::client::ClientPatch;
 use crate::testing::{TestRealm, root, vo};
-use crate::token::IssueTokenError;
+use crate::tokens::discovery;
+use crate::tokens::token::IssueTokenError;
 
 fn new_scope(value: &str) -> NewRealmScope {
     NewRealmScope { value: value.into(), ..NewRealmScope::default() }
@@ -14,7 +14,7 @@ fn add_scope(fixture: &TestRealm, new: &NewRealmScope) -> Result<RealmScopeId, R
 
 fn discovery_scopes(fixture: &TestRealm) -> String {
     let document = fixture.store.with_view(|view| {
-        let realm = crate::realm::get(view, &vo())?.unwrap();
+        let realm = crate::realms::realm::get(view, &vo())?.unwrap();
         Ok(discovery::build_document(&realm.row, view.level(), &list_known(view, &vo())?))
     });
     document.unwrap()["scopes_supported"].to_string()

@@ -196,7 +196,7 @@ mod tests {
         String::from_utf8_lossy(&out).into_owned()
     }
 
-    fn resolved(path: &str) -> Vec<String> {
+    fn resolve_segments(path: &str) -> Vec<String> {
         let mut out = Vec::new();
         for segment in path.split('/') {
             match segment {
@@ -222,9 +222,9 @@ mod tests {
             if let (Ok(held), Ok(requested)) = (ScopePath::parse(&held), ScopePath::parse(&requested))
                 && held.contains(&requested)
             {
-                prop_assert!(resolved(requested.as_str()).starts_with(&resolved(held.as_str())));
+                prop_assert!(resolve_segments(requested.as_str()).starts_with(&resolve_segments(held.as_str())));
                 let (held, requested) = (decoded(held.as_str()), decoded(requested.as_str()));
-                prop_assert!(resolved(&requested).starts_with(&resolved(&held)));
+                prop_assert!(resolve_segments(&requested).starts_with(&resolve_segments(&held)));
             }
         }
     }

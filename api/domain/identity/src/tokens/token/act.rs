@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use super::claims::AccessClaims;
+use super::verify::AccessClaims;
 
 /// The name of the claim.
 pub(super) const ACT: &str = "act";

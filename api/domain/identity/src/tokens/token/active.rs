@@ -2,14 +2,14 @@
 
 use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord};
 
-use super::claims::VerifiedToken;
-use super::revoked::RevokedTokens;
+use super::revoked_token::RevokedTokens;
+use super::verify::VerifiedToken;
 use super::{owner_limits, revoked_grant};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
-use crate::client::{self, ClientNotBefore, Clients};
+use crate::clients::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realm::RealmNotBefore;
-use crate::user::{self, UserNotBefore, Users};
+use crate::realms::realm::RealmNotBefore;
+use crate::users::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::users::user::{self, UserNotBefore, Users};
 use crate::{restore, tables};
 
 /// A marker that invalidates all earlier access tokens, codes and refresh families of one user and client.
@@ -29,10 +29,10 @@ pub enum InactiveTokenReason {
     Expired,
     /// The token is not valid yet.
     #[error("token not yet valid")]
-    NotYet,
+    NotYetValid,
     /// The token was issued after the point to which the cluster was restored.
     #[error("token issued after the restore point")]
-    NotRestored,
+    AfterRestorePoint,
     /// The token was issued by another restore or recovery of the same data.
     #[error("token issued by another restore or recovery")]
     OtherCluster,
@@ -41,22 +41,22 @@ pub enum InactiveTokenReason {
     Revoked,
     /// All of the realm's tokens up to some time were revoked.
     #[error("the realm's tokens were revoked")]
-    RealmEnded,
+    RealmRevoked,
     /// All of the client's tokens up to some time were revoked.
     #[error("the client's tokens were revoked")]
-    ClientEnded,
+    ClientRevoked,
     /// All of the grant's tokens up to some time were revoked.
     #[error("the grant's tokens were revoked")]
-    GrantEnded,
+    GrantRevoked,
     /// All of the user's tokens up to some time were revoked, by suspension, deletion or a password change.
     #[error("the user's tokens were revoked")]
-    UserEnded,
+    UserRevoked,
     /// The user revoked their consent.
     #[error("consent was revoked")]
-    ConsentRemoved,
+    ConsentRevoked,
     /// The token's client was deleted.
     #[error("the token's client no longer exists")]
-    ClientGone,
+    ClientNotFound,
     /// The token's client is disabled.
     #[error("the token's client is suspended")]
     ClientSuspended,
@@ -65,10 +65,10 @@ pub enum InactiveTokenReason {
     OwnerInactive,
     /// The token's user was deleted.
     #[error("the token's user no longer exists")]
-    UserGone,
+    UserNotFound,
     /// An access blocker applies to the token's user.
     #[error("the token's user is blocked: {0}")]
-    Stopped(AccessBlocker),
+    UserBlocked(AccessBlocker),
 }
 
 /// The client and user of an active token.
@@ -95,25 +95,25 @@ pub fn check_active(
         return Ok(Err(InactiveTokenReason::Expired));
     }
     if claims.nbf.is_some_and(|nbf| now < nbf) {
-        return Ok(Err(InactiveTokenReason::NotYet));
+        return Ok(Err(InactiveTokenReason::NotYetValid));
     }
     if !restore::is_revision_retained(read, token.jti.revision)? {
-        return Ok(Err(InactiveTokenReason::NotRestored));
+        return Ok(Err(InactiveTokenReason::AfterRestorePoint));
     }
     if restore::is_from_other_cluster(read, &token.jti)? {
         return Ok(Err(InactiveTokenReason::OtherCluster));
     }
     let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
-        return Ok(Err(InactiveTokenReason::RealmEnded));
+        return Ok(Err(InactiveTokenReason::RealmRevoked));
     }
     if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), token.client.clone()))?) {
-        return Ok(Err(InactiveTokenReason::ClientEnded));
+        return Ok(Err(InactiveTokenReason::ClientRevoked));
     }
-    if let Some(grant) = token.jti.grant
+    if let Some(grant) = token.jti.grant_id
         && revoked_grant::is_revoked(read, realm, grant, token.jti.revision)?
     {
-        return Ok(Err(InactiveTokenReason::GrantEnded));
+        return Ok(Err(InactiveTokenReason::GrantRevoked));
     }
     if read.get::<RevokedTokens>(&(realm.clone(), claims.jti.clone()))?.is_some() {
         return Ok(Err(InactiveTokenReason::Revoked));
@@ -121,13 +121,13 @@ pub fn check_active(
     if let Some(service) = &token.service {
         // An exchanged token becomes inactive when its subject could no longer get a token.
         if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), service.clone()))?) {
-            return Ok(Err(InactiveTokenReason::ClientEnded));
+            return Ok(Err(InactiveTokenReason::ClientRevoked));
         }
         match client::get(read, realm, service)? {
-            None => return Ok(Err(InactiveTokenReason::ClientGone)),
+            None => return Ok(Err(InactiveTokenReason::ClientNotFound)),
             Some(service) if !service.row.active => return Ok(Err(InactiveTokenReason::ClientSuspended)),
             Some(service) if token.jti.revision.0 <= service.row.status_changed_revision => {
-                return Ok(Err(InactiveTokenReason::ClientEnded));
+                return Ok(Err(InactiveTokenReason::ClientRevoked));
             }
             Some(service) if owner_limits::is_token_blocked(read, &service, claims)? => {
                 return Ok(Err(InactiveTokenReason::OwnerInactive));
@@ -139,23 +139,23 @@ pub fn check_active(
         None => None,
         Some(id) => {
             if is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
-                return Ok(Err(InactiveTokenReason::UserEnded));
+                return Ok(Err(InactiveTokenReason::UserRevoked));
             }
             if is_revoked(read.marker::<ConsentNotBefore>(&(realm.clone(), id, token.client.clone()))?) {
-                return Ok(Err(InactiveTokenReason::ConsentRemoved));
+                return Ok(Err(InactiveTokenReason::ConsentRevoked));
             }
-            let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InactiveTokenReason::UserGone)) };
+            let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InactiveTokenReason::UserNotFound)) };
             if let Some(blocker) = access_blocker::find(read, &user, AccessMethod::AccessToken)? {
-                return Ok(Err(InactiveTokenReason::Stopped(blocker)));
+                return Ok(Err(InactiveTokenReason::UserBlocked(blocker)));
             }
             Some(user)
         }
     };
     Ok(match client::get(read, realm, &token.client)? {
-        None => Err(InactiveTokenReason::ClientGone),
+        None => Err(InactiveTokenReason::ClientNotFound),
         Some(client) if !client.row.is_active_at(read.now()) => Err(InactiveTokenReason::ClientSuspended),
         Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => {
-            Err(InactiveTokenReason::ClientEnded)
+            Err(InactiveTokenReason::ClientRevoked)
         }
         Some(client)
             if user.is_none() && token.service.is_none() && owner_limits::is_token_blocked(read, &client, claims)? =>

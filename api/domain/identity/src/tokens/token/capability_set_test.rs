@@ -4,12 +4,12 @@ use raft_store_core::TxDecision;
 
 use super::testing::{TokenFixture, gid, scope_list, uid};
 use super::{GrantId, IssueTokenError};
-use crate::audience::Audience;
-use crate::grant::Grant;
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::refresh::{self, PresentedRefresh};
-use crate::scope::ScopeRequestError;
+use crate::protocols::oauth::refresh::{self, PresentedRefresh};
 use crate::testing::root;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::Grant;
+use crate::tokens::scope::ScopeRequestError;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
 
 const SET: &str = "wlcg.capabilityset:/cms/uscms";
 

@@ -9,15 +9,15 @@ use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::user_claims::TokenUser;
 use crate::access;
-use crate::access_blocker::UserBlockedError;
-use crate::audience::Audience;
-use crate::binding::{Confirmation, MissingBindingError};
-use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
+use crate::authentication::session::{Acr, Amr};
+use crate::clients::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::realm::{Realm, Realms};
+use crate::realms::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
-use crate::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
-use crate::session::{Acr, Amr};
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
+use crate::tokens::sender_constraint::{Confirmation, MissingBindingError};
+use crate::users::access_blocker::UserBlockedError;
 
 /// The subject of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,13 +37,13 @@ pub struct UserSubject {
     /// The user's ID.
     pub user: UserId,
     /// The grant that the token is issued under. Revoking it revokes the token.
-    pub grant: GrantId,
+    pub grant_id: GrantId,
     /// When the user authenticated, in ms of cluster time.
     pub auth_time_ms: u64,
     /// The methods by which the user authenticated.
     pub amr: Vec<Amr>,
     /// The only groups of the user that the token may include; `None` means all.
-    pub groups: Option<GroupLimit>,
+    pub group_limit: Option<GroupLimit>,
 }
 
 /// The subject of a token, when it is not the client that holds the token.
@@ -70,11 +70,11 @@ pub struct ExchangedSubject {
     /// The user or service that is the subject.
     pub delegated: DelegatedSubject,
     /// The grant that the token is issued under. Revoking it revokes the token.
-    pub grant: Option<GrantId>,
+    pub grant_id: Option<GrantId>,
     /// The actors, latest first, for the `act` claim (RFC 8693 §4.1).
     pub actors: Vec<String>,
     /// The only groups of the user that the token may include, inherited from the subject token; `None` means all.
-    pub groups: Option<GroupLimit>,
+    pub group_limit: Option<GroupLimit>,
     /// When the user authenticated according to the subject token, in ms of cluster time; `None` if it did not say.
     pub auth_time_ms: Option<u64>,
     /// The authentication methods according to the subject token.
@@ -89,9 +89,9 @@ pub struct IssueTokenRequest<'a> {
     /// The token's subject.
     pub subject: TokenSubject,
     /// The grant type of the request.
-    pub grant: GrantType,
+    pub grant_type: GrantType,
     /// The scopes. For a client's own token, these are the requested scopes, and none stands for the defaults of
-    /// [`crate::scope::check_requested`]. For a user's token, they are the scopes of the grant (see
+    /// [`crate::tokens::scope::check_requested`]. For a user's token, they are the scopes of the grant (see
     /// [`super::preview_scopes`]), and an empty list means no scopes at all.
     pub scopes: Option<&'a ScopeList>,
     /// The token's audience.
@@ -142,8 +142,8 @@ pub struct TokenPermit {
     pub(super) client: ClientId,
     pub(super) login: Option<UserLogin>,
     pub(super) exchanged: Option<ExchangedSubject>,
-    pub(super) grant: Option<GrantId>,
-    pub(super) groups: Option<GroupLimit>,
+    pub(super) grant_id: Option<GrantId>,
+    pub(super) group_limit: Option<GroupLimit>,
     /// The user's roles in the audience and, for the ID token, in the client.
     pub(super) roles: TokenRoles,
     pub(super) scopes: ScopeList,
@@ -158,7 +158,7 @@ pub struct TokenPermit {
     pub(super) rfc9068: bool,
     /// The ID token's `sid`; empty if it has none.
     pub(super) sid: String,
-    pub(super) claims: Option<Box<ClaimDestinations>>,
+    pub(super) claim_destinations: Option<Box<ClaimDestinations>>,
     /// The key or certificate that the access token is bound to.
     pub(super) confirmation: Option<Confirmation>,
     /// The sector of the tokens' pairwise subject; empty if they have the user's real ID.
@@ -185,19 +185,19 @@ impl TokenSubject {
         }
     }
 
-    const fn groups(&self) -> Option<&GroupLimit> {
+    const fn group_limit(&self) -> Option<&GroupLimit> {
         match self {
             Self::Client => None,
-            Self::User(subject) => subject.groups.as_ref(),
-            Self::Exchanged(subject) => subject.groups.as_ref(),
+            Self::User(subject) => subject.group_limit.as_ref(),
+            Self::Exchanged(subject) => subject.group_limit.as_ref(),
         }
     }
 
-    const fn grant(&self) -> Option<GrantId> {
+    const fn grant_id(&self) -> Option<GrantId> {
         match self {
             Self::Client => None,
-            Self::User(subject) => Some(subject.grant),
-            Self::Exchanged(subject) => subject.grant,
+            Self::User(subject) => Some(subject.grant_id),
+            Self::Exchanged(subject) => subject.grant_id,
         }
     }
 
@@ -239,7 +239,7 @@ impl TokenPermit {
 
     /// Sets the claims that were requested for the ID token.
     pub(crate) fn with_claims(self, claims: Option<Box<ClaimDestinations>>) -> Self {
-        Self { claims, ..self }
+        Self { claim_destinations: claims, ..self }
     }
 
     /// Returns the granted scopes.
@@ -301,9 +301,9 @@ pub fn decide(
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let terms = DecisionInput {
         client: request.client.stored(),
-        method: request.client.method(),
+        auth_method: request.client.method(),
         subject: &request.subject,
-        grant: request.grant,
+        grant_type: request.grant_type,
         scopes: request.scopes,
         audience: request.audience,
         expires_in: request.expires_in,
@@ -316,9 +316,9 @@ pub fn decide(
 /// The inputs of a decision. The client need not be authenticated.
 pub(super) struct DecisionInput<'a> {
     pub(super) client: &'a StoredRecord<Clients>,
-    pub(super) method: AuthMethod,
+    pub(super) auth_method: AuthMethod,
     pub(super) subject: &'a TokenSubject,
-    pub(super) grant: GrantType,
+    pub(super) grant_type: GrantType,
     pub(super) scopes: Option<&'a ScopeList>,
     pub(super) audience: &'a Audience,
     pub(super) expires_in: Option<u32>,
@@ -342,13 +342,13 @@ pub(super) fn decide_with(
     let no_scopes = ScopeList::default();
     let input = EvaluationInput {
         client: request.client,
-        method: request.method,
+        auth_method: request.auth_method,
         user,
-        groups: request.subject.groups(),
+        group_limit: request.subject.group_limit(),
         exchanged: exchanged.is_some(),
         service: exchanged
             .and_then(|subject| if let DelegatedSubject::Service(id) = &subject.delegated { Some(id) } else { None }),
-        grant: request.grant,
+        grant_type: request.grant_type,
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),
             TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
@@ -387,9 +387,9 @@ pub(super) fn decide_with(
         issuer: settings.issuer.clone(),
         client: request.client.key.1.clone(),
         login: signed_in,
-        grant: request.subject.grant(),
+        grant_id: request.subject.grant_id(),
         exchanged: exchanged.cloned(),
-        groups: request.subject.groups().cloned(),
+        group_limit: request.subject.group_limit().cloned(),
         scopes,
         audience: request.audience.clone(),
         roles,
@@ -404,7 +404,7 @@ pub(super) fn decide_with(
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,
         sid: String::new(),
-        claims: None,
+        claim_destinations: None,
         confirmation: None,
         sector,
         now: read.now(),

@@ -3,14 +3,14 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::Value;
 
+use super::aarc_claims::VOPERSON_ID;
 use super::active::ActiveToken;
-use super::affiliation::VOPERSON_ID;
-use super::claims::{AccessClaims, VerifiedToken};
 use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::profile::{JwtProfile, WLCG_VERSION_CLAIM};
 use super::user_claims::{ROLES, ROLES_OF, TokenUser};
-use crate::realm::Realms;
-use crate::scope::ScopeList;
+use super::verify::{AccessClaims, VerifiedToken};
+use crate::realms::realm::Realms;
+use crate::tokens::scope::ScopeList;
 
 impl AccessClaims {
     /// Returns the scopes as issued. A malformed claim allows nothing.

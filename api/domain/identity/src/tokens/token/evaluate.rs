@@ -7,17 +7,17 @@ use super::group_limit::GroupLimit;
 use super::owner_limits;
 use super::profile::JwtProfile;
 use super::user_claims::TokenUser;
-use crate::access_blocker::{self, AccessMethod, UserBlockedError};
-use crate::client::{self, AuthMethod, Clients, GrantType};
+use crate::clients::client::{self, AuthMethod, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::policy::{ApplicablePolicies, PolicyRule, ScopePolicyDecision};
-use crate::realm::Realms;
-use crate::role::{self, Role};
-use crate::scope::system::{ScopePrivilege, self_service_scope};
-use crate::scope::{
+use crate::realms::realm::Realms;
+use crate::tokens::scope::system::{ScopePrivilege, self_service_scope};
+use crate::tokens::scope::{
     HeldScopes, MAX_SCOPES, Scope, ScopeList, ScopeRequestError, capability_set_group, check_requested, governing_scope,
 };
-use crate::user;
+use crate::tokens::scope_policy::{ApplicablePolicies, PolicyRule, ScopePolicyDecision};
+use crate::users::access_blocker::{self, AccessMethod, UserBlockedError};
+use crate::users::admin_role::{self, Role};
+use crate::users::user;
 
 /// The scope that no policy can deny, because it reveals nothing but the user's ID.
 pub(super) const OPENID: &str = "openid";
@@ -35,15 +35,15 @@ pub(super) enum ScopeSource<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct EvaluationInput<'a> {
     pub(super) client: &'a StoredRecord<Clients>,
-    pub(super) method: AuthMethod,
+    pub(super) auth_method: AuthMethod,
     pub(super) user: Option<UserId>,
     /// The only groups of the user that apply; `None` means all.
-    pub(super) groups: Option<&'a GroupLimit>,
+    pub(super) group_limit: Option<&'a GroupLimit>,
     /// Whether the subject comes from an exchanged token. With `user: None`, the subject is another client.
     pub(super) exchanged: bool,
     /// The other client that is the subject, if any.
     pub(super) service: Option<&'a ClientId>,
-    pub(super) grant: GrantType,
+    pub(super) grant_type: GrantType,
     pub(super) scopes: ScopeSource<'a>,
 }
 
@@ -206,7 +206,7 @@ fn check_client(input: &EvaluationInput<'_>) -> Option<IssueTokenError> {
     if !client.active {
         return Some(IssueTokenError::ClientSuspended);
     }
-    let is_allowed = match input.grant {
+    let is_allowed = match input.grant_type {
         GrantType::ClientCredentials => input.user.is_none() && !input.exchanged,
         GrantType::AuthorizationCode | GrantType::DeviceCode | GrantType::Password => {
             input.user.is_some() && !input.exchanged
@@ -216,10 +216,10 @@ fn check_client(input: &EvaluationInput<'_>) -> Option<IssueTokenError> {
         GrantType::TokenExchange => input.exchanged || input.user.is_some(),
         _ => false,
     };
-    if !is_allowed || !client.allows_grant(input.grant) {
-        return Some(IssueTokenError::GrantTypeNotAllowed(input.grant));
+    if !is_allowed || !client.allows_grant(input.grant_type) {
+        return Some(IssueTokenError::GrantTypeNotAllowed(input.grant_type));
     }
-    (input.user.is_none() && input.method == AuthMethod::None).then_some(IssueTokenError::PublicClient)
+    (input.user.is_none() && input.auth_method == AuthMethod::None).then_some(IssueTokenError::PublicClient)
 }
 
 /// Loads the token's user, with the reason they may not get a token, if there is one.
@@ -230,10 +230,14 @@ fn load_user(
 ) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {
     let Some(id) = input.user else { return Ok((None, None)) };
     let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueTokenError::UserNotFound))) };
-    let blocker =
-        access_blocker::find_in_realm(read, &realm.row, &user, AccessMethod::from_grant(input.grant, input.exchanged))?;
+    let blocker = access_blocker::find_in_realm(
+        read,
+        &realm.row,
+        &user,
+        AccessMethod::from_grant(input.grant_type, input.exchanged),
+    )?;
     let error = blocker.map(|blocker| UserBlockedError::new(&user, blocker).into());
-    Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.groups)), error))
+    Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.group_limit)), error))
 }
 
 fn evaluate_scopes(
@@ -324,9 +328,10 @@ pub(super) fn load_roles(
     if token_user.is_limited() || !held.iter().any(needs_role) {
         return Ok(Vec::new());
     }
-    let mut roles: Vec<Role> = role::in_user_record(token_user.row()).collect();
+    let mut roles: Vec<Role> = admin_role::in_user_record(token_user.row()).collect();
     if !roles.contains(&Role::Administrator) {
-        roles.extend(role::effective_grants(read, &realm.key, token_user.id())?.into_iter().map(|held| held.role));
+        roles
+            .extend(admin_role::effective_grants(read, &realm.key, token_user.id())?.into_iter().map(|held| held.role));
     }
     Ok(roles)
 }

@@ -5,10 +5,10 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::decide::{IssueTokenError, compute_lifetime};
 use super::evaluate::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
 use super::profile::JwtProfile;
-use crate::client::{Clients, GrantType};
+use crate::clients::client::{Clients, GrantType};
 use crate::ids::UserId;
-use crate::realm::Realms;
-use crate::scope::{Scope, ScopeList};
+use crate::realms::realm::Realms;
+use crate::tokens::scope::{Scope, ScopeList};
 
 /// A hypothetical token request. The client need not be authenticated, because nothing is issued.
 #[derive(Clone, Copy, Debug)]
@@ -18,7 +18,7 @@ pub struct PreviewRequest<'a> {
     /// The user who is the subject; `None` for the client's own token.
     pub user: Option<UserId>,
     /// The grant type.
-    pub grant: GrantType,
+    pub grant_type: GrantType,
     /// The requested scopes; none means the client's scopes.
     pub scopes: Option<&'a ScopeList>,
     /// The requested lifetime in seconds. It can only shorten the default.
@@ -53,12 +53,12 @@ pub struct TokenExplanation {
 fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, AbortError> {
     Ok(EvaluationInput {
         client: request.client,
-        method: request.client.row.auth_method()?,
+        auth_method: request.client.row.auth_method()?,
         user: request.user,
-        groups: None,
-        exchanged: request.grant == GrantType::TokenExchange,
+        group_limit: None,
+        exchanged: request.grant_type == GrantType::TokenExchange,
         service: None,
-        grant: request.grant,
+        grant_type: request.grant_type,
         scopes: ScopeSource::Request(request.scopes),
     })
 }

@@ -3,13 +3,13 @@
 
 use super::testing::{TokenFixture, gid, scope_list, uid};
 use super::*;
-use crate::audience::Audience;
-use crate::client::{self, ClientPatch, GrantType};
-use crate::policy;
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::scope::ScopeList;
+use crate::clients::client::{self, ClientPatch, GrantType};
 use crate::testing::{id, new_realm, root, vo};
-use crate::user;
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::scope_policy;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::users::user;
 
 const FIXTURES: u64 = 100;
 const CASES: u64 = 100;
@@ -119,7 +119,7 @@ fn issue_through_endpoints(
         let request = IssueTokenRequest {
             client: &client,
             subject: TokenSubject::Client,
-            grant: GrantType::ClientCredentials,
+            grant_type: GrantType::ClientCredentials,
             scopes: Some(requested),
             audience: &Audience::default(),
             expires_in: None,
@@ -133,7 +133,7 @@ fn issue_through_endpoints(
         let request = PreviewRequest {
             client: &client,
             user: Some(uid(user)),
-            grant: GrantType::AuthorizationCode,
+            grant_type: GrantType::AuthorizationCode,
             scopes: Some(requested),
             expires_in: None,
         };
@@ -160,7 +160,13 @@ fn explain_request(fixture: &TokenFixture, app: &str, user: Option<u8>, requeste
         explain(
             view,
             &realm,
-            &PreviewRequest { client: &client, user: user.map(uid), grant, scopes: Some(requested), expires_in: None },
+            &PreviewRequest {
+                client: &client,
+                user: user.map(uid),
+                grant_type: grant,
+                scopes: Some(requested),
+                expires_in: None,
+            },
         )
     });
     explanation.unwrap()
@@ -195,7 +201,7 @@ fn an_explanation_equals_what_is_issued() {
             match &reported.outcome {
                 Err(_) => rejected_count += 1,
                 Ok(scopes) => {
-                    let held = crate::scope::HeldScopes::new(&held, &[]);
+                    let held = crate::tokens::scope::HeldScopes::new(&held, &[]);
                     assert!(scopes.iter().all(|scope| held.allows(scope)), "{context}");
                     let verdicts =
                         reported.scopes.iter().filter(|scope| matches!(scope.verdict, ScopeVerdict::Granted(_)));
@@ -224,10 +230,10 @@ fn each_scope_has_a_reason() {
     let reported = fixture.explain("app", 1, "openid profile email compute.read scim:read storage.read:/a");
     assert_eq!(reported.outcome.as_ref().unwrap().to_string(), "openid compute.read storage.read:/a");
     let because: Vec<_> = reported.scopes.iter().map(|scope| (scope.scope.as_str(), &scope.verdict)).collect();
-    let by = |level, policy, rule| policy::ScopePolicyDecision { level, policy, rule };
+    let by = |level, policy, rule| scope_policy::ScopePolicyDecision { level, policy, rule };
     let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(by(
-        policy::ScopePolicyLevel::Default,
-        policy::PolicyId(1),
+        scope_policy::ScopePolicyLevel::Default,
+        scope_policy::PolicyId(1),
         PolicyRule::Permit,
     )));
     let dropped = |level, policy| ScopeVerdict::Dropped(ScopeDropReason::Policy(by(level, policy, PolicyRule::Deny)));
@@ -235,8 +241,8 @@ fn each_scope_has_a_reason() {
         because,
         [
             ("openid", &ScopeVerdict::Granted(ScopeGrantReason::OpenId)),
-            ("profile", &dropped(policy::ScopePolicyLevel::Account, by_account)),
-            ("email", &dropped(policy::ScopePolicyLevel::Group, by_group)),
+            ("profile", &dropped(scope_policy::ScopePolicyLevel::Account, by_account)),
+            ("email", &dropped(scope_policy::ScopePolicyLevel::Group, by_group)),
             ("compute.read", &default),
             ("scim:read", &ScopeVerdict::Dropped(ScopeDropReason::MissingRole)),
             ("storage.read:/a", &default),
@@ -248,7 +254,7 @@ fn each_scope_has_a_reason() {
     assert_eq!(reported.scopes[1].verdict, ScopeVerdict::Dropped(ScopeDropReason::NoPolicy));
     assert!(matches!(
         &reported.scopes[2].verdict,
-        ScopeVerdict::Rejected(crate::scope::ScopeRequestError::NotAllowed(_))
+        ScopeVerdict::Rejected(crate::tokens::scope::ScopeRequestError::NotAllowed(_))
     ));
     assert!(matches!(reported.outcome, Err(IssueTokenError::Scope(_))));
 }

@@ -10,10 +10,10 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::*;
-use crate::client;
-use crate::client::ClientPatch;
-use crate::keys::TokenVerificationError;
+use crate::clients::client;
+use crate::clients::client::ClientPatch;
 use crate::testing::{TestRealm, key_pair, new_realm, vo};
+use crate::tokens::keys::TokenVerificationError;
 
 const HEADER: &str = r#"{"kid":"es1","alg":"ES256"}"#;
 
@@ -258,11 +258,11 @@ fn realms_with_the_same_key_reject_each_others_tokens() {
     let fixture = setup();
     let token = fixture.issue_token("robot");
     let create = |tx: &mut raft_store_core::Tx<'_>| {
-        crate::realm::create(tx, &new_realm("atlas"), key_pair(), &[7; 32], &crate::testing::root())
+        crate::realms::realm::create(tx, &new_realm("atlas"), key_pair(), &[7; 32], &crate::testing::root())
     };
     fixture.transact(create).unwrap();
     let atlas = crate::ids::RealmId::parse("atlas").unwrap();
-    let atlas = fixture.store.with_view(|view| crate::realm::get(view, &atlas)).unwrap().unwrap();
+    let atlas = fixture.store.with_view(|view| crate::realms::realm::get(view, &atlas)).unwrap().unwrap();
     let seen = fixture.store.with_view(|view| verify(view, &atlas, &fixture.keys, &token)).unwrap();
     assert_eq!(seen.unwrap_err(), TokenVerificationError::Issuer);
     let proof = client::ClientProof::Secret(crate::testing::SECRET, client::AuthMethod::ClientSecretBasic);

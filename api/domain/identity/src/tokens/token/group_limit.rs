@@ -1,7 +1,7 @@
 //! Limits a token to some of its user's groups, because the proxy certificate that it was issued for has only those.
 
-use super::claims::AccessClaims;
 use super::groups::TokenGroup;
+use super::verify::AccessClaims;
 
 /// The claim that lists these groups. Token exchange and introspection reveal no others.
 pub(super) const PROXY_GROUPS: &str = "proxy_groups";

@@ -1,7 +1,7 @@
 //! Selects and orders the groups of a WLCG token (WLCG Common JWT Profile §2.2.1, as INDIGO IAM interprets it). Relying
 //! parties treat the first as the primary group.
 
-use crate::scope::{Scope, ScopeList};
+use crate::tokens::scope::{Scope, ScopeList};
 
 /// The scope that requests groups, alone or followed by `:` and a group.
 const GROUPS_SCOPE: &str = "wlcg.groups";

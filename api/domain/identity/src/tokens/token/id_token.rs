@@ -6,18 +6,18 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::claims::distinct;
 use super::decide::TokenPermit;
 use super::pairwise;
 use super::profile::{JwtProfile, WLCG_VERSION};
 use super::user_claims::TokenUser;
-use crate::client;
+use super::verify::deserialize_unique_members;
+use crate::clients::client;
 use crate::ids::{ClientId, UserId};
-use crate::keys::{
+use crate::realms::realm::Realms;
+use crate::tokens::keys::{
     IdTokenSigner, KeyCache, SignError, TokenVerificationError, load_id_token_secret, parse_kid,
     verify_with_client_secret,
 };
-use crate::realm::Realms;
 
 /// Maximum size of an ID token in bytes. It is sent in a response body and includes the user's groups whether or not
 /// they are requested, so the limit is higher than for access tokens: users in hundreds of groups must be able to sign
@@ -32,7 +32,7 @@ pub struct IdTokenRequest<'a> {
     /// The request's `nonce`, byte for byte.
     pub nonce: Option<&'a str>,
     /// Whether the request asked for `auth_time`. A client can also be configured to always get it.
-    pub auth_time: bool,
+    pub auth_time_requested: bool,
     /// The signed access token that is issued with the ID token.
     pub access_token: &'a str,
 }
@@ -100,7 +100,7 @@ pub fn issue_id_token(
         at_hash: signer.compute_at_hash(request.access_token),
         nonce: request.nonce,
     };
-    let claims = build_claims(permit, request.auth_time, binding)?;
+    let claims = build_claims(permit, request.auth_time_requested, binding)?;
     signer.sign(&claims, MAX_ID_TOKEN_BYTES)?.ok_or(IdTokenError::TooLarge)
 }
 
@@ -114,7 +114,9 @@ pub(super) struct ResponseBinding<'a> {
 }
 
 fn build_user_claims(permit: &TokenPermit, token_user: &TokenUser) -> Map<String, Value> {
-    let Some(requested) = &permit.claims else { return token_user.token_claims(&permit.scopes, permit.profile) };
+    let Some(requested) = &permit.claim_destinations else {
+        return token_user.token_claims(&permit.scopes, permit.profile);
+    };
     let scopes =
         permit.scopes.iter().filter(|scope| !requested.userinfo_scopes.iter().any(|other| other == scope.as_str()));
     let mut claims = token_user.token_claims(&scopes.cloned().collect(), permit.profile);
@@ -182,7 +184,7 @@ struct HintPayload {
     kid: Option<String>,
     iat: u64,
     exp: u64,
-    #[serde(flatten, deserialize_with = "distinct")]
+    #[serde(flatten, deserialize_with = "deserialize_unique_members")]
     rest: Map<String, Value>,
 }
 

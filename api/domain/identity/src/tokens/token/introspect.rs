@@ -4,19 +4,19 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::active::{ActiveToken, InactiveTokenReason, check_active};
-use super::claims::{AccessClaims, VerifiedToken, verify};
 use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::groups::retain_current;
 use super::profile::JwtProfile;
 use super::roles;
 use super::user_claims::{ROLES, TokenUser, WLCG_GROUPS, is_user_claim};
-use crate::binding::Confirmation;
-use crate::client::AuthenticatedClient;
-use crate::grant::GrantSubject;
-use crate::keys::{KeyCache, TokenVerificationError};
-use crate::realm::Realms;
-use crate::refresh::{self, ActiveRefreshToken, RefreshTokenError};
-use crate::scope::{HeldScopes, ScopeList};
+use super::verify::{AccessClaims, VerifiedToken, verify};
+use crate::clients::client::AuthenticatedClient;
+use crate::protocols::oauth::refresh::{self, ActiveRefreshToken, RefreshTokenError};
+use crate::realms::realm::Realms;
+use crate::tokens::grant::GrantSubject;
+use crate::tokens::keys::{KeyCache, TokenVerificationError};
+use crate::tokens::scope::{HeldScopes, ScopeList};
+use crate::tokens::sender_constraint::Confirmation;
 
 /// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -10,10 +10,10 @@ use super::jti::Jti;
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
 use super::user_claims::{ROLES, WLCG_GROUPS};
 use super::{act, groups, roles};
-use crate::binding::Confirmation;
-use crate::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
-use crate::scope::ScopeList;
-use crate::session::Amr;
+use crate::authentication::session::Amr;
+use crate::tokens::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::sender_constraint::Confirmation;
 
 /// The claims of an access token, in the order in which they are written.
 #[derive(Serialize)]
@@ -109,7 +109,7 @@ pub fn issue(
     committed: Option<Revision>,
 ) -> Result<PreparedToken, IssueTokenError> {
     let random = permit.incarnation_tag.as_ref().map_or(random, |tag| tag.apply(random));
-    let jti = Jti { revision: committed.unwrap_or(permit.revision), grant: permit.grant, random };
+    let jti = Jti { revision: committed.unwrap_or(permit.revision), grant_id: permit.grant_id, random };
     let (exp, claims) = build_claims(permit, &jti)?;
     let typ = if permit.rfc9068 { JwtType::AccessToken } else { JwtType::Absent };
     if signer.jwt_len(typ, claims.len()) > MAX_TOKEN_BYTES {
@@ -181,7 +181,7 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
     out.extend(
         permit.roles.to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str())),
     );
-    if let Some(limit) = &permit.groups {
+    if let Some(limit) = &permit.group_limit {
         out.insert(PROXY_GROUPS.into(), limit.names().into());
     }
     out

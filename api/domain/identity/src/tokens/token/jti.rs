@@ -47,7 +47,7 @@ pub struct Jti {
     /// The revision at which the token was issued.
     pub revision: Revision,
     /// The token's grant. Client credentials tokens have none.
-    pub grant: Option<GrantId>,
+    pub grant_id: Option<GrantId>,
     /// Random bytes that make the ID unique and impossible to guess.
     pub random: [u8; 16],
 }
@@ -71,7 +71,7 @@ impl Jti {
         };
         let jti = Self {
             revision: Revision(u64::from_str_radix(revision, 16).map_err(|_| InvalidJtiError)?),
-            grant: if grant == NO_GRANT { None } else { Some(GrantId(decode_128_bits(grant)?)) },
+            grant_id: if grant == NO_GRANT { None } else { Some(GrantId(decode_128_bits(grant)?)) },
             random: decode_128_bits(random)?,
         };
         if jti.to_string() == text { Ok(jti) } else { Err(InvalidJtiError) }
@@ -85,7 +85,7 @@ fn decode_128_bits(text: &str) -> Result<[u8; 16], InvalidJtiError> {
 
 impl fmt::Display for Jti {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let grant = self.grant.map_or_else(|| NO_GRANT.to_owned(), |grant| BASE64_URL_SAFE_NO_PAD.encode(grant.0));
+        let grant = self.grant_id.map_or_else(|| NO_GRANT.to_owned(), |grant| BASE64_URL_SAFE_NO_PAD.encode(grant.0));
         let random = BASE64_URL_SAFE_NO_PAD.encode(self.random);
         write!(f, "{VERSION}.{:x}.{grant}.{random}", self.revision.0)
     }
@@ -99,9 +99,9 @@ mod tests {
 
     #[test]
     fn text_form_is_stable() {
-        let jti = Jti { revision: Revision(0x2a), grant: None, random: [0xff; 16] };
+        let jti = Jti { revision: Revision(0x2a), grant_id: None, random: [0xff; 16] };
         assert_eq!(jti.to_string(), "w1.2a.0._____________________w");
-        let jti = Jti { grant: Some(GrantId([0; 16])), ..jti };
+        let jti = Jti { grant_id: Some(GrantId([0; 16])), ..jti };
         assert_eq!(jti.to_string(), "w1.2a.AAAAAAAAAAAAAAAAAAAAAA._____________________w");
     }
 
@@ -131,7 +131,7 @@ mod tests {
         fn text_form_round_trips(
             revision: u64, grant in proptest::option::of(any::<[u8; 16]>()), random: [u8; 16],
         ) {
-            let jti = Jti { revision: Revision(revision), grant: grant.map(GrantId), random };
+            let jti = Jti { revision: Revision(revision), grant_id: grant.map(GrantId), random };
             prop_assert_eq!(Jti::parse(&jti.to_string()), Ok(jti));
         }
 

@@ -4,10 +4,9 @@
 //! signed. Later, [`verify`] checks its signature and [`check_active`] checks that it is still active. [`explain()`]
 //! gives the reasons for a decision.
 
+mod aarc_claims;
 mod act;
 mod active;
-mod affiliation;
-mod claims;
 mod decide;
 mod effective_scopes;
 mod evaluate;
@@ -24,13 +23,14 @@ mod preview;
 mod profile;
 mod revocation_list;
 mod revoke;
-pub mod revoked;
 mod revoked_grant;
+pub mod revoked_token;
 mod roles;
 mod simulation;
 mod size;
 mod user_claims;
 mod userinfo;
+mod verify;
 
 #[cfg(test)]
 mod capability_set_test;
@@ -49,10 +49,9 @@ mod user_test;
 #[cfg(test)]
 mod userinfo_test;
 
+pub(crate) use aarc_claims::CLAIMS as AFFILIATION_CLAIMS;
 pub use act::{MAX_ACTORS, parse_actors};
 pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_active};
-pub(crate) use affiliation::CLAIMS as AFFILIATION_CLAIMS;
-pub use claims::{AccessClaims, OneOrMany, VerifiedToken, verify};
 pub use decide::{
     DelegatedSubject, ExchangedSubject, InvalidExpiresInError, IssueTokenError, IssueTokenRequest, TokenPermit,
     TokenSubject, UserSubject, decide, parse_expires_in,
@@ -79,3 +78,4 @@ pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
 pub(crate) use user_claims::CLAIMS as USER_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;
 pub use userinfo::{UserinfoDenial, UserinfoResponse, build_userinfo};
+pub use verify::{AccessClaims, OneOrMany, VerifiedToken, verify};

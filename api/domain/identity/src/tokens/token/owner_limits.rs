@@ -2,15 +2,15 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::claims::AccessClaims;
 use super::evaluate::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
-use crate::access_blocker::{self, AccessMethod};
-use crate::client::{Clients, GrantType, registration};
+use super::verify::AccessClaims;
+use crate::clients::client::{Clients, GrantType, registration};
 use crate::ids::{RealmId, UserId};
-use crate::realm::{self, Realms};
-use crate::scope::{HeldScopes, Scope, ScopeList};
-use crate::user::{self, Users};
+use crate::realms::realm::{self, Realms};
+use crate::tokens::scope::{HeldScopes, Scope, ScopeList};
+use crate::users::access_blocker::{self, AccessMethod};
+use crate::users::user::{self, Users};
 
 fn load_active_user(
     read: &impl Read,

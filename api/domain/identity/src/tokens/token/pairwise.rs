@@ -3,7 +3,7 @@
 //!
 //! That ID is the user's real ID, encrypted with a key derived from the realm and the sector. Nothing needs to be
 //! stored, and a token that names its sector can be mapped back to the user. Only [subjects imported from another
-//! server](crate::import::set_pairwise_subject) are looked up.
+//! server](crate::lifecycle::import::set_pairwise_subject) are looked up.
 
 use aws_lc_rs::cipher::{AES_256, DecryptingKey, DecryptionContext, EncryptingKey, UnboundCipherKey};
 use aws_lc_rs::error::Unspecified;
@@ -12,8 +12,8 @@ use raft_store_core::{AbortError, Read};
 use serde_json::{Map, Value};
 
 use crate::ids::{RealmId, UserId};
-use crate::import_ledger::ImportLedger;
-use crate::realm::secrets::load_client_secret_key;
+use crate::lifecycle::import_ledger::ImportLedger;
+use crate::realms::realm::secrets::load_client_secret_key;
 
 /// The claim that holds the sector of a token with a pairwise `sub`.
 pub(super) const SECTOR: &str = "sector";

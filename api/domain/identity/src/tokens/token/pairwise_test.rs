@@ -3,9 +3,9 @@
 use serde_json::json;
 
 use super::testing::{TokenFixture, uid};
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims};
-use crate::client::{self, ClientPatch};
-use crate::logout::{self, LogoutParams};
+use crate::authentication::logout::{self, LogoutParams};
+use crate::clients::client::{self, ClientPatch};
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims};
 use crate::testing::{id, root};
 
 const SCOPES: &str = "openid aarc";
@@ -50,7 +50,7 @@ fn c10_logout_and_requests_understand_a_pairwise_subject() {
     let signer = inner_fixture.store.with_view(|view| {
         inner_fixture.keys.id_token_signer(view, &realm.row, flow.authenticate_client("web").stored())
     });
-    let request = super::IdTokenRequest { nonce: None, auth_time: false, access_token: "" };
+    let request = super::IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "" };
     let hint = super::issue_id_token(&permit, &request, &signer.unwrap().unwrap(), [1; 16]).unwrap();
     let request = LogoutParams { id_token_hint: Some(&hint), ..LogoutParams::default() };
     assert_eq!(

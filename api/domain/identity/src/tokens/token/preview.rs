@@ -6,20 +6,20 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
-use super::claims::AccessClaims;
 use super::decide::{DecisionInput, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide_with};
 use super::evaluate::OPENID;
 use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
 use super::jti::{GrantId, Jti};
+use super::verify::AccessClaims;
 use super::{id_token, issue, userinfo};
 use crate::access::{self, Caller, Permission};
-use crate::audience::Audience;
-use crate::client::{self, AuthMethod, Client, Clients, GrantType, registration};
+use crate::authentication::session::LiveSession;
+use crate::clients::client::{self, AuthMethod, Client, Clients, GrantType, registration};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::session::LiveSession;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::ScopeList;
 
 /// The ID of the example client that is used if none is specified.
 const EXAMPLE_CLIENT_ID: &str = "example";
@@ -65,24 +65,25 @@ pub fn preview_tokens(
     let grant =
         grants.into_iter().find(|grant| client.row.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode);
     let user = (grant != GrantType::ClientCredentials).then_some(session.user().key.1);
-    let explanation = explain(read, realm, &PreviewRequest { client: &client, user, grant, scopes, expires_in: None })?;
+    let explanation =
+        explain(read, realm, &PreviewRequest { client: &client, user, grant_type: grant, scopes, expires_in: None })?;
     let mut preview =
         TokenPreview { client, explanation, access_token: Map::new(), id_token: Map::new(), userinfo: Map::new() };
     let Ok(granted) = &preview.explanation.outcome else { return Ok(Ok(preview)) };
     let subject = user.map_or(TokenSubject::Client, |user| {
         TokenSubject::User(UserSubject {
             user,
-            grant: GrantId([0; 16]),
+            grant_id: GrantId([0; 16]),
             auth_time_ms: session.auth_time_ms(),
             amr: session.amr().to_vec(),
-            groups: None,
+            group_limit: None,
         })
     });
     let input = DecisionInput {
         client: &preview.client,
-        method: preview.client.row.auth_method()?,
+        auth_method: preview.client.row.auth_method()?,
         subject: &subject,
-        grant,
+        grant_type: grant,
         scopes: Some(granted),
         audience: &Audience::default(),
         expires_in: None,
@@ -128,7 +129,7 @@ fn parse_object(json: &[u8]) -> Result<Map<String, Value>, AbortError> {
 
 impl TokenPreview {
     fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
-        let jti = Jti { revision: permit.revision, grant: None, random: [0; 16] };
+        let jti = Jti { revision: permit.revision, grant_id: None, random: [0; 16] };
         let claims = match issue::build_claims(permit, &jti) {
             Ok((_, claims)) => claims,
             Err(error) => {
@@ -165,14 +166,16 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::client::ClientPatch;
-    use crate::session::{self, Amr, SessionParams};
+    use crate::authentication::session::{self, Amr, SessionParams};
+    use crate::clients::client::ClientPatch;
+    use crate::opaque_token;
+    use crate::realms::realm;
     use crate::testing::{id, root, vo};
-    use crate::token::testing::{TokenFixture, scope_list, uid};
-    use crate::{opaque, realm, user};
+    use crate::tokens::token::testing::{TokenFixture, scope_list, uid};
+    use crate::users::user;
 
     fn start_session(fixture: &TokenFixture, n: u8) -> LiveSession {
-        let hash = opaque::TokenHash::digest(&[n]);
+        let hash = opaque_token::TokenHash::digest(&[n]);
         let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
         let started = fixture.store.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();

@@ -2,7 +2,7 @@
 
 use raft_store_core::AbortError;
 
-use crate::scope::ScopeList;
+use crate::tokens::scope::ScopeList;
 
 /// The audience of a WLCG token for which none was requested: every service of the infrastructure.
 pub const WLCG_ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";

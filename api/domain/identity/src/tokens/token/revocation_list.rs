@@ -17,15 +17,16 @@ use serde_json::json;
 
 use super::active::ConsentNotBefore;
 use super::pairwise;
-use super::revoked::{RevokedTokens, SKEW_SECONDS};
 use super::revoked_grant::{RevokedGrant, RevokedGrants};
-use crate::client::{AuthenticatedClient, ClientNotBefore, Clients};
+use super::revoked_token::{RevokedTokens, SKEW_SECONDS};
+use crate::clients::client::{AuthenticatedClient, ClientNotBefore, Clients};
+use crate::events::audit;
 use crate::ids::{RealmId, UserId};
-use crate::keys::KeyCache;
-use crate::realm::{RealmNotBefore, Realms, Settings};
+use crate::realms::realm::{RealmNotBefore, Realms, Settings};
 use crate::restore::PastIncarnations;
-use crate::user::UserNotBefore;
-use crate::{audit, tables};
+use crate::tables;
+use crate::tokens::keys::KeyCache;
+use crate::users::user::UserNotBefore;
 
 /// The `typ` of a page.
 const PAGE_JWT_TYPE: &str = "revocations+jwt";

@@ -4,16 +4,16 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::active::{InactiveTokenReason, check_active};
-use super::claims::verify;
 use super::jti::Jti;
-use super::revoked::{RevokedToken, RevokedTokens, SKEW_SECONDS};
+use super::revoked_token::{RevokedToken, RevokedTokens, SKEW_SECONDS};
+use super::verify::verify;
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::AuthenticatedClient;
+use crate::clients::client::AuthenticatedClient;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::keys::{KeyCache, TokenVerificationError};
-use crate::realm::{RealmNotBefore, Realms, Settings};
-use crate::refresh::{self, RefreshRevocationOutcome};
+use crate::protocols::oauth::refresh::{self, RefreshRevocationOutcome};
+use crate::realms::realm::{RealmNotBefore, Realms, Settings};
+use crate::tokens::keys::{KeyCache, TokenVerificationError};
 use crate::{TxResult, reject};
 
 /// The outcome of a revocation. The client gets a success response in every case.
@@ -22,13 +22,13 @@ pub enum RevocationOutcome {
     /// The token was revoked. No replica reports it as active once the transaction is committed.
     Revoked,
     /// The token was already inactive.
-    Dead(InactiveTokenReason),
+    AlreadyInactive(InactiveTokenReason),
     /// The token was not issued by this realm.
     Unknown(TokenVerificationError),
     /// The refresh token was not issued by this realm, or its family has expired or was revoked.
     UnknownRefresh,
     /// The token belongs to another client, so it was not revoked.
-    NotTheCallers,
+    ClientMismatch,
 }
 
 impl From<RefreshRevocationOutcome> for RevocationOutcome {
@@ -36,7 +36,7 @@ impl From<RefreshRevocationOutcome> for RevocationOutcome {
         match revocation {
             RefreshRevocationOutcome::Revoked => Self::Revoked,
             RefreshRevocationOutcome::Unknown => Self::UnknownRefresh,
-            RefreshRevocationOutcome::ClientMismatch => Self::NotTheCallers,
+            RefreshRevocationOutcome::ClientMismatch => Self::ClientMismatch,
         }
     }
 }
@@ -65,10 +65,10 @@ pub fn revoke(
         Err(error) => return Ok(TxDecision::NoWrite(RevocationOutcome::Unknown(error))),
     };
     if &token.client != client.id() {
-        return Ok(TxDecision::NoWrite(RevocationOutcome::NotTheCallers));
+        return Ok(TxDecision::NoWrite(RevocationOutcome::ClientMismatch));
     }
     if let Err(reason) = check_active(tx, &realm.key, &token)? {
-        return Ok(TxDecision::NoWrite(RevocationOutcome::Dead(reason)));
+        return Ok(TxDecision::NoWrite(RevocationOutcome::AlreadyInactive(reason)));
     }
     let row = RevokedToken {
         client_id: token.client.to_string(),

@@ -5,9 +5,9 @@
 use raft_store_core::{AbortError, BlindWriteTable, Read, Revision, Table, TableId, Timestamp, Tx};
 
 use super::jti::GrantId;
-use super::revoked::SKEW_SECONDS;
+use super::revoked_token::SKEW_SECONDS;
 use crate::ids::RealmId;
-use crate::realm::Settings;
+use crate::realms::realm::Settings;
 use crate::tables;
 
 /// A record that invalidates all of a grant's access tokens that were issued before it was written.

@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
-use super::claims::AccessClaims;
 use super::profile::JwtProfile;
 use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUser};
+use super::verify::AccessClaims;
 use crate::access;
-use crate::app_role::{CatalogueCache, EffectiveAppRole};
-use crate::client::Clients;
+use crate::clients::client::Clients;
 use crate::ids::ClientId;
+use crate::users::app_role::{CatalogueCache, EffectiveAppRole};
 
 /// The roles that a user has in some applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

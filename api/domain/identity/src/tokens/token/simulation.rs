@@ -6,12 +6,12 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::evaluate::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
-use crate::client;
-use crate::policy::{self, ApplicablePolicies, ScopePolicies, ScopePolicyDecision, ScopePolicyDraft};
-use crate::realm::Realms;
-use crate::realm_scope;
-use crate::scope::{Scope, ScopeList};
-use crate::user::Users;
+use crate::clients::client;
+use crate::realms::realm::Realms;
+use crate::tokens::realm_scope;
+use crate::tokens::scope::{Scope, ScopeList};
+use crate::tokens::scope_policy::{self, ApplicablePolicies, ScopePolicies, ScopePolicyDecision, ScopePolicyDraft};
+use crate::users::user::Users;
 
 /// Lists the scopes that a realm knows, that its clients hold, and that its policies name.
 ///
@@ -20,8 +20,8 @@ use crate::user::Users;
 pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Scope>, AbortError> {
     let mut all: BTreeSet<String> =
         realm_scope::list_known(view, &realm.key)?.into_iter().map(|candidate| candidate.value).collect();
-    for stored in policy::list(view, &realm.key)? {
-        all.extend(policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
+    for stored in scope_policy::list(view, &realm.key)? {
+        all.extend(scope_policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
     }
     let mut after = None;
     loop {
@@ -59,7 +59,12 @@ pub fn list_permitted_scopes(
     user: StoredRecord<Users>,
     scopes: &ScopeList,
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
-    evaluate_policies(read, realm, (&TokenUser::load(read, realm, user)?, &policy::list(read, &realm.key)?), scopes)
+    evaluate_policies(
+        read,
+        realm,
+        (&TokenUser::load(read, realm, user)?, &scope_policy::list(read, &realm.key)?),
+        scopes,
+    )
 }
 
 /// A change to one scope policy, to be simulated for users.

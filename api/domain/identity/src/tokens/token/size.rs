@@ -6,9 +6,9 @@ use super::decide::{DecisionInput, TokenSubject, UserSubject, decide_with};
 use super::explain::{PreviewRequest, preview_scopes};
 use super::issue;
 use super::jti::{GrantId, Jti};
-use crate::audience::Audience;
-use crate::realm::Realms;
-use crate::session::Amr;
+use crate::authentication::session::Amr;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
 
 /// The size in bytes from which a token leaves little room in the 8 KiB that many proxies allow for a header.
 pub const LARGE_TOKEN_BYTES: usize = 4096;
@@ -37,19 +37,20 @@ pub fn estimate_size(
 ) -> Result<Option<TokenSizeEstimate>, AbortError> {
     let (Some(user), Ok(scopes)) = (request.user, preview_scopes(read, realm, request)?) else { return Ok(None) };
     let (grant, amr) = (GrantId([0; 16]), vec![Amr::Password, Amr::OneTimePassword]);
-    let subject = TokenSubject::User(UserSubject { user, grant, auth_time_ms: read.now().0, amr, groups: None });
+    let subject =
+        TokenSubject::User(UserSubject { user, grant_id: grant, auth_time_ms: read.now().0, amr, group_limit: None });
     let (client, method) = (request.client, request.client.row.auth_method()?);
     let input = DecisionInput {
         client,
-        method,
+        auth_method: method,
         subject: &subject,
-        grant: request.grant,
+        grant_type: request.grant_type,
         scopes: Some(&scopes),
         audience,
         expires_in: None,
     };
     let Ok(permit) = decide_with(read, realm, &input)? else { return Ok(None) };
-    let jti = Jti { revision: permit.revision, grant: Some(grant), random: [0; 16] };
+    let jti = Jti { revision: permit.revision, grant_id: Some(grant), random: [0; 16] };
     Ok(issue::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
         roles: permit.roles.names().into_iter().collect(),
         bytes: claims.len().div_ceil(3) * 4 + JWT_OVERHEAD_BYTES,

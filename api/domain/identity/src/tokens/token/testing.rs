@@ -7,18 +7,20 @@ use super::{
     GrantId, IdTokenRequest, IssueTokenError, IssueTokenRequest, PreviewRequest, TokenExplanation, TokenPermit,
     TokenSubject, UserSubject, UserinfoDenial,
 };
-use crate::audience::Audience;
-use crate::client::{self, ClientPatch, GrantType};
-use crate::group::{self, NewGroup};
+use crate::authentication::session::Amr;
+use crate::clients::client::{self, ClientPatch, GrantType};
 use crate::ids::{GroupId, UserId};
-use crate::keys::IdTokenSigner;
-use crate::policy::{self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, UserSelector};
-use crate::realm::NewRealm;
-use crate::scope::ScopeList;
-use crate::session::Amr;
+use crate::realms::realm::NewRealm;
 use crate::testing::{START, TestRealm, id, new_realm, root, vo};
-use crate::token;
-use crate::user::{self, Attribute, Email, Label, NameParts, NewUser, Provenance, UserPatch};
+use crate::tokens::audience::Audience;
+use crate::tokens::keys::IdTokenSigner;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::scope_policy::{
+    self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, UserSelector,
+};
+use crate::tokens::token;
+use crate::users::group::{self, NewGroup};
+use crate::users::user::{self, Attribute, Email, Label, NameParts, NewUser, Provenance, UserPatch};
 
 pub(crate) const fn uid(n: u8) -> UserId {
     UserId([n; 16])
@@ -135,11 +137,11 @@ impl TokenFixture {
             scopes,
             block_parents: false,
         };
-        self.transact(|tx| policy::create(tx, &vo(), &fields, &root())).map(|(id, _)| id)
+        self.transact(|tx| scope_policy::create(tx, &vo(), &fields, &root())).map(|(id, _)| id)
     }
 
     pub(crate) fn delete_policy(&self, n: u64) {
-        self.transact(|tx| policy::delete(tx, &vo(), PolicyId(n), None, &root())).unwrap();
+        self.transact(|tx| scope_policy::delete(tx, &vo(), PolicyId(n), None, &root())).unwrap();
     }
 
     pub(crate) fn explain(&self, app: &str, user: u8, scopes: &str) -> TokenExplanation {
@@ -149,7 +151,7 @@ impl TokenFixture {
             let request = PreviewRequest {
                 client: &client,
                 user: Some(uid(user)),
-                grant: GrantType::AuthorizationCode,
+                grant_type: GrantType::AuthorizationCode,
                 scopes: Some(&scopes),
                 expires_in: None,
             };
@@ -171,15 +173,15 @@ impl TokenFixture {
         let (realm, client) = (self.realm(), self.login(app).unwrap());
         let subject = UserSubject {
             user: uid(user),
-            grant: GrantId([9; 16]),
+            grant_id: GrantId([9; 16]),
             auth_time_ms: START.0 - 5_000,
             amr: vec![Amr::Password],
-            groups: None,
+            group_limit: None,
         };
         let request = IssueTokenRequest {
             client: &client,
             subject: TokenSubject::User(subject),
-            grant: by,
+            grant_type: by,
             scopes: Some(scopes),
             audience: &Audience::default(),
             expires_in: None,
@@ -203,7 +205,7 @@ impl TokenFixture {
         String::from_utf8(prepared.claims().to_vec()).unwrap()
     }
 
-    pub(crate) fn signer(&self) -> std::sync::Arc<crate::keys::Signer> {
+    pub(crate) fn signer(&self) -> std::sync::Arc<crate::tokens::keys::Signer> {
         let alg = self.realm().row.access_token_alg().unwrap();
         self.store.with_view(|view| self.keys.signer(view, &vo(), alg)).unwrap().unwrap()
     }
@@ -218,7 +220,7 @@ impl TokenFixture {
     }
 
     pub(crate) fn issue_id_token(&self, permit: &TokenPermit, nonce: Option<&str>, auth_time: bool) -> String {
-        let request = IdTokenRequest { nonce, auth_time, access_token: "an access token" };
+        let request = IdTokenRequest { nonce, auth_time_requested: auth_time, access_token: "an access token" };
         token::issue_id_token(permit, &request, &self.id_token_signer(), [4; 16]).unwrap()
     }
 

@@ -4,10 +4,10 @@ use raft_store_core::{Read, sweep};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::{self, ClientPatch};
-use crate::keys::{KeyState, Signer, SigningAlg, SigningKeys, TokenVerificationError};
-use crate::realm::Settings;
+use crate::clients::client::{self, ClientPatch};
+use crate::realms::realm::Settings;
 use crate::testing::{TestRealm, id, key_pair, new_realm, root, vo};
+use crate::tokens::keys::{KeyState, Signer, SigningAlg, SigningKeys, TokenVerificationError};
 
 fn introspecting_client() -> ClientPatch {
     ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() }
@@ -183,7 +183,7 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
     assert!(!fixture.is_active(&token));
     assert!(fixture.is_active(&other));
     let before = fixture.revision();
-    assert_eq!(fixture.revoke("robot", &token), RevocationOutcome::Dead(InactiveTokenReason::Revoked));
+    assert_eq!(fixture.revoke("robot", &token), RevocationOutcome::AlreadyInactive(InactiveTokenReason::Revoked));
     assert_eq!(fixture.revision(), before, "revoking twice writes once");
 
     let tables = crate::tables();
@@ -194,7 +194,7 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
             .unwrap()
             .map(|entry| entry.mutations.len())
     };
-    fixture.advance_seconds(3_600 + revoked::SKEW_SECONDS - 1);
+    fixture.advance_seconds(3_600 + revoked_token::SKEW_SECONDS - 1);
     assert_eq!(swept(&fixture), None);
     fixture.advance_seconds(1);
     assert_eq!(swept(&fixture), Some(1));
@@ -205,10 +205,10 @@ fn revoking_another_clients_token_does_nothing() {
     let fixture = setup();
     let token = fixture.issue_token("robot");
     let before = fixture.revision();
-    assert_eq!(fixture.revoke("storage", &token), RevocationOutcome::NotTheCallers);
+    assert_eq!(fixture.revoke("storage", &token), RevocationOutcome::ClientMismatch);
     assert_eq!(fixture.revoke("storage", "nonsense"), RevocationOutcome::Unknown(TokenVerificationError::Malformed));
     fixture.advance_seconds(4_000);
-    assert_eq!(fixture.revoke("robot", &token), RevocationOutcome::Dead(InactiveTokenReason::Expired));
+    assert_eq!(fixture.revoke("robot", &token), RevocationOutcome::AlreadyInactive(InactiveTokenReason::Expired));
     assert_eq!(fixture.revision(), before);
 }
 
@@ -261,7 +261,7 @@ fn revoking_a_grant_revokes_only_its_tokens() {
     let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     let of = |grant: u8| {
         let mut claims = claims(&prepared);
-        claims["jti"] = Jti { grant: Some(GrantId([grant; 16])), ..prepared.jti }.to_string().into();
+        claims["jti"] = Jti { grant_id: Some(GrantId([grant; 16])), ..prepared.jti }.to_string().into();
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
     fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), GrantId([1; 16])).unwrap());
@@ -372,7 +372,7 @@ fn hmac_with_the_public_key_is_rejected() {
 #[test]
 fn token_signed_by_another_key_with_the_same_id_is_rejected() {
     let fixture = setup();
-    let foreign_key = crate::keys::generate(SigningAlg::Es256, crate::ids::Kid::parse("es1").unwrap()).unwrap();
+    let foreign_key = crate::tokens::keys::generate(SigningAlg::Es256, crate::ids::Kid::parse("es1").unwrap()).unwrap();
     let signer = Signer::parse(SigningAlg::Es256, foreign_key.kid.clone(), &foreign_key.private_key).unwrap();
     let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
     assert_eq!(verification_error(&fixture, &prepared.sign(&signer).unwrap()), TokenVerificationError::Signature);

@@ -4,18 +4,18 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
-use super::affiliation::{self, Affiliation, VOPERSON_ID};
-use super::claims::AccessClaims;
+use super::aarc_claims::{self, Affiliation, VOPERSON_ID};
 use super::group_limit::{GroupLimit, PROXY_GROUPS};
 use super::groups::{self, TokenGroup};
 use super::pairwise;
 use super::profile::JwtProfile;
-use crate::group;
+use super::verify::AccessClaims;
 use crate::ids::{GroupId, UserId};
-use crate::policy::{self, ApplicablePolicies, UserFacts};
-use crate::realm::Realms;
-use crate::scope::{ScopeList, parse_single_claim};
-use crate::user::{NameParts, PostalAddress, User, Users};
+use crate::realms::realm::Realms;
+use crate::tokens::scope::{ScopeList, parse_single_claim};
+use crate::tokens::scope_policy::{self, ApplicablePolicies, UserFacts};
+use crate::users::group;
+use crate::users::user::{NameParts, PostalAddress, User, Users};
 
 /// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those of
 /// [`affiliation`].
@@ -38,7 +38,7 @@ const USER_DATA_CLAIMS: [&str; 14] = [
 
 /// Returns whether a claim depends on the user's current data.
 pub(super) fn is_user_claim(claim: &str) -> bool {
-    USER_DATA_CLAIMS.contains(&claim) || affiliation::CLAIMS.contains(&claim)
+    USER_DATA_CLAIMS.contains(&claim) || aarc_claims::CLAIMS.contains(&claim)
 }
 
 /// The claim for the user's identity assurance.
@@ -94,7 +94,7 @@ pub(super) struct TokenUser {
     group_ids: Vec<GroupId>,
     groups: Vec<TokenGroup>,
     /// The groups that are withheld, if the token is limited to some groups.
-    withheld: Option<Vec<GroupId>>,
+    withheld_groups: Option<Vec<GroupId>>,
 }
 
 impl TokenUser {
@@ -113,7 +113,7 @@ impl TokenUser {
             affiliation: Affiliation::from_realm(&realm.row),
             group_ids: Vec::new(),
             groups: Vec::new(),
-            withheld: None,
+            withheld_groups: None,
         };
         for group in group::effective_groups(read, &realm.key, id)? {
             token_user.group_ids.push(group.id);
@@ -160,13 +160,13 @@ impl TokenUser {
         let (included, withheld): (Vec<_>, Vec<_>) =
             ids.into_iter().zip(std::mem::take(&mut self.groups)).partition(|(_, group)| limit.contains(group));
         (self.group_ids, self.groups) = included.into_iter().unzip();
-        self.withheld = Some(withheld.into_iter().map(|(id, _)| id).collect());
+        self.withheld_groups = Some(withheld.into_iter().map(|(id, _)| id).collect());
         self
     }
 
     /// Returns whether tokens are limited to some of the user's groups.
     pub(super) const fn is_limited(&self) -> bool {
-        self.withheld.is_some()
+        self.withheld_groups.is_some()
     }
 
     pub(super) const fn id(&self) -> UserId {
@@ -187,13 +187,18 @@ impl TokenUser {
         read: &impl Read,
         realm: &StoredRecord<Realms>,
     ) -> Result<ApplicablePolicies, AbortError> {
-        ApplicablePolicies::for_user(&policy::list(read, &realm.key)?, self.facts())
+        ApplicablePolicies::for_user(&scope_policy::list(read, &realm.key)?, self.facts())
     }
 
     /// Returns the facts that scope policies are evaluated against.
     pub(super) fn facts(&self) -> UserFacts<'_> {
-        let withheld = self.withheld.as_deref().unwrap_or_default();
-        UserFacts { user: self.id, groups: &self.group_ids, withheld, attributes: &self.row.attributes }
+        let withheld = self.withheld_groups.as_deref().unwrap_or_default();
+        UserFacts {
+            user: self.id,
+            groups: &self.group_ids,
+            withheld_groups: withheld,
+            attributes: &self.row.attributes,
+        }
     }
 
     /// Builds the few claims that tokens and introspection carry, by scope and profile, without WLCG groups.
@@ -293,14 +298,14 @@ impl TokenUser {
     fn add_affiliation(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
         out.insert(VOPERSON_ID.into(), self.affiliation.format_voperson_id(self.subject).into());
         self.affiliation.add_claims(out, scopes, &self.groups);
-        affiliation::add_assurance(out, scopes, &self.row.assurance);
+        aarc_claims::add_assurance(out, scopes, &self.row.assurance);
     }
 
     /// Returns the groups that an access token contains, in its order and spelling.
     pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
             JwtProfile::Wlcg => groups::select(scopes, &self.groups),
-            JwtProfile::Aarc if affiliation::has_entitlement_scope(scopes) => {
+            JwtProfile::Aarc if aarc_claims::has_entitlement_scope(scopes) => {
                 self.affiliation.format_entitlements(&self.groups)
             }
             JwtProfile::Aarc | JwtProfile::Iam => Vec::new(),

@@ -7,17 +7,17 @@ use serde_json::{Value, json};
 
 use super::testing::{TokenFixture, gid, scope_list, uid};
 use super::*;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
-use crate::client::{self, ClientPatch, GrantType};
-use crate::grant;
-use crate::group::{self, NewGroup};
+use crate::clients::client::{self, ClientPatch, GrantType};
 use crate::ids::GroupId;
-use crate::keys::TokenVerificationError;
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::realm::{NewRealm, Settings};
-use crate::refresh;
+use crate::protocols::oauth::refresh;
+use crate::realms::realm::{NewRealm, Settings};
 use crate::testing::{START, id, new_realm, root, vo};
-use crate::user::{self, Provenance, UserNotBefore, Users};
+use crate::tokens::grant;
+use crate::tokens::keys::TokenVerificationError;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::users::group::{self, NewGroup};
+use crate::users::user::{self, Provenance, UserNotBefore, Users};
 
 const ALL: &str = "openid profile email attr offline_access wlcg.groups storage.read:/ scim:read iam:admin.read";
 
@@ -51,7 +51,7 @@ fn token_identifies_its_user_client_grant_and_commit() {
     assert_eq!(claims["client_id"], "app");
     assert_eq!(claims["scope"], "openid profile email");
     let jti = Jti::parse(claims["jti"].as_str().unwrap()).unwrap();
-    assert_eq!((jti.grant, jti.revision.0), (Some(GrantId([9; 16])), 0x77));
+    assert_eq!((jti.grant_id, jti.revision.0), (Some(GrantId([9; 16])), 0x77));
     for unasked in ["name", "email", "groups", "preferred_username"] {
         assert_eq!(claims[unasked], Value::Null, "{unasked}");
     }
@@ -345,7 +345,7 @@ fn id_token_has_the_user_auth_time_and_methods() {
     let requested = decode_claims(&fixture.issue_id_token(&fixture.permit("openid"), None, false));
     assert_eq!(requested["auth_time"], START.0 / 1000 - 5);
 
-    let request = IdTokenRequest { nonce: None, auth_time: false, access_token: "x" };
+    let request = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "x" };
     let without = issue_id_token(&fixture.permit("profile"), &request, &fixture.id_token_signer(), [1; 16]);
     assert_eq!(without, Err(IdTokenError::NotPermitted));
 }
@@ -354,8 +354,11 @@ fn id_token_has_the_user_auth_time_and_methods() {
 #[test]
 fn at_hash_is_the_left_half_of_the_tokens_hash() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let request =
-        IdTokenRequest { nonce: None, auth_time: false, access_token: "jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y" };
+    let request = IdTokenRequest {
+        nonce: None,
+        auth_time_requested: false,
+        access_token: "jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y",
+    };
     let token = issue_id_token(&fixture.permit("openid"), &request, &fixture.id_token_signer(), [1; 16]).unwrap();
     assert_eq!(decode_claims(&token)["at_hash"], "77QmUPtjPfzWtF2AnpK9RQ");
 }
@@ -400,7 +403,7 @@ fn sub_that_is_neither_the_client_nor_a_user_is_rejected() {
 fn revoking_a_user_token_makes_it_inactive() {
     let fixture = TokenFixture::with_default_realm(ALL);
     let token = fixture.issue_access_token("openid");
-    assert_eq!(fixture.revoke("storage", &token), RevocationOutcome::NotTheCallers);
+    assert_eq!(fixture.revoke("storage", &token), RevocationOutcome::ClientMismatch);
     assert!(fixture.is_active(&token));
     assert_eq!(fixture.revoke("app", &token), RevocationOutcome::Revoked);
     assert!(!fixture.is_active(&token));
@@ -445,7 +448,7 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
     };
     fixture.add_client("narrow", ALL, fields);
     assert_eq!(fixture.introspect("narrow", &refresh), json!({"active": false}));
-    assert_eq!(fixture.revoke("storage", &refresh), RevocationOutcome::NotTheCallers);
+    assert_eq!(fixture.revoke("storage", &refresh), RevocationOutcome::ClientMismatch);
     assert!(fixture.is_active(&access));
     assert_eq!(fixture.revoke("app", &refresh), RevocationOutcome::Revoked);
     assert_eq!(fixture.introspect("storage", &refresh), json!({"active": false}));
@@ -464,7 +467,7 @@ fn user_with_the_maximum_number_of_groups_can_sign_in() {
         fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, by, &root())).unwrap();
     }
     let token = fixture.issue_id_token(&fixture.permit("openid profile"), None, false);
-    assert!(token.len() > crate::keys::MAX_TOKEN_BYTES);
+    assert!(token.len() > crate::tokens::keys::MAX_TOKEN_BYTES);
     assert_eq!(decode_claims(&token)["groups"].as_array().unwrap().len(), group::MAX_MEMBERSHIPS);
     let hinted =
         fixture.store.with_view(|view| verify_id_token(view, &fixture.realm(), &fixture.keys, &token)).unwrap();
@@ -537,7 +540,7 @@ fn an_unverified_email_address_is_marked_wherever_it_appears() {
     let (id_token, access_token) =
         (fixture.issue_id_token(&permit, None, false), fixture.issue_access_token("openid email"));
     for claims in [
-        crate::authorize::testing::decode_claims(&id_token),
+        crate::protocols::oauth::authorize::testing::decode_claims(&id_token),
         fixture.userinfo(&access_token).unwrap(),
         fixture.introspect("storage", &access_token),
     ] {

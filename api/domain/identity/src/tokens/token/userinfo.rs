@@ -4,18 +4,18 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::active::{InactiveTokenReason, check_active};
-use super::claims::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
 use super::evaluate::{OPENID, current_user_scopes};
 use super::groups::retain_current;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
 use super::user_claims::{TokenUser, WLCG_GROUPS};
+use super::verify::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
 use crate::access;
-use crate::grant::ActiveUserGrant;
-use crate::keys::{IdTokenSigner, KeyCache, KeyUnavailableError, SignError};
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::session::Amr;
+use crate::authentication::session::Amr;
+use crate::realms::realm::Realms;
+use crate::tokens::grant::ActiveUserGrant;
+use crate::tokens::keys::{IdTokenSigner, KeyCache, KeyUnavailableError, SignError};
+use crate::tokens::scope::ScopeList;
 
 /// The reason a userinfo request fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

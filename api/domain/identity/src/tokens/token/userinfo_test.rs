@@ -4,10 +4,10 @@ use serde_json::{Value, json};
 
 use super::UserinfoDenial;
 use super::testing::{TokenFixture, gid, uid};
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::scope::SINGLE_CLAIMS;
 use crate::testing::root;
-use crate::user::{self, Phone, Photo, Provenance, UserPatch};
+use crate::tokens::scope::SINGLE_CLAIMS;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::users::user::{self, Phone, Photo, Provenance, UserPatch};
 
 const ALL: &str = "openid profile email phone";
 

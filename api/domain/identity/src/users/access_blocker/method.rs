@@ -1,8 +1,8 @@
 //! Access methods: the ways to sign in, and the uses of the resulting sessions and tokens.
 
 use super::named_enum;
-use crate::client::GrantType;
-use crate::session::Amr;
+use crate::authentication::session::Amr;
+use crate::clients::client::GrantType;
 
 named_enum! {
     /// A kind of access that an access blocker can prevent.

@@ -13,10 +13,12 @@ use std::fmt;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::realm::{self, Realm};
-use crate::session::Amr;
-use crate::user::{self, UserStatus, Users};
-use crate::{expiry, factor, identity_source, password};
+use crate::authentication::session::Amr;
+use crate::authentication::{factor, password};
+use crate::lifecycle::expiry;
+use crate::realms::realm::{self, Realm};
+use crate::users::identity_source;
+use crate::users::user::{self, UserStatus, Users};
 
 pub use method::AccessMethod;
 
@@ -52,18 +54,18 @@ named_enum! {
         Suspended "suspended",
         /// The account's end time has passed, and the realm grants the user no grace period.
         Expired "ended",
-        /// The user's [identity source](crate::identity_source) no longer lists them, or last authenticated them too
+        /// The user's [identity source](crate::users::identity_source) no longer lists them, or last authenticated them too
         /// long ago.
         Unconfirmed "unconfirmed",
-        /// The user has a [second factor](crate::factor) and has not presented it.
+        /// The user has a [second factor](crate::authentication::factor) and has not presented it.
         FactorNotVerified "factor-not-shown",
         /// The user's password was set for them, and they have not replaced it yet.
         TemporaryPassword "temporary-password",
-        /// The user has no second factor, and the realm [requires one](crate::factor::is_required).
+        /// The user has no second factor, and the realm [requires one](crate::authentication::factor::is_required).
         FactorMissing "factor-missing",
-        /// The realm has an [acceptable use policy](crate::aup), and the user's signature is overdue.
+        /// The realm has an [acceptable use policy](crate::lifecycle::aup), and the user's signature is overdue.
         AupUnsigned "rules-unsigned",
-        /// The user's profile lacks a field that the [realm requires](crate::realm::ProfileFields).
+        /// The user's profile lacks a field that the [realm requires](crate::realms::realm::ProfileFields).
         ProfileIncomplete "profile-incomplete",
     }
 }
@@ -213,7 +215,7 @@ pub(crate) fn find_in_realm(
 }
 
 /// Works like [`find`], but ignores blockers that only prevent new issuance. The grant of a user who must sign the
-/// AUP remains, and can be viewed and revoked; [`token::decide`](crate::token::decide()) determines whether a token is
+/// AUP remains, and can be viewed and revoked; [`token::decide`](crate::tokens::token::decide()) determines whether a token is
 /// issued for it now.
 pub(crate) fn find_for_existing_grant(
     read: &impl Read,

@@ -6,36 +6,38 @@ use raft_store_core::Read as _;
 
 use super::*;
 use crate::access::Caller;
-use crate::audience::Audience;
-use crate::aup::{self, AupPatch, SignatureRenewal};
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
-use crate::client::{ClientPatch, GrantType};
-use crate::device::testing::DeviceFixture;
-use crate::direct::{
+use crate::authentication::factor::testing::{
+    enrol_app, fresh_challenge, new_authenticator, require_mfa, sign_challenge, sign_in, try_add_passkey,
+};
+use crate::authentication::one_time_link::{self, LinkKind};
+use crate::authentication::password::Passwords;
+use crate::authentication::required_action;
+use crate::authentication::session::{Amr, SessionParams};
+use crate::authentication::signin::testing::{
+    HOME_IP, begin_attempt, caller_from, complete_attempt, correct_password_hash,
+};
+use crate::authentication::signin::{NewSession, PasswordProof, SignInProgress, change_password, with_certificate};
+use crate::clients::client::{ClientPatch, GrantType};
+use crate::golden::compare;
+use crate::ids::{GroupId, VoName};
+use crate::lifecycle::aup::{self, AupPatch, SignatureRenewal};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
+use crate::protocols::oauth::device::testing::DeviceFixture;
+use crate::protocols::oauth::direct::{
     DirectGrantRequest, PresentedCertificate, PresentedPassword, begin_password_attempt, redeem_certificate,
     redeem_password,
 };
-use crate::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
-use crate::exchange::{self, PresentedExchange};
-use crate::factor::testing::{
-    enrol_app, fresh_challenge, new_authenticator, require_mfa, sign_challenge, sign_in, try_add_passkey,
-};
-use crate::golden::compare;
-use crate::group::{self, NewGroup};
-use crate::ids::{GroupId, VoName};
-use crate::link::{self, LinkKind};
-use crate::opaque::TokenHash;
-use crate::password::Passwords;
-use crate::pending;
-use crate::policy::PolicyRule;
-use crate::realm::{self, RealmPatch, SettingsPatch};
-use crate::session::{Amr, SessionParams};
-use crate::signin::testing::{HOME_IP, begin_attempt, caller_from, complete_attempt, correct_password_hash};
-use crate::signin::{NewSession, PasswordProof, SignInProgress, change_password, with_certificate};
+use crate::protocols::oauth::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
+use crate::protocols::oauth::exchange::{self, PresentedExchange};
+use crate::protocols::voms::{self, FqanRequest, VoSettings};
+use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{TestRealm, root, vo};
-use crate::token::GrantId;
-use crate::user::{self, CertificateIdentity, NewCertificate, Provenance, User};
-use crate::voms::{self, FqanRequest, VoSettings};
+use crate::tokens::audience::Audience;
+use crate::tokens::scope_policy::PolicyRule;
+use crate::tokens::token::GrantId;
+use crate::users::group::{self, NewGroup};
+use crate::users::user::{self, CertificateIdentity, NewCertificate, Provenance, User};
 
 const HOUR: std::time::Duration = std::time::Duration::from_secs(3600);
 const VERIFIED_PROOF: PasswordProof = PasswordProof { verified: true, rehash: None };
@@ -52,7 +54,7 @@ impl Fixture {
     fn new() -> Self {
         let certificate = CertificateIdentity::from_names("CN=Anna,O=Lab", "CN=CA").unwrap();
         let fixture = Self { devices: DeviceFixture::new(), certificate, vo: VoName::parse("cms").unwrap() };
-        let world = fixture.world();
+        let world = fixture.test_realm();
         for client in ["web", "other"] {
             let grants = GrantType::ALL.iter().filter(|grant| **grant != GrantType::Implicit);
             let grant_types = Some(grants.map(|grant| grant.name().to_owned()).collect());
@@ -76,7 +78,9 @@ impl Fixture {
         let settings = VoSettings::new("voms.example.org", 15000);
         world.transact(|tx| voms::create(tx, &vo(), &fixture.vo, &settings, &root())).unwrap();
         // Setting the password terminates her existing session.
-        world.transact(|tx| crate::password::set(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap();
+        world
+            .transact(|tx| crate::authentication::password::set(tx, &vo(), ANNA, &correct_password_hash(), &root()))
+            .unwrap();
         fixture.flow().sign_in(ANNA);
         fixture
     }
@@ -85,7 +89,7 @@ impl Fixture {
         &self.devices.flow
     }
 
-    fn world(&self) -> &TestRealm {
+    fn test_realm(&self) -> &TestRealm {
         &self.flow().fixture
     }
 
@@ -93,9 +97,9 @@ impl Fixture {
     fn add_blocker(&self, blocker: AccessBlocker) {
         let at = (vo(), ANNA);
         let update_user = |change: &dyn Fn(&mut User)| {
-            let mut row = self.world().store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().row;
+            let mut row = self.test_realm().store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().row;
             change(&mut row);
-            self.world().commit(|tx| tx.put::<Users>(at.clone(), row.clone()).unwrap().unwrap());
+            self.test_realm().commit(|tx| tx.put::<Users>(at.clone(), row.clone()).unwrap().unwrap());
         };
         match blocker {
             AccessBlocker::Suspended => update_user(&|row| row.status = UserStatus::Suspended.to_stored()),
@@ -104,24 +108,29 @@ impl Fixture {
                 row.managed =
                     Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
             }),
-            AccessBlocker::TemporaryPassword => self.world().commit(|tx| {
+            AccessBlocker::TemporaryPassword => self.test_realm().commit(|tx| {
                 let row = tx.get::<Passwords>(&at).unwrap().unwrap().row;
-                tx.put::<Passwords>(at.clone(), crate::password::PasswordRecord { temporary: true, ..row })
-                    .unwrap()
-                    .unwrap();
+                tx.put::<Passwords>(
+                    at.clone(),
+                    crate::authentication::password::PasswordRecord { temporary: true, ..row },
+                )
+                .unwrap()
+                .unwrap();
             }),
-            AccessBlocker::FactorNotVerified => drop(enrol_app(self.world(), ANNA, Some(&self.flow().session.get()))),
-            AccessBlocker::FactorMissing => require_mfa(self.world(), "everybody", "").unwrap(),
+            AccessBlocker::FactorNotVerified => {
+                drop(enrol_app(self.test_realm(), ANNA, Some(&self.flow().session.get())))
+            }
+            AccessBlocker::FactorMissing => require_mfa(self.test_realm(), "everybody", "").unwrap(),
             AccessBlocker::AupUnsigned => {
                 let url = Some("https://vo.example.org/rules".to_owned());
                 let patch = AupPatch { url, renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
-                self.world().transact(|tx| aup::set(tx, &vo(), &patch, &root())).unwrap();
+                self.test_realm().transact(|tx| aup::set(tx, &vo(), &patch, &root())).unwrap();
             }
             AccessBlocker::ProfileIncomplete => {
                 let profile_fields = Some("affiliation=mandatory".to_owned());
                 let settings = SettingsPatch { profile_fields, ..SettingsPatch::default() };
                 let patch = RealmPatch { settings, ..RealmPatch::default() };
-                self.world().transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+                self.test_realm().transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
             }
         }
     }
@@ -135,19 +144,19 @@ impl Fixture {
     fn new_session(&self, amr: Amr) -> NewSession {
         let hash = TokenHash::digest(&self.flow().unique_bytes::<8>());
         let seed = SessionParams { hash, amr: vec![amr], ip: None, user_agent: String::new() };
-        NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() }
+        NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() }
     }
 
     /// Gives Anna what she needs for an access method. The returned closure tells whether she gets access.
     #[expect(clippy::too_many_lines, reason = "a few lines for each way")]
     fn prepare(&self, method: AccessMethod) -> Box<dyn Fn() -> bool + '_> {
-        let (flow, fixture) = (self.flow(), self.world());
+        let (flow, fixture) = (self.flow(), self.test_realm());
         let request = DirectGrantRequest {
             scopes: None,
             audience: Box::leak(Box::new(Audience::default())),
             expires_in: None,
-            grant: GrantId([3; 16]),
-            secret: &[4; 32],
+            grant_id: GrantId([3; 16]),
+            refresh_secret: &[4; 32],
         };
         match method {
             AccessMethod::Password => Box::new(|| {
@@ -166,7 +175,7 @@ impl Fixture {
                 let (by, anonymous) = (crate::SourceId::parse("lab").unwrap(), Caller::anonymous(None, ""));
                 let outcome = fixture.transact(|tx| {
                     let anna = user::get(tx, &vo(), ANNA)?.unwrap();
-                    crate::signin::with_provider(tx, &realm, (anna, &by), &new, None, &anonymous)
+                    crate::authentication::signin::with_provider(tx, &realm, (anna, &by), &new, None, &anonymous)
                 });
                 matches!(outcome, Ok(SignInProgress::SignedIn(_)))
             }),
@@ -179,20 +188,25 @@ impl Fixture {
             AccessMethod::PendingSignIn => {
                 self.add_blocker(AccessBlocker::TemporaryPassword);
                 let token = TokenHash::digest(b"pending");
-                let row = pending::PendingSignIn {
+                let row = required_action::PendingSignIn {
                     user: ANNA.0.to_vec(),
-                    evidence: vec![crate::session::AuthenticationEvidence::new(Amr::Password, crate::testing::START)],
-                    ..pending::PendingSignIn::default()
+                    evidence: vec![crate::authentication::session::AuthenticationEvidence::new(
+                        Amr::Password,
+                        crate::testing::START,
+                    )],
+                    ..required_action::PendingSignIn::default()
                 };
-                fixture.commit(|tx| pending::create(tx, &vo(), token, row.clone()).unwrap());
+                fixture.commit(|tx| required_action::create(tx, &vo(), token, row.clone()).unwrap());
                 Box::new(move || {
-                    fixture.store.with_view(|view| pending::validate(view, &vo(), &token)).unwrap().is_ok()
+                    fixture.store.with_view(|view| required_action::validate(view, &vo(), &token)).unwrap().is_ok()
                 })
             }
             AccessMethod::OneTimeLink => {
                 let (token, kind) = (TokenHash::digest(b"link"), LinkKind::SetPassword);
-                fixture.transact(|tx| link::create(tx, &vo(), ANNA, kind, (token, HOUR), &root())).unwrap();
-                Box::new(move || fixture.store.with_view(|view| link::validate(view, &vo(), &token)).unwrap().is_ok())
+                fixture.transact(|tx| one_time_link::create(tx, &vo(), ANNA, kind, (token, HOUR), &root())).unwrap();
+                Box::new(move || {
+                    fixture.store.with_view(|view| one_time_link::validate(view, &vo(), &token)).unwrap().is_ok()
+                })
             }
             AccessMethod::PasswordChange => {
                 let session = fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap();
@@ -247,8 +261,8 @@ impl Fixture {
                         wants_refresh_token: false,
                         audience: request.audience,
                         expires_in: None,
-                        grant: GrantId([6; 16]),
-                        secret: &[5; 32],
+                        grant_id: GrantId([6; 16]),
+                        refresh_secret: &[5; 32],
                     };
                     let (realm, client) = (fixture.realm(), flow.authenticate_client("other"));
                     fixture.transact(|tx| exchange::redeem(tx, &realm, &fixture.keys, &client, &presented)).is_ok()

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Tx};
 use super::effective::list_assignments;
 use super::record::RoleAssignments;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::RoleHolder;
+use crate::users::admin_role::RoleHolder;
 
 fn remove(tx: &mut Tx<'_>, realm: &RealmId, holder: RoleHolder, limit: usize) -> Result<usize, AbortError> {
     let all = list_assignments(tx, realm, holder)?;

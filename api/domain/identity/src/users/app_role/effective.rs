@@ -9,9 +9,9 @@ use super::name::RoleName;
 use super::record::{
     AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition,
 };
-use crate::group;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::RoleHolder;
+use crate::users::admin_role::RoleHolder;
+use crate::users::group;
 
 /// An application role that a user has, and its origin. A user may have the same role in several ways.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,19 +31,19 @@ pub struct EffectiveAppRole {
 pub struct CatalogueCache<'a, R> {
     read: &'a R,
     realm: &'a RealmId,
-    cached: BTreeMap<String, RoleCatalogue>,
+    catalogues: BTreeMap<String, RoleCatalogue>,
 }
 
 #[expect(clippy::missing_errors_doc, reason = "these methods fail only when storage fails")]
 impl<'a, R: Read> CatalogueCache<'a, R> {
     /// Creates an empty cache over this state.
     pub const fn new(read: &'a R, realm: &'a RealmId) -> Self {
-        Self { read, realm, cached: BTreeMap::new() }
+        Self { read, realm, catalogues: BTreeMap::new() }
     }
 
     /// Returns the roles of a client or, for the empty ID, those of the realm.
     pub fn get(&mut self, application: &str) -> Result<&RoleCatalogue, AbortError> {
-        Ok(match self.cached.entry(application.to_owned()) {
+        Ok(match self.catalogues.entry(application.to_owned()) {
             Entry::Occupied(cached) => cached.into_mut(),
             Entry::Vacant(entry) if self.read.level() < RoleCatalogues::SINCE => entry.insert(RoleCatalogue::default()),
             Entry::Vacant(entry) => {

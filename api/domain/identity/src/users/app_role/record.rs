@@ -6,8 +6,8 @@ use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, Tabl
 
 use super::name::RoleName;
 use crate::ids::RealmId;
-use crate::role::RoleHolder;
 use crate::tables;
+use crate::users::admin_role::RoleHolder;
 
 /// The definition of an application role.
 #[derive(Clone, PartialEq, Eq, prost::Message)]

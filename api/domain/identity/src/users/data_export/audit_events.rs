@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 
 use super::export_json::{format_timestamp, object};
 use crate::access::{self, Caller, Permission};
-use crate::audit::{self, AuditFilter};
-use crate::event::AuditEventBody;
+use crate::events::audit::{self, AuditFilter};
+use crate::events::event::AuditEventBody;
 use crate::ids::{RealmId, UserId};
 
 /// The maximum number of events that one call returns.
@@ -44,7 +44,7 @@ pub fn export_audit_events(
         let body: AuditEventBody<'_> = serde_json::from_slice(&event.body).ok()?;
         let is_own = body.actor.kind == "user" && body.actor.id == id.to_string();
         let fields = [
-            ("at", format_timestamp(event.stamp)),
+            ("at", format_timestamp(event.timestamp)),
             ("what", json!(body.what)),
             ("by", json!(if is_own { "yourself" } else { &body.actor.kind })),
             ("address", if is_own { json!(body.address) } else { Value::Null }),

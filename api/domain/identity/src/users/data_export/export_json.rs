@@ -6,23 +6,23 @@ use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-use crate::app_role::RoleAssignment;
-use crate::client::registration::ClientOwner;
-use crate::consent::{Consent, ConsentEntry, ExchangeRecord};
-use crate::factor::{AuthenticatorApp, Passkey, UserFactors};
-use crate::grant::Grant;
-use crate::group::{GroupManager, Membership};
-use crate::group_request::GroupRequest;
-use crate::outbox::OutboxMessage;
-use crate::password::PasswordRecord;
-use crate::policy::ScopePolicy;
-use crate::refresh::RefreshFamily;
-use crate::registration::{ProfileFieldValue, RegistrationRequest};
+use crate::authentication::factor::{AuthenticatorApp, Passkey, UserFactors};
+use crate::authentication::password::PasswordRecord;
+use crate::authentication::session::{Amr, AuthenticationEvidence, Session};
+use crate::clients::client::registration::ClientOwner;
+use crate::events::outbox::OutboxMessage;
+use crate::events::schedule::ScheduledEvent;
+use crate::lifecycle::group_request::GroupRequest;
+use crate::lifecycle::registration::{ProfileFieldValue, RegistrationRequest};
+use crate::protocols::oauth::refresh::RefreshFamily;
 use crate::restore::HeldEndDate;
-use crate::role::RoleGrant;
-use crate::schedule::ScheduledEvent;
-use crate::session::{Amr, AuthenticationEvidence, Session};
-use crate::user::{
+use crate::tokens::consent::{Consent, ConsentEntry, ExchangeRecord};
+use crate::tokens::grant::Grant;
+use crate::tokens::scope_policy::ScopePolicy;
+use crate::users::admin_role::RoleGrant;
+use crate::users::app_role::RoleAssignment;
+use crate::users::group::{GroupManager, Membership};
+use crate::users::user::{
     Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
     PostalAddress, Provenance, SourceLink, SshKey, User, UserStatus,
 };
@@ -132,17 +132,20 @@ fn status_name(stored: i32) -> Value {
     name.map_or(Value::Null, Value::from)
 }
 
-/// Implements the export of records. A field can be followed by an expression that converts it, where its type is not
-/// enough. The fields after `-` are omitted, because they are secrets or say nothing about the user.
+/// Implements the export of records. A field's name is its JSON key, unless `as` gives the released key. A field can be
+/// followed by an expression that converts it, where its type is not enough. The fields after `-` are omitted, because
+/// they are secrets or say nothing about the user.
 macro_rules! to_export_json {
-    ($($record:ident { $($field:ident $(= $value:expr)?,)* $(- $($hidden:ident)*)? })*) => {$(
+    ($($record:ident { $($field:ident $(as $key:literal)? $(= $value:expr)?,)* $(- $($hidden:ident)*)? })*) => {$(
         impl ToExportJson for $record {
             fn to_export_json(&self) -> Value {
                 let Self { $($field,)* $($($hidden: _,)*)? } = self;
-                object([$((stringify!($field), to_export_json!(@value $field $($value)?))),*])
+                object([$((to_export_json!(@key $field $($key)?), to_export_json!(@value $field $($value)?))),*])
             }
         }
     )*};
+    (@key $field:ident) => { stringify!($field) };
+    (@key $field:ident $key:literal) => { $key };
     (@value $field:ident) => { $field.to_export_json() };
     (@value $field:ident $value:expr) => { $value };
 }
@@ -155,7 +158,10 @@ to_export_json! {
         modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
         managed = managed.as_deref().map_or(Value::Null, ToExportJson::to_export_json),
     }
-    SourceLink { manager, external_id, login, fields, groups, suspended, missing, vouched_ms, - provisioned suspended_here read_ms }
+    SourceLink {
+        manager, external_id, login, fields, groups, suspended, missing, vouched_ms,
+        - provisioned suspended_locally read_ms
+    }
     NameParts { given, family, middle, prefix, suffix, formatted, }
     Email { value, kind, display, primary, verified, provenance = provenance_name(*provenance), }
     Phone { value, kind, display, primary, }
@@ -175,17 +181,19 @@ to_export_json! {
     }
     PasswordRecord { changed_ms, temporary, - hash }
     UserFactors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
-    AuthenticatorApp { created_ms, used_ms, failures, - seed last_step }
+    AuthenticatorApp { created_ms, used_ms, failures, - sealed_secret last_step }
     Passkey { label, rp_id, created_ms, used_ms, counter, backup_eligible, signs_in_alone, - id key }
     Membership { created_ms, starts_ms, ends_ms, provenance = provenance_name(*provenance), }
     GroupManager { created_ms, }
     Session {
-        created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = amr_names(amr), address, user_agent,
-        separate, institute = json!(institute.as_deref().map(|there| [&there.institute, &there.name])),
+        created_ms, auth_time_ms, last_seen_ms, idle_expires_ms as "idle_end_ms",
+        absolute_expires_ms as "absolute_end_ms", amr = amr_names(amr), ip as "address", user_agent,
+        separate_evidence as "separate",
+        idp_session as "institute" = json!(idp_session.as_deref().map(|idp| [&idp.idp_entity_id, &idp.name_id])),
         - inherited_sid user created_revision
     }
-    AuthenticationEvidence { method = amr_names(&[*method]), at_ms, }
-    RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed bound_to }
+    AuthenticationEvidence { method = amr_names(&[*method]), authenticated_at_ms as "at_ms", }
+    RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current_hash previous_hash seed bound_thumbprint }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors,
         - user created_revision audience_open service sid claims
@@ -206,11 +214,12 @@ to_export_json! {
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
         changed_ms, ends_ms, proved, reason,
-        - invitation account status link message member decided_by
+        - invitation account status link_hash message_id matching_user decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }
     OutboxMessage {
-        to, about, created_ms, next_ms, ends_ms, valid_until_ms, attempts, answer, since_ms, kept_until_ms, topic,
-        - kind state node process put_off priority
+        to, about, created_ms, next_ms, deadline_ms as "ends_ms", valid_until_ms, attempts, answer, since_ms,
+        retain_until_ms as "kept_until_ms", topic,
+        - kind state node process deferrals priority
     }
 }

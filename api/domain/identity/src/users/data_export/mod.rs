@@ -16,7 +16,7 @@ pub use audit_events::{AuditExportPage, MAX_EVENTS, export_audit_events};
 
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::user;
+use crate::users::user;
 
 /// Exports all records about a user, grouped by topic. Returns `None` if the user does not exist. Audit events are
 /// exported by [`export_audit_events`].

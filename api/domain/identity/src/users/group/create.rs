@@ -14,7 +14,7 @@ use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, SourceId};
 use crate::references::{self, GroupNameError};
 use crate::text::fold;
-use crate::user::{Attribute, Label, check_labels};
+use crate::users::user::{Attribute, Label, check_labels};
 use crate::{TxResult, reject};
 
 /// A group to create.

@@ -11,7 +11,8 @@ use crate::ids::{GroupId, RealmId};
 use crate::references::cascade::remove_references;
 use crate::references::find::list_blockers;
 use crate::references::{ReferenceTarget, Referrers};
-use crate::{TxResult, app_role, organisation, reject, role, user};
+use crate::users::{admin_role, app_role, organisation, user};
+use crate::{TxResult, reject};
 
 /// The maximum number of membership rows searched for a user who is not being deleted. Each takes one of the 1024
 /// guards that a transaction may hold. A group with more rows is treated as not empty; the job that deletes users soon
@@ -74,7 +75,7 @@ pub(super) fn remove(
     for manager in tx.all::<ManagersOfGroup>(&stored.key)? {
         tx.delete::<GroupManagers>(&manager.key)?;
     }
-    role::purge_group(tx, realm, id)?;
+    admin_role::purge_group(tx, realm, id)?;
     app_role::purge_group(tx, realm, id)?;
     organisation::purge_group(tx, realm, id, caller)?;
     tx.delete::<Groups>(&stored.key)?;

@@ -7,7 +7,7 @@ use super::lookup::get;
 use super::record::{MembersOfGroup, Memberships, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::ids::{GroupId, RealmId};
-use crate::user::PurgeProgress;
+use crate::users::user::PurgeProgress;
 use crate::{TxResult, reject, tables};
 
 /// The number of memberships that one step removes. Each takes four of the 1024 mutations that a transaction may hold.
@@ -87,7 +87,7 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDec
 /// When storage fails.
 pub fn list_being_removed(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, GroupId)>, AbortError> {
     let mut out = Vec::new();
-    for realm in crate::realm::list(view)? {
+    for realm in crate::realms::realm::list(view)? {
         let remaining = limit.saturating_sub(out.len());
         out.extend(view.scan::<DeletedGroups>(&realm.key, None, remaining)?.into_iter().map(|stored| stored.key));
     }
@@ -100,7 +100,7 @@ mod tests {
     use super::*;
     use crate::ids::UserId;
     use crate::testing::{TestRealm, root, vo};
-    use crate::user::{self, NewUser, Provenance, UserPatch};
+    use crate::users::user::{self, NewUser, Provenance, UserPatch};
 
     const GROUP: GroupId = GroupId([7; 16]);
 

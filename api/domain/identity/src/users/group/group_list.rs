@@ -6,7 +6,7 @@ use super::lookup::{find_by_full_name, get};
 use super::name::{GroupName, MAX_DEPTH, MAX_FULL_NAME};
 use super::record::Groups;
 use crate::ids::{GroupId, RealmId};
-use crate::realm::{self, Realm};
+use crate::realms::realm::{self, Realm};
 
 /// A comma-separated list of groups, each given by full name or ID.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use super::lookup::{list_managed_by, load_ancestry};
 use super::record::GroupManagers;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{self, Role};
+use crate::users::admin_role::{self, Role};
 
 /// Returns whether a user manages the group or one of its ancestors: permanently, temporarily, or through a group of
 /// which they are a member.
@@ -21,7 +21,8 @@ pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupI
     }
     let covers_group =
         |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.key.1 == managed));
-    Ok(!ancestry.is_empty() && role::effective_grants(read, realm, user)?.iter().any(|held| covers_group(held.role)))
+    Ok(!ancestry.is_empty()
+        && admin_role::effective_grants(read, realm, user)?.iter().any(|held| covers_group(held.role)))
 }
 
 /// Returns whether a user manages any group.
@@ -29,5 +30,5 @@ pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupI
 /// # Errors
 /// When storage fails.
 pub fn is_manager_of_any(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
-    Ok(!list_managed_by(read, realm, user)?.is_empty() || !role::groups_managed_by(read, realm, user)?.is_empty())
+    Ok(!list_managed_by(read, realm, user)?.is_empty() || !admin_role::groups_managed_by(read, realm, user)?.is_empty())
 }

@@ -7,7 +7,7 @@ use super::member::{MembershipPeriod, plan_join};
 use super::record::Groups;
 use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
-use crate::user::Provenance;
+use crate::users::user::Provenance;
 
 /// Adds a new user to the default groups and their ancestors. This does not depend on who creates the account, because
 /// the realm's settings have decided it.
@@ -41,9 +41,9 @@ pub(crate) fn join_default_groups(
 mod tests {
     use super::super::{NewGroup, create, effective_groups};
     use crate::ids::{GroupId, UserId};
-    use crate::realm::{self, RealmPatch, SettingsPatch};
+    use crate::realms::realm::{self, RealmPatch, SettingsPatch};
     use crate::testing::{TestRealm, root, vo};
-    use crate::user::{self, NewUser, Provenance, UserPatch};
+    use crate::users::user::{self, NewUser, Provenance, UserPatch};
 
     /// This includes users created by a directory or an import.
     #[test]

@@ -7,7 +7,7 @@ use super::record::{Group, Groups};
 use super::update::{GroupPatch, UpdateGroupError, update};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{GroupId, RealmId};
-use crate::user::{Attribute, Label};
+use crate::users::user::{Attribute, Label};
 use crate::{TxResult, reject};
 
 /// Adds a label, or replaces the one with the same prefix and name.

@@ -11,7 +11,7 @@ use super::record::{
 };
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::text::fold;
-use crate::user::{self, Label};
+use crate::users::user::{self, Label};
 
 /// Returns the group with this ID.
 ///

@@ -8,8 +8,9 @@ use super::record::{GroupManager, GroupManagers};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{self, Role, RoleHolder};
-use crate::{TxResult, reject, user};
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::user;
+use crate::{TxResult, reject};
 
 /// The maximum number of managers of a group. They are deleted with the group, in one transaction.
 pub const MAX_MANAGERS: usize = 100;
@@ -83,7 +84,7 @@ pub fn remove_manager(
     if let Err(error) = check_group_and_user_exist(tx, realm, group, user)? {
         return reject(error);
     }
-    let revoked = role::delete_grant(tx, realm, Role::Manager(group), RoleHolder::User(user), &allowed)?;
+    let revoked = admin_role::delete_grant(tx, realm, Role::Manager(group), RoleHolder::User(user), &allowed)?;
     if !tx.delete::<GroupManagers>(&(realm.clone(), group, user))? {
         return Ok(if revoked { TxDecision::Commit(Ok(())) } else { TxDecision::NoWrite(Ok(())) });
     }

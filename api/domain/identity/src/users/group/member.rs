@@ -13,7 +13,7 @@ use crate::access::{self, Caller, Permission, PrivilegeHolder, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::restore::{self, InheritedEnd};
-use crate::user::{self, Provenance};
+use crate::users::user::{self, Provenance};
 use crate::{TxResult, reject};
 
 /// The maximum number of groups that a user can be in. Leaving a group also leaves all its descendants in one
@@ -393,7 +393,7 @@ pub fn remove_member(
     if super::get(tx, realm, group)?.is_none() {
         return reject(MembershipError::GroupNotFound);
     }
-    if user::managed::is_managed_by_other(&user_id.row, caller) {
+    if user::managed_fields::is_managed_by_other(&user_id.row, caller) {
         let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
         if membership.is_some_and(|item| item.row.provenance == Provenance::IdentitySource.to_stored()) {
             return reject(MembershipError::ManagedBySource);

@@ -5,7 +5,7 @@ use unicode_normalization::UnicodeNormalization;
 
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::text::{self, InvalidTextError};
-use crate::user::{self, Attribute, is_assigned};
+use crate::users::user::{self, Attribute, is_assigned};
 
 /// The maximum number of characters in a leaf name.
 pub const MAX_LEAF_NAME: usize = 255;

@@ -5,7 +5,7 @@ use raft_store_core::{Index, IndexId, RecordSet, SetAccessPath, SetId, Table, Ta
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
-use crate::user::{Attribute, Label};
+use crate::users::user::{Attribute, Label};
 
 /// The ID that means "no parent" in keys. No group has this ID.
 pub const ROOT: GroupId = GroupId([0; 16]);
@@ -128,7 +128,7 @@ pub struct Membership {
     /// When the membership expires, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "3")]
     pub ends_ms: u64,
-    /// The source of the membership, as a stored [`crate::user::Provenance`].
+    /// The source of the membership, as a stored [`crate::users::user::Provenance`].
     #[prost(int32, tag = "4")]
     pub provenance: i32,
 }

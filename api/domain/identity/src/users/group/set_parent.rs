@@ -13,7 +13,7 @@ use crate::access::{self, Caller, Permission, PrivilegeHolder};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::{self, GroupNameError};
-use crate::user::{self, Provenance};
+use crate::users::user::{self, Provenance};
 use crate::{TxResult, reject, restore};
 
 /// The maximum number of members of a group that is moved. Reading each member's groups takes two of the 1024 guards
@@ -228,7 +228,7 @@ mod tests {
     use super::super::{NewGroup, add_member, create, list_memberships};
     use super::*;
     use crate::testing::{START, TestRealm, root, vo};
-    use crate::user::{NewUser, UserPatch};
+    use crate::users::user::{NewUser, UserPatch};
 
     fn create_group(fixture: &TestRealm, n: u8, name: &str, parent: Option<u8>) {
         let new = NewGroup {

@@ -3,7 +3,7 @@ use raft_store_core::{Revision, StoredRecord};
 use super::*;
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user::{self, Label, NewUser, Provenance, UserPatch};
+use crate::users::user::{self, Label, NewUser, Provenance, UserPatch};
 
 pub(super) fn gid(n: u8) -> GroupId {
     GroupId([n; 16])

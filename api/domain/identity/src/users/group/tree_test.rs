@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::tests::{create_group, create_user, gid, group_names, join, leave, uid};
 use super::*;
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user;
+use crate::users::user;
 
 const GROUPS: u8 = 12;
 const USERS: u8 = 5;

@@ -12,7 +12,7 @@ use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId};
 use crate::references::{self, GroupNameError};
-use crate::user::{Attribute, Label, check_labels};
+use crate::users::user::{Attribute, Label, check_labels};
 use crate::{TxResult, reject};
 
 /// The maximum number of descendants of a group that gets a longer name. Checking each one's full name takes one of the

@@ -62,23 +62,24 @@ fn record_encoding_is_stable() {
         categories: vec!["c".into()],
         valid_until: Some(10),
     };
-    let idp_session = crate::session::SamlIdpSession {
+    let idp_session = crate::authentication::session::SamlIdpSession {
         source: "m".into(),
-        institute: "e".into(),
-        name: "n".into(),
+        idp_entity_id: "e".into(),
+        name_id: "n".into(),
         format: "f".into(),
         name_qualifier: "q".into(),
         sp_name_qualifier: "s".into(),
         session_index: "i".into(),
     };
-    let session = crate::session::Session { institute: Some(Box::new(idp_session)), ..Default::default() };
+    let session =
+        crate::authentication::session::Session { idp_session: Some(Box::new(idp_session)), ..Default::default() };
     let all = [
         source.encode_to_vec(),
         key.encode_to_vec(),
         runs.encode_to_vec(),
         idp.encode_to_vec(),
         session.encode_to_vec(),
-        PostedSamlResponse { sealed: vec![1], ends_ms: 2 }.encode_to_vec(),
+        PostedSamlResponse { sealed_content: vec![1], expires_ms: 2 }.encode_to_vec(),
     ];
     compare("identity-managers.txt", &(all.map(|bytes| hex(&bytes)).join("\n") + "\n"));
 }

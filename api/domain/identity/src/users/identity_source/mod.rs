@@ -2,7 +2,7 @@
 //!
 //! This module holds their records, and the facts that sessions and tokens depend on: which source owns a user, and who
 //! has suspended them. Their settings are interpreted in `woad-identity-sources`. A user without a
-//! [`SourceLink`](crate::user::SourceLink) is a local user of the realm.
+//! [`SourceLink`](crate::users::user::SourceLink) is a local user of the realm.
 
 mod posted_response;
 mod record;
@@ -22,7 +22,7 @@ pub use scim_key::{ScimKey, ScimKeys, ScimKeysOfSource, find_valid_key, is_key_v
 pub use sync_state::{MetadataFeed, SyncReport, SyncState, SyncStates};
 
 use crate::ids::{RealmId, SourceId};
-use crate::user::Users;
+use crate::users::user::Users;
 
 /// The cluster level from which identity sources exist. Nodes of 0.2 would let a source's users sign in with a local
 /// password.

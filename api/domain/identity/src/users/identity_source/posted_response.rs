@@ -4,7 +4,7 @@
 use raft_store_core::{ClusterLevel, Table, TableId, Timestamp};
 
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::tables;
 
 /// The record of a verified SAML response.
@@ -12,10 +12,10 @@ use crate::tables;
 pub struct PostedSamlResponse {
     /// The content of the response, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    pub sealed: Vec<u8>,
+    pub sealed_content: Vec<u8>,
     /// When the record expires, as cluster time in ms.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
 /// Verified SAML responses by realm and the hash of a single-use token.
@@ -31,6 +31,6 @@ impl Table for PostedSamlResponses {
     const NAME: &'static str = "posted answers";
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &PostedSamlResponse) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms))
+        Some(Timestamp(row.expires_ms))
     }
 }

@@ -6,7 +6,7 @@ use raft_store_core::{
 
 use super::record::IdentitySources;
 use crate::ids::{RealmId, SourceId};
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::{restore, tables};
 
 /// The record of a SCIM key. All times are cluster time in ms.

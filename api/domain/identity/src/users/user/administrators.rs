@@ -8,7 +8,11 @@ use crate::ids::RealmId;
 
 /// Returns whether the realm would be left without an administrator if this user lost that role or reached an end time.
 /// An administrator with an end time does not replace one without.
-pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+pub(crate) fn is_last_administrator(
+    read: &impl Read,
+    realm: &RealmId,
+    user: &StoredRecord<Users>,
+) -> Result<bool, AbortError> {
     if !user.row.administrator || !is_active(&user.row, read.now()) {
         return Ok(false);
     }

@@ -8,14 +8,15 @@ use super::patch::UserPatch;
 use super::record::{User, UserByName, UserNotBefore, UserStatus, Users, UsersWithEmail, email_key};
 use super::validation::InvalidUserError;
 use crate::access::{self, Caller, Permission};
-use crate::client::Clients;
+use crate::authentication::password::{self, PasswordHash};
+use crate::clients::client::Clients;
 use crate::domain_error::{ClassifiedError, ErrorClass};
-use crate::erasure::{self, ErasureStatus};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::password::{self, PasswordHash};
-use crate::realm::Realms;
+use crate::lifecycle::erasure::{self, ErasureStatus};
+use crate::realms::realm::Realms;
 use crate::text::fold;
-use crate::{TxResult, group, reject};
+use crate::users::group;
+use crate::{TxResult, reject};
 
 /// The user to create.
 #[derive(Clone, Debug)]

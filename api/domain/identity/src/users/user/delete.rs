@@ -9,8 +9,9 @@ use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
+use crate::lifecycle::erasure;
 use crate::tables::{PERSONAL_DATA, PersonalData};
-use crate::{TxResult, erasure, reject};
+use crate::{TxResult, reject};
 
 /// The number of rows that one step removes. Each takes about four of the 1024 mutations that a transaction may hold.
 const BATCH_SIZE: usize = 100;
@@ -52,7 +53,7 @@ pub enum PurgeProgress {
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> TxResult<(), DeleteUserError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(DeleteUserError::NotFound) };
-    if administrators::is_last(tx, realm, &stored)? {
+    if administrators::is_last_administrator(tx, realm, &stored)? {
         return reject(DeleteUserError::LastAdministrator);
     }
     let mut tombstone = User { created_ms: stored.row.created_ms, modified_ms: tx.now().0, ..User::default() };

@@ -11,43 +11,49 @@ use raft_store_core::{Batch, ClusterLevel, Key as _, Keyspace, Kv as _, Table as
 
 use super::tests::{create_user, new_user, uid};
 use super::*;
-use crate::client::registration::{ClientOwner, ClientOwners, ClientRegistration, Registrations};
-use crate::client::{Client, Clients};
-use crate::consent::{Consent, ConsentEntry, Consents};
-use crate::expiry::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
-use crate::factor::{SecondFactors, UserFactors};
-use crate::grant::Grant;
-use crate::group::{GroupManager, GroupManagers, Membership, Memberships};
-use crate::group_request::{GroupRequest, GroupRequests};
+use crate::authentication::factor::{SecondFactors, UserFactors};
+use crate::authentication::password::{self, HashParams};
+use crate::authentication::session::{Session, Sessions};
+use crate::authentication::signin::{LastLogin, LastLogins};
+use crate::clients::client::registration::{ClientOwner, ClientOwners, ClientRegistration, Registrations};
+use crate::clients::client::{Client, Clients};
+use crate::events::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::ids::{GroupId, RequestId, UserId};
-use crate::last_use::{self, TimestampKey};
-use crate::opaque::TokenHash;
-use crate::password::{self, HashParams};
-use crate::policy::{PolicyId, ScopePolicies, ScopePolicy};
-use crate::refresh::{RefreshFamilies, RefreshFamily};
-use crate::registration::{RegistrationRequest, RegistrationRequests};
+use crate::lifecycle::expiry::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
+use crate::lifecycle::group_request::{GroupRequest, GroupRequests};
+use crate::lifecycle::last_use::{self, TimestampKey};
+use crate::lifecycle::registration::{RegistrationRequest, RegistrationRequests};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::refresh::{RefreshFamilies, RefreshFamily};
 use crate::restore::{HeldEndDate, HeldEndDates};
-use crate::role::{Role, RoleGrant, RoleGrants, RoleHolder};
-use crate::schedule::{ScheduledEvent, ScheduledEvents, Transition};
-use crate::session::{Session, Sessions};
-use crate::signin::{LastLogin, LastLogins};
 use crate::tables::{EXCHANGED_BY_USER, PERSONAL_DATA, PersonalData};
 use crate::testing::{START, TestRealm, id, root, vo};
-use crate::token::GrantId;
+use crate::tokens::consent::{Consent, ConsentEntry, Consents};
+use crate::tokens::grant::Grant;
+use crate::tokens::scope_policy::{PolicyId, ScopePolicies, ScopePolicy};
+use crate::tokens::token::GrantId;
+use crate::users::admin_role::{Role, RoleGrant, RoleGrants, RoleHolder};
+use crate::users::group::{GroupManager, GroupManagers, Membership, Memberships};
 
 const GROUP: GroupId = GroupId([7; 16]);
 
 /// Writes a record to each table that holds long-lived data on a user.
 pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: UserId) {
-    let editor = (vo(), crate::role::RoleHolder::User(user_id), crate::app_role::RoleName::from_stored("", "editor"));
-    tx.put::<crate::app_role::RoleAssignments>(editor, crate::app_role::RoleAssignment::default()).unwrap().unwrap();
+    let editor = (
+        vo(),
+        crate::users::admin_role::RoleHolder::User(user_id),
+        crate::users::app_role::RoleName::from_stored("", "editor"),
+    );
+    tx.put::<crate::users::app_role::RoleAssignments>(editor, crate::users::app_role::RoleAssignment::default())
+        .unwrap()
+        .unwrap();
     let (user, realm) = (user_id.0.to_vec(), vo);
     let hash = password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [4; 16], "tea-pot at 5").unwrap();
     password::put(tx, &vo(), user_id, &hash, 0).unwrap();
     let _ = tx.put::<Memberships>((realm(), user_id, GROUP), Membership::default()).unwrap();
     let _ = tx.put::<GroupManagers>((realm(), GROUP, user_id), GroupManager::default()).unwrap();
     let session =
-        Session { user: user.clone(), absolute_end_ms: u64::MAX, idle_end_ms: u64::MAX, ..Session::default() };
+        Session { user: user.clone(), absolute_expires_ms: u64::MAX, idle_expires_ms: u64::MAX, ..Session::default() };
     let _ = tx.put::<Sessions>((realm(), TokenHash::digest(b"session")), session).unwrap();
     for (n, actors) in [(1, vec![]), (2, vec!["fts".to_owned()]), (99, vec!["fts".to_owned()])] {
         let grant = Grant { client_id: "fts".into(), user: user.clone(), actors, ..Grant::default() };
@@ -60,7 +66,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     );
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
-    let _ = tx.put::<LastLogins>((realm(), user_id), LastLogin { at_ms: 1 }).unwrap();
+    let _ = tx.put::<LastLogins>((realm(), user_id), LastLogin { logged_in_at_ms: 1 }).unwrap();
     let _ = tx
         .put::<ScheduledEvents>(
             (realm(), RoleHolder::User(user_id), Transition::MembershipEnd(GROUP)),
@@ -87,8 +93,9 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
             .put::<ClientOwners>((realm(), id("fts"), owner), ClientOwner { since_ms: 1, by_consent: false })
             .unwrap();
     }
-    let _ =
-        tx.put::<Registrations>((realm(), id("fts")), ClientRegistration { registered_by: user, ends_ms: 0 }).unwrap();
+    let _ = tx
+        .put::<Registrations>((realm(), id("fts")), ClientRegistration { registered_by: user, expires_at_ms: 0 })
+        .unwrap();
     let client = Client { status_changed_by: user_id.to_string(), ..Client::default() };
     let _ = tx.put::<Clients>((realm(), id("fts")), client).unwrap();
 }
@@ -129,8 +136,9 @@ fn deletion_leaves_only_what_the_tables_declare() {
     let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
     assert_eq!(left, []);
     assert!(!fixture.state_contains(b"s3cret-anna"), "the audit chain has no names either");
-    let registered =
-        fixture.store.with_view(|view| crate::client::registration::load_registration(view, &vo(), &id("fts")));
+    let registered = fixture
+        .store
+        .with_view(|view| crate::clients::client::registration::load_registration(view, &vo(), &id("fts")));
     assert_eq!(registered.unwrap().unwrap().registrant().unwrap(), Some(ben), "another owner answers for the client");
 }
 
@@ -178,7 +186,7 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
     assert_eq!(left_without(users[0]), 2, "it ends by time");
     for late in crate::late_indexes() {
         while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap()
-            != BackfillProgress::All
+            != BackfillProgress::Complete
         {}
     }
     assert_eq!(left_without(users[1]), 1);

@@ -3,10 +3,10 @@
 use prost::Message;
 
 use super::*;
+use crate::authentication::password::PasswordRecord;
 use crate::golden::{compare, hex};
-use crate::group::{Group, GroupManager, Membership};
-use crate::password::PasswordRecord;
-use crate::realm::Logo;
+use crate::realms::realm::Logo;
+use crate::users::group::{Group, GroupManager, Membership};
 
 /// Returns a user with every field set.
 #[expect(clippy::too_many_lines, reason = "a line for each")]
@@ -105,7 +105,7 @@ pub(crate) fn fully_populated_user() -> User {
             fields: vec!["name".into()],
             groups: vec![vec![1; 16]],
             suspended: true,
-            suspended_here: true,
+            suspended_locally: true,
             vouched_ms: 11,
             read_ms: 12,
         })),

@@ -15,7 +15,8 @@ use super::validation::{self, InvalidUserError, limits};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, erasure, reject};
+use crate::lifecycle::erasure;
+use crate::{TxResult, reject};
 
 /// The kind of an identity that can be linked to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

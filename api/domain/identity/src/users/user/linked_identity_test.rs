@@ -220,7 +220,8 @@ fn last_external_login_cannot_be_unlinked_without_another_sign_in_method() {
     for subject in ["a", "b"] {
         world.transact(|tx| link_identity(tx, &vo(), uid(1), &login(subject), Provenance::Import, &root())).unwrap();
     }
-    let unlink = |subject| world.transact(|tx| unlink_own_login(tx, &vo(), uid(1), &login(subject), &root())).map(drop);
+    let unlink =
+        |subject| world.transact(|tx| unlink_own_identity(tx, &vo(), uid(1), &login(subject), &root())).map(drop);
     assert_eq!((unlink("a"), unlink("b")), (Ok(()), Err(UnlinkOwnIdentityError::LastSignInMethod)));
     add(&world, 1, &certificate("CN=a", "", false)).unwrap();
     assert_eq!(unlink("b"), Ok(()));

@@ -148,7 +148,7 @@ pub fn list(
 }
 
 /// Returns whether a user is active and their end time has not passed. Whether they can get or use a session or token
-/// is decided by [`access_blocker::find`](crate::access_blocker::find).
+/// is decided by [`access_blocker::find`](crate::users::access_blocker::find).
 #[must_use]
 pub fn is_active(row: &User, now: Timestamp) -> bool {
     row.status == UserStatus::Active.to_stored() && !has_expired(row, now)

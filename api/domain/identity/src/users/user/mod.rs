@@ -10,11 +10,11 @@ mod delete;
 mod distinguished_name;
 mod linked_identity;
 pub(crate) mod lookup;
-pub(crate) mod managed;
+pub(crate) mod managed_fields;
 mod move_issuer;
 mod name;
 mod own_certificate;
-mod own_login;
+mod own_linked_identity;
 mod parts;
 mod patch;
 mod record;
@@ -53,12 +53,12 @@ pub(crate) use lookup::{
     find_by_certificate, find_by_email, find_by_external_id, find_by_identity, find_by_name, find_by_subject, get,
     has_expired, list,
 };
-pub use managed::ManagedBySourceError;
+pub use managed_fields::ManagedBySourceError;
 pub use move_issuer::{count_certificates_by_issuer, move_issuer};
 pub use name::UserName;
 pub(crate) use own_certificate::record_renewal;
 pub use own_certificate::{UnlinkOwnIdentityError, link_own_certificate, unlink_own_certificate};
-pub use own_login::unlink_own_login;
+pub use own_linked_identity::unlink_own_identity;
 pub use parts::{
     Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
     PostalAddress, Provenance, SshKey,

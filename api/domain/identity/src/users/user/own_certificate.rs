@@ -11,8 +11,9 @@ use super::parts::Provenance;
 use super::record::Users;
 use super::update::write;
 use crate::access::Caller;
+use crate::authentication::password;
 use crate::ids::{RealmId, UserId};
-use crate::{TxResult, password, reject};
+use crate::{TxResult, reject};
 
 /// An error from a user unlinking one of their own identities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

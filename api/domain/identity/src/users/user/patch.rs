@@ -8,7 +8,7 @@ use super::record::User;
 use super::validation::{self, InvalidUserError, limits};
 use crate::access::Permission;
 use crate::ids::UserId;
-use crate::realm::Realm;
+use crate::realms::realm::Realm;
 use crate::text::mailbox;
 
 /// The fields to set. Fields that are `None` are unchanged, and an empty string or list unsets a field. Lists are

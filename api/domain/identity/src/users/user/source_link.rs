@@ -36,7 +36,7 @@ pub struct SourceLink {
     pub suspended: bool,
     /// Whether the user has also been suspended locally. This is meaningful only if `suspended` is set.
     #[prost(bool, tag = "8")]
-    pub suspended_here: bool,
+    pub suspended_locally: bool,
     /// When the user last signed in through the source, or was linked to it, as cluster time in ms.
     #[prost(uint64, tag = "9")]
     pub vouched_ms: u64,

@@ -3,15 +3,16 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::managed::{self, ManagedBySourceError};
+use super::managed_fields::{self, ManagedBySourceError};
 use super::record::{User, UserStatus, Users};
 use super::revoke_access::revoke_access;
 use super::{administrators, lookup, update};
 use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, Role, RoleHolder};
-use crate::{TxResult, expiry, reject};
+use crate::lifecycle::expiry;
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::{TxResult, reject};
 
 /// An error from changing a user's status, end time or authority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -61,7 +62,7 @@ pub fn set_status(
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
-    let new_status = match managed::resolve_status(&mut row, active, caller) {
+    let new_status = match managed_fields::resolve_status(&mut row, active, caller) {
         Ok(new_status) => new_status,
         Err(error) => return reject(error.into()),
     };
@@ -75,7 +76,7 @@ pub fn set_status(
         }
         return commit(tx, stored.key, row);
     }
-    if !active && administrators::is_last(tx, realm, &stored)? {
+    if !active && administrators::is_last_administrator(tx, realm, &stored)? {
         return reject(UserStatusError::LastAdministrator);
     }
     transition(tx, realm, id, &mut row, new_status, &allowed)?;
@@ -128,7 +129,7 @@ pub fn set_end_time(
     }
     let mut row = User { end_time_ms, ..stored.row.clone() };
     let earlier = end_time_ms != 0 && (stored.row.end_time_ms == 0 || end_time_ms < stored.row.end_time_ms);
-    if earlier && administrators::is_last(tx, realm, &stored)? {
+    if earlier && administrators::is_last_administrator(tx, realm, &stored)? {
         return reject(UserStatusError::LastAdministrator);
     }
     let was_blocked = lookup::has_expired(&stored.row, tx.now()) && !expiry::is_in_grace_period(tx, &stored)?;
@@ -161,7 +162,7 @@ pub fn set_authority(
         Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
     };
     // Also revoke a temporary grant of the role.
-    let revoked = !granted && role::delete_grant(tx, realm, role, RoleHolder::User(id), &allowed)?;
+    let revoked = !granted && admin_role::delete_grant(tx, realm, role, RoleHolder::User(id), &allowed)?;
     if *held == granted {
         return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
@@ -169,7 +170,7 @@ pub fn set_authority(
     if granted {
         access::authorize_permanent_grant(tx, realm, caller, (role, id))?;
     } else {
-        if authority == Authority::Administrator && administrators::is_last(tx, realm, &stored)? {
+        if authority == Authority::Administrator && administrators::is_last_administrator(tx, realm, &stored)? {
             return reject(UserStatusError::LastAdministrator);
         }
         revoke_access(tx, &stored.key)?;

@@ -2,10 +2,10 @@ use raft_store_core::{Read, Timestamp, TxDecision};
 
 use super::tests::{create_user, find_user, new_user, uid, update_user};
 use super::*;
-use crate::group::{self, NewGroup};
+use crate::authentication::password::{self, HashParams};
 use crate::ids::GroupId;
-use crate::password::{self, HashParams};
 use crate::testing::{START, TestRealm, root, vo};
+use crate::users::group::{self, NewGroup};
 
 fn create_administrator(fixture: &TestRealm, n: u8, end_ms: Option<u64>) {
     create_user(fixture, &new_user(n, &format!("admin{n}"), &[])).unwrap();

@@ -1,9 +1,9 @@
 use raft_store_core::{Read, Revision, StoredRecord, TxDecision};
 
 use super::*;
-use crate::client::{ClientPatch, CreateClientError};
+use crate::clients::client::{ClientPatch, CreateClientError};
 use crate::ids::{ClientId, UserId};
-use crate::realm::{self, RealmPatch, SettingsPatch};
+use crate::realms::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{START, TestRealm, root, vo};
 
 pub(super) fn uid(n: u8) -> UserId {
@@ -160,12 +160,12 @@ fn users_and_clients_never_share_an_id() {
     fixture.create_client(&client, grants.clone()).unwrap();
     assert_eq!(create_user(&fixture, &new_user(2, "bob", &[])), Err(CreateUserError::IdInUse));
 
-    let (realm, secret) = (fixture.realm(), crate::client::ClientSecret::from_random(&[1; 64]));
+    let (realm, secret) = (fixture.realm(), crate::clients::client::ClientSecret::from_random(&[1; 64]));
     let id = ClientId::parse(&uid(3).to_string()).unwrap();
-    let client = crate::client::NewClient { id, fields: grants, dynamically_registered: false };
+    let client = crate::clients::client::NewClient { id, fields: grants, dynamically_registered: false };
     let conflicts = fixture.has_conflict(
         |tx| create(tx, &realm, &new_user(3, "carol", &[]), None, &root()),
-        |tx| crate::client::create(tx, &realm, &client, &secret, &root()),
+        |tx| crate::clients::client::create(tx, &realm, &client, &secret, &root()),
     );
     assert!(conflicts);
 }

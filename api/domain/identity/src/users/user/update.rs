@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::create::{ERASED_MESSAGE, TakenValue, find_conflict};
-use super::managed::{self, ManagedBySourceError};
+use super::managed_fields::{self, ManagedBySourceError};
 use super::parts::{Attribute, Label, Provenance};
 use super::patch::{UserPatch, changed_fields};
 use super::record::{User, UserStatus, Users, UsersWithEmail, email_key};
@@ -13,9 +13,10 @@ use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::realm::Realms;
+use crate::lifecycle::erasure;
+use crate::realms::realm::Realms;
 use crate::text::fold;
-use crate::{TxResult, erasure, reject};
+use crate::{TxResult, reject};
 
 /// An error from updating a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -93,7 +94,9 @@ pub fn update(
     if row.service_account && !stored.row.service_account && caller.user_id() == Some(id) {
         access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     }
-    if let Err(error) = managed::check_source_fields(&stored.row, &row, &changed_fields(&stored.row, &row), caller) {
+    if let Err(error) =
+        managed_fields::check_source_fields(&stored.row, &row, &changed_fields(&stored.row, &row), caller)
+    {
         return reject(error.into());
     }
     match find_conflict(tx, realm, id, Some(&stored.row), &row)? {
@@ -107,14 +110,15 @@ pub fn update(
     }
     let old = stored.row.status()?;
     // Clients send back the status that they have read, which is not a request to suspend or resume.
-    let is_echo = |active: &bool| managed::is_managed_by_other(&row, caller) && *active == (old == UserStatus::Active);
+    let is_echo =
+        |active: &bool| managed_fields::is_managed_by_other(&row, caller) && *active == (old == UserStatus::Active);
     let requested = patch.active.filter(|active| !is_echo(active));
-    let new = match requested.map_or(Ok(old), |active| managed::resolve_status(&mut row, active, caller)) {
+    let new = match requested.map_or(Ok(old), |active| managed_fields::resolve_status(&mut row, active, caller)) {
         Ok(new) => new,
         Err(error) => return reject(error.into()),
     };
     if new != old {
-        if new == UserStatus::Suspended && administrators::is_last(tx, &realm.key, &stored)? {
+        if new == UserStatus::Suspended && administrators::is_last_administrator(tx, &realm.key, &stored)? {
             return reject(UpdateUserError::LastAdministrator);
         }
         status::transition(tx, &realm.key, id, &mut row, new, &allowed)?;

@@ -9,8 +9,10 @@ use woad_admin_api::Secret;
 use woad_admin_api::configuration::ItemFields;
 use woad_http::Problem;
 use woad_identity::ClientId;
-use woad_identity::client::{self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope};
-use woad_identity::step::TransactionStep as _;
+use woad_identity::clients::client::{
+    self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope,
+};
+use woad_identity::transaction_step::TransactionStep as _;
 
 use super::NamePage;
 use crate::call::bad_request;
@@ -125,7 +127,7 @@ pub(super) fn write(
                 .authorize_read(tx)?
                 .client(&id)?
                 .and_then(|stored_client| stored_client.row.saml)
-                .map(|saml| saml.application),
+                .map(|saml| saml.service_provider),
         )
     };
     let before = application(tx)?;
@@ -141,9 +143,9 @@ pub(super) fn write(
         if differs {
             client::rotate_secret(tx, &realm.key, &id, secret, RevocationScope::SecretOnly, caller).into_result()?;
         }
-        written.secrets.extend((differs || old.is_none()).then(|| SECRET.to_owned()));
+        written.changed_secrets.extend((differs || old.is_none()).then(|| SECRET.to_owned()));
     }
-    written.secrets.extend((application(tx)? != before).then(|| METADATA.to_owned()));
+    written.changed_secrets.extend((application(tx)? != before).then(|| METADATA.to_owned()));
     client::set_active(tx, &realm.key, &id, !disabled, caller).into_result()?;
     Ok(written)
 }

@@ -8,8 +8,8 @@ use woad_admin_api::configuration::ItemFields;
 use woad_admin_api::{JsonObject, user as wire};
 use woad_http::Problem;
 use woad_identity::GroupId;
-use woad_identity::group::{self, GroupPatch, NewGroup};
-use woad_identity::step::TransactionStep as _;
+use woad_identity::transaction_step::TransactionStep as _;
+use woad_identity::users::group::{self, GroupPatch, NewGroup};
 
 use super::{GROUP_NAME, NamePage};
 use crate::call::{bad_request, not_found};
@@ -118,7 +118,7 @@ fn rename(tx: &mut Tx<'_>, context: &ConfigContext, id: GroupId, (old_name, name
 }
 
 fn parse_id(old: &StoredItem) -> Result<GroupId, AbortError> {
-    GroupId::parse(&old.object).map_err(|_| AbortError::corrupt("id of a group"))
+    GroupId::parse(&old.audit_object).map_err(|_| AbortError::corrupt("id of a group"))
 }
 
 pub(super) fn write(

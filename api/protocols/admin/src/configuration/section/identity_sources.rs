@@ -8,7 +8,7 @@ use woad_admin_api::configuration::{DesiredItem, ItemFields};
 use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
 use woad_identity::SourceId;
-use woad_identity::step::{self, TransactionStep as _};
+use woad_identity::transaction_step::{self, TransactionStep as _};
 use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SettingType, SourcePreset, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceConfig};
 use zeroize::Zeroizing;
@@ -121,10 +121,9 @@ pub(super) async fn build_change(context: &ConfigContext, desired: &DesiredItem)
     let Some(fields) = &desired.fields else { return Ok(SourceChange::default()) };
     let (preset, request) =
         (find_preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?, context.renewed_request());
-    let stored = context
-        .services
-        .store
-        .view(&request, Freshness::Linearizable, |view| step::split_abort(read(view, context, &desired.name)));
+    let stored = context.services.store.view(&request, Freshness::Linearizable, |view| {
+        transaction_step::split_abort(read(view, context, &desired.name))
+    });
     let stored = stored.await?.value?.and_then(|mut old| old.fields.remove(PRESET));
     if stored
         .as_ref()
@@ -183,7 +182,7 @@ pub(super) fn write(
         !bool::from(subtle::ConstantTimeEq::ct_eq(before.as_bytes(), after.as_bytes()))
     };
     Ok(WriteReport {
-        secrets: SETTINGS.iter().filter(differs).map(|entry| entry.name.to_owned()).collect(),
+        changed_secrets: SETTINGS.iter().filter(differs).map(|entry| entry.name.to_owned()).collect(),
         ..WriteReport::default()
     })
 }

@@ -10,8 +10,10 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ItemFields, LIST};
 use woad_authorization::policy::{self as cedar, PolicyChange, PolicySetFiles};
 use woad_http::{Problem, run_blocking};
-use woad_identity::step::{HandlerError, TransactionStep as _};
-use woad_identity::{ClientId, DomainError, GroupId, UserId, exchange, policy};
+use woad_identity::protocols::oauth::exchange;
+use woad_identity::tokens::scope_policy;
+use woad_identity::transaction_step::{HandlerError, TransactionStep as _};
+use woad_identity::{ClientId, DomainError, GroupId, UserId};
 
 use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_all_fields};
 use crate::exchange_policies::ExchangePolicyView;
@@ -72,11 +74,11 @@ pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, des
     let mut missing = list.iter().map(resolve).collect::<Result<Vec<_>, _>>()?;
     for stored in access.policies()? {
         if !remove_first(&mut missing, &stored.row.to_fields()?) {
-            policy::delete(tx, &context.realm, stored.key.1, None, &context.caller).into_result()?;
+            scope_policy::delete(tx, &context.realm, stored.key.1, None, &context.caller).into_result()?;
         }
     }
     for fields in missing {
-        policy::create(tx, &context.realm, &fields, &context.caller).into_result()?;
+        scope_policy::create(tx, &context.realm, &fields, &context.caller).into_result()?;
     }
     Ok(())
 }

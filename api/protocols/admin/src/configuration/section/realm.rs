@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use woad_admin_api::configuration::{FieldDifference, ItemFields};
 use woad_identity::access::{self, Permission};
-use woad_identity::aup::{self, AupPatch, SignatureRenewal};
-use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::lifecycle::aup::{self, AupPatch, SignatureRenewal};
+use woad_identity::realms::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_identity::step::TransactionStep as _;
+use woad_identity::transaction_step::TransactionStep as _;
 
 use crate::configuration::item::{
     ConfigContext, ConfigResult, StoredItem, WriteReport, parse_fields, to_all_fields, to_non_empty_fields,
@@ -49,7 +49,7 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFiel
     realm::update(tx, &context.realm, &RealmPatch { display_name, ..RealmPatch::default() }, None, &context.caller)
         .into_result()?;
     let compared = ["issuer", "hosts"].iter().filter_map(|name| diff_field(name, &stored, desired)).collect();
-    Ok(WriteReport { operator_only: compared, ..WriteReport::default() })
+    Ok(WriteReport { operator_only_changes: compared, ..WriteReport::default() })
 }
 
 pub(super) fn read_settings(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
@@ -75,7 +75,7 @@ pub(super) fn write_settings(
             parse_fields::<SettingsPatch>(&single_field)?.required_permission() != Permission::Operate;
         match diff_field(name, &stored, desired) {
             Some(_) if is_realm_setting || is_operator => changed.extend(single_field),
-            other => written.operator_only.extend(other),
+            other => written.operator_only_changes.extend(other),
         }
     }
     let patch = RealmPatch { settings: parse_fields(&changed)?, ..RealmPatch::default() };
@@ -84,7 +84,7 @@ pub(super) fn write_settings(
 }
 
 pub(super) fn read_aup(read: &impl Read, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
-    Ok(aup::get(read, &context.realm)?.map(|aup::AcceptableUsePolicy { row, terms }| {
+    Ok(aup::get(read, &context.realm)?.map(|aup::AcceptableUsePolicy { document: row, terms }| {
         let (url, text, description, reminder_days) = (row.url, row.text, row.description, row.reminder_days);
         StoredItem::new(
             &context.realm,

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use woad_admin_api::configuration::ItemFields;
 use woad_authorization::resolve_holder;
 use woad_authorization::role::{self, RoleSettings};
-use woad_identity::group::MembershipPeriod;
+use woad_identity::users::group::MembershipPeriod;
 
 use crate::call::bad_request;
 use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};

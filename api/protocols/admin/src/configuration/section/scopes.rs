@@ -3,8 +3,8 @@
 use raft_store_core::{Read, StoredRecord, Tx};
 use serde::{Deserialize, Serialize};
 use woad_admin_api::configuration::ItemFields;
-use woad_identity::realm_scope::{self, NewRealmScope, RealmScopes};
-use woad_identity::step::TransactionStep as _;
+use woad_identity::tokens::realm_scope::{self, NewRealmScope, RealmScopes};
+use woad_identity::transaction_step::TransactionStep as _;
 
 use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};
 

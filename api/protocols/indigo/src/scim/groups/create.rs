@@ -5,7 +5,7 @@ use serde::Deserialize;
 use woad_http::IamError;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::{self, CreateGroupError, MAX_FULL_NAME, NewGroup};
+use woad_identity::users::group::{self, CreateGroupError, MAX_FULL_NAME, NewGroup};
 
 use super::{load_group_object, map_domain_error, name};
 use crate::objects::GroupObject;

@@ -8,14 +8,14 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::group::{self, MembershipError};
-use woad_identity::step::HandlerError;
-use woad_identity::user::Provenance;
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::group::{self, MembershipError};
+use woad_identity::users::user::Provenance;
 use woad_identity::{GroupId, UserId};
 use woad_scim_resources::limits::MAX_MEMBER_CHANGES;
 
 use super::{load_group, map_domain_error, parse_group_id};
-use crate::operation::{IamCall, MemberCall};
+use crate::operation::{AuthenticatedCall, IamCall};
 use crate::path::IdPath;
 use crate::scim::PatchOp;
 
@@ -71,14 +71,19 @@ fn map_member_result<T>(outcome: Result<T, MembershipError>, user: UserId) -> Re
     })
 }
 
-fn add_member(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), HandlerError<IamError>> {
+fn add_member(
+    tx: &mut Tx<'_>,
+    call: &AuthenticatedCall,
+    group: GroupId,
+    user: UserId,
+) -> Result<(), HandlerError<IamError>> {
     let by = Provenance::Provisioning;
     map_member_result(group::add_member(tx, call.realm_id(), user, group, None, by, &call.caller)?.into_inner(), user)
 }
 
 fn remove_member(
     tx: &mut Tx<'_>,
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     group: GroupId,
     user: UserId,
 ) -> Result<(), HandlerError<IamError>> {

@@ -12,12 +12,12 @@ use woad_http::IamError;
 use woad_identity::DomainError;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::group::{self, DeleteGroupError, Groups};
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::group::{self, DeleteGroupError, Groups};
 
 use super::PAGE_PARAMS;
 use crate::objects::{GroupObject, ObjectRenderer};
-use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
+use crate::operation::{AuthenticatedCall, IamCall, Operation, OperationTable, ScimResponse};
 use crate::path::IdPath;
 
 const PATH: &str = "/scim/Groups";
@@ -48,7 +48,7 @@ fn parse_group_id(path: &IdPath) -> Result<GroupId, IamError> {
 
 /// Loads a group, if the caller has this permission.
 fn load_group(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &impl Read,
     permission: Permission,
     id: GroupId,
@@ -57,7 +57,7 @@ fn load_group(
 }
 
 fn load_group_object<R: Read>(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &R,
     permission: Permission,
     id: GroupId,

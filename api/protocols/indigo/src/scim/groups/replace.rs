@@ -4,7 +4,7 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::group::{self, GroupPatch, UpdateGroupError};
+use woad_identity::users::group::{self, GroupPatch, UpdateGroupError};
 
 use super::create::GroupInput;
 use super::{load_group, load_group_object, map_domain_error, name, parse_group_id};

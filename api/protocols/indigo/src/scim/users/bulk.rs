@@ -11,14 +11,14 @@ use serde_json::Value;
 use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::discovery::endpoint_url;
+use woad_identity::tokens::discovery::endpoint_url;
 
 use super::create::create_user;
 use super::input::UserInput;
 use super::patch::{PatchTarget, PatchUserRequest, patch_user};
 use super::user_not_found;
 use crate::limits::MAX_BULK_OPERATIONS;
-use crate::operation::{IamCall, MemberCall, ScimResponse};
+use crate::operation::{AuthenticatedCall, IamCall, ScimResponse};
 
 /// A list of bulk operations.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -81,7 +81,7 @@ fn parse_data<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError
 
 /// Runs one operation, and returns its status and the user's location.
 async fn run_operation(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     operation: BulkOperation,
     created: &mut BTreeMap<String, UserId>,
 ) -> Result<(&'static str, String), IamError> {

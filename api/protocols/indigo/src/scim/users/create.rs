@@ -3,7 +3,7 @@
 use raft_store_core::Revision;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch};
+use woad_identity::users::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch};
 use woad_identity::{DomainError, UserId};
 
 use super::identities::UserIdentities;
@@ -11,10 +11,10 @@ use super::input::UserInput;
 use super::load_user_object;
 use super::password::NewPassword;
 use crate::objects::UserObject;
-use crate::operation::{CreatedResponse, IamCall, MemberCall, ScimResponse};
+use crate::operation::{AuthenticatedCall, CreatedResponse, IamCall, ScimResponse};
 
 /// Creates a user. Unlike at `/scim/v2`, the user is inactive unless the request says otherwise.
-pub(super) async fn create_user(call: &MemberCall, input: &UserInput) -> Result<(UserId, Revision), IamError> {
+pub(super) async fn create_user(call: &AuthenticatedCall, input: &UserInput) -> Result<(UserId, Revision), IamError> {
     let id = UserId::from_random(call.services.random()?);
     let validated = input.validate_required().and_then(|()| {
         let fields = input.to_patch(&User::default())?;

@@ -2,8 +2,8 @@
 
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::step::TransactionStep;
-use woad_identity::user;
+use woad_identity::transaction_step::TransactionStep;
+use woad_identity::users::user;
 use woad_scim_resources::purge;
 
 use super::{parse_user_id, user_not_found};

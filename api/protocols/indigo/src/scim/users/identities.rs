@@ -4,8 +4,8 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{StoredRecord, Tx};
 use woad_http::IamError;
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::{
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::{
     self, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshKey,
     SshPublicKey, User, Users,
 };
@@ -18,14 +18,14 @@ use super::input::{CertificateInput, OidcIdInput, SamlIdInput, SshKeyInput, User
 pub(super) struct UserIdentities {
     certificates: Option<Vec<NewCertificate>>,
     ssh_keys: Option<Vec<SshKeyToAdd>>,
-    linked: Vec<LinkedIdentity>,
+    linked_accounts: Vec<LinkedIdentity>,
     /// The kinds of linked account that the request mentioned, even if as an empty list.
-    kinds: Vec<i32>,
+    mentioned_kinds: Vec<i32>,
 }
 
 #[derive(Clone, Debug)]
 struct SshKeyToAdd {
-    new: NewSshKey,
+    ssh_key: NewSshKey,
     /// The key as it was sent, for error messages.
     raw: String,
 }
@@ -96,7 +96,10 @@ impl UserIdentities {
         let new_key = |entry: &SshKeyInput| -> Result<SshKeyToAdd, IamError> {
             let input = text(&entry.value);
             let (key, label) = (parse_public_key(&input)?, text(&entry.display));
-            Ok(SshKeyToAdd { new: NewSshKey { key, label, primary: entry.primary.unwrap_or_default() }, raw: input })
+            Ok(SshKeyToAdd {
+                ssh_key: NewSshKey { key, label, primary: entry.primary.unwrap_or_default() },
+                raw: input,
+            })
         };
         let certificates =
             input.certificates.as_ref().map(|all| all.iter().map(new_certificate).collect::<Result<_, _>>());
@@ -107,8 +110,8 @@ impl UserIdentities {
         Ok(Self {
             certificates: certificates.transpose()?,
             ssh_keys: ssh_keys.transpose()?,
-            linked: parse_linked_accounts(input)?,
-            kinds,
+            linked_accounts: parse_linked_accounts(input)?,
+            mentioned_kinds: kinds,
         })
     }
 
@@ -131,10 +134,10 @@ impl UserIdentities {
             })?;
         }
         for key in self.ssh_keys.iter().flatten() {
-            let added = user::add_ssh_key(tx, realm, id, &key.new, by, caller)?.into_inner();
+            let added = user::add_ssh_key(tx, realm, id, &key.ssh_key, by, caller)?.into_inner();
             map_link_result(added, || format!("SSH key '{}' already bound to another user", key.raw))?;
         }
-        for new in &self.linked {
+        for new in &self.linked_accounts {
             let added = user::link_identity(tx, realm, id, new, by, caller)?.into_inner();
             map_link_result(added, || {
                 let (issuer, subject) = (&new.issuer, &new.subject);
@@ -163,13 +166,13 @@ impl UserIdentities {
         }
         if let Some(retained) = &self.ssh_keys {
             for old in &user.row.ssh_keys {
-                if !retained.iter().any(|key| key.new.key.fingerprint() == old.fingerprint) {
+                if !retained.iter().any(|key| key.ssh_key.key.fingerprint() == old.fingerprint) {
                     user::remove_ssh_key(tx, realm, id, &old.fingerprint, caller).into_result()?;
                 }
             }
         }
-        for old in user.row.linked.iter().filter(|old| self.kinds.contains(&old.kind)) {
-            if !self.linked.iter().any(|new| new.identity_key() == old.identity_key()) {
+        for old in user.row.linked.iter().filter(|old| self.mentioned_kinds.contains(&old.kind)) {
+            if !self.linked_accounts.iter().any(|new| new.identity_key() == old.identity_key()) {
                 user::unlink_identity(tx, realm, id, old, caller).into_result()?;
             }
         }

@@ -4,7 +4,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::user::{Email, NameParts, Photo, PostalAddress, User, UserPatch};
+use woad_identity::users::user::{Email, NameParts, Photo, PostalAddress, User, UserPatch};
 use zeroize::Zeroizing;
 
 use crate::objects::is_placeholder_email;

@@ -18,11 +18,11 @@ use serde_json::Value;
 use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::step::HandlerError;
+use woad_identity::transaction_step::HandlerError;
 use woad_scim_resources::record_part;
 
 use crate::objects::{ObjectRenderer, UserObject};
-use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
+use crate::operation::{AuthenticatedCall, IamCall, Operation, OperationTable, ScimResponse};
 use crate::path::IdPath;
 use patch::PatchUserRequest;
 pub(super) use patch::{PatchTarget, patch_user};
@@ -52,7 +52,7 @@ fn parse_user_id(path: &IdPath) -> Result<UserId, IamError> {
 
 /// Loads and renders a user, if the caller has this permission.
 pub(super) fn load_user_object<R: Read>(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     read: &R,
     permission: Permission,
     id: UserId,
@@ -69,7 +69,10 @@ pub(super) fn load_user_object<R: Read>(
 pub(super) struct PartialUser(#[schemars(with = "UserObject")] Value);
 
 /// Returns a user as the caller may see them. A client sees only the parts of its own user that its scopes cover.
-pub(super) async fn show_user(call: &MemberCall, id: UserId) -> Result<ScimResponse<Json<PartialUser>>, IamError> {
+pub(super) async fn show_user(
+    call: &AuthenticatedCall,
+    id: UserId,
+) -> Result<ScimResponse<Json<PartialUser>>, IamError> {
     let user = call.read(|view| {
         let user = load_user_object(call, view, Permission::ReadUser(id), id)?;
         let mut user = serde_json::to_value(user).map_err(|_| AbortError::corrupt("SCIM resource"))?;

@@ -4,14 +4,14 @@ use raft_store_core::{Freshness, StoredRecord, Tx};
 use woad_http::IamError;
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
-use woad_identity::password::{self, PasswordHash, check_policy};
-use woad_identity::realm::Realms;
-use woad_identity::step::{HandlerError, TransactionStep};
-use woad_identity::user::Users;
+use woad_identity::authentication::password::{self, PasswordHash, check_policy};
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::user::Users;
 use zeroize::Zeroizing;
 
 use super::input::PasswordInput;
-use crate::operation::MemberCall;
+use crate::operation::AuthenticatedCall;
 
 /// A new password with its hash.
 pub(super) struct NewPassword {
@@ -21,7 +21,10 @@ pub(super) struct NewPassword {
 
 impl NewPassword {
     /// Hashes the password, if there is one. Hashing is slow, so it is done only for callers who may set it.
-    pub(super) async fn from_input(call: &MemberCall, input: Option<&PasswordInput>) -> Result<Option<Self>, IamError> {
+    pub(super) async fn from_input(
+        call: &AuthenticatedCall,
+        input: Option<&PasswordInput>,
+    ) -> Result<Option<Self>, IamError> {
         let Some(PasswordInput(plain)) = input else { return Ok(None) };
         call.view(Freshness::Local, |view| Ok(call.authorize(view, Permission::Provision).map(drop)?)).await?;
         let random = call.services.random()?;
@@ -39,7 +42,7 @@ impl NewPassword {
     pub(super) fn set(
         &self,
         tx: &mut Tx<'_>,
-        call: &MemberCall,
+        call: &AuthenticatedCall,
         realm: &StoredRecord<Realms>,
         user: &StoredRecord<Users>,
     ) -> Result<(), HandlerError<IamError>> {

@@ -5,10 +5,10 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
 use woad_identity::access::Permission;
-use woad_identity::realm::Realms;
-use woad_identity::step::HandlerError;
+use woad_identity::realms::realm::Realms;
 use woad_identity::text::fold;
-use woad_identity::user::{self, Provenance, UpdateUserError, User, UserPatch, Users};
+use woad_identity::transaction_step::HandlerError;
+use woad_identity::users::user::{self, Provenance, UpdateUserError, User, UserPatch, Users};
 use woad_identity::{DomainError, UserId};
 use woad_scim_resources::limits::MAX_OPERATIONS;
 
@@ -16,7 +16,7 @@ use super::identities::{self, UserIdentities};
 use super::input::UserInput;
 use super::password::NewPassword;
 use super::user_not_found;
-use crate::operation::MemberCall;
+use crate::operation::AuthenticatedCall;
 use crate::scim::PatchOp;
 
 /// The changes to a user. `path` is ignored if present.
@@ -151,7 +151,7 @@ impl UserOperation {
         Err(IamError::bad_request(format!("{op} operation not supported")))
     }
 
-    async fn prepare(self, call: &MemberCall) -> Result<PreparedOperation, IamError> {
+    async fn prepare(self, call: &AuthenticatedCall) -> Result<PreparedOperation, IamError> {
         let password = if self.op == PatchOp::Remove { None } else { self.value.password.as_ref() };
         let password = NewPassword::from_input(call, password).await?;
         let identities = if self.op == PatchOp::Remove {
@@ -166,7 +166,7 @@ impl UserOperation {
 /// Updates a user's fields, reporting a conflicting user name or email address with the given INDIGO IAM message.
 pub(super) fn set_fields(
     tx: &mut Tx<'_>,
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     realm: &StoredRecord<Realms>,
     id: UserId,
     fields: &UserPatch,
@@ -198,7 +198,7 @@ fn user_name_and_email(fields: &UserPatch) -> (String, String) {
 
 /// Applies all operations to a user atomically.
 pub(in crate::scim) async fn patch_user(
-    call: &MemberCall,
+    call: &AuthenticatedCall,
     target: PatchTarget,
     patch: PatchUserRequest,
 ) -> Result<(), IamError> {
@@ -233,7 +233,7 @@ impl PreparedOperation {
     fn apply(
         &self,
         tx: &mut Tx<'_>,
-        call: &MemberCall,
+        call: &AuthenticatedCall,
         target: PatchTarget,
         realm: &StoredRecord<Realms>,
         user: &StoredRecord<Users>,

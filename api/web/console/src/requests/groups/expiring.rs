@@ -100,7 +100,7 @@ fn build_page(
         ticked: form.has(&format!("{USER_FIELD_PREFIX}{}", user.key.1)),
         user_name: user.row.user_name,
     });
-    let shell = visitor.shell(view, MenuSection::Requests)?;
+    let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(Some(ExpiringMembershipsPage {
         tabs: build_tabs(visitor, view, None)?,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

@@ -11,7 +11,7 @@ use woad_enrolment::group_request::{ResolvedGroupRequest, build_view, find_reque
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RequestId;
-use woad_identity::group_request::GroupRequestState;
+use woad_identity::lifecycle::group_request::GroupRequestState;
 use woad_identity::text::fold;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
@@ -155,7 +155,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
     let more = rows.len() > PAGE_SIZE;
     rows.truncate(PAGE_SIZE);
     let submitted = |name: &str| visit.call.form.get(name).unwrap_or_default().to_owned();
-    let shell = visitor.shell(view, MenuSection::Requests)?;
+    let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
         tabs: build_tabs(visitor, view, Some(RequestsTab::Groups))?,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

@@ -9,15 +9,16 @@ use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::registration::{self, MergeRegistrationError, ResendError, ResolvedRegistration};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath};
-use woad_identity::realm::ProfileField;
-use woad_identity::registration::RequestStatus;
+use woad_identity::lifecycle::registration::RequestStatus;
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::ProfileField;
 use woad_identity::text::trim;
-use woad_identity::user::DistinguishedName;
-use woad_identity::{DomainError, RequestId, UserId, realm};
+use woad_identity::users::user::DistinguishedName;
+use woad_identity::{DomainError, RequestId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
 
-use super::decide::{decide_one, parse_decision};
+use super::approve_reject::{decide_one, parse_decision};
 use super::outcome::{self, outcomes_url};
 use super::row::{describe_duplicate, describe_invitation, list_possible_duplicates};
 use crate::path::IdPath;
@@ -113,7 +114,7 @@ fn build_page(
     let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
     let Some(item) = registration::find_request(view, visitor.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
-    let (status, response) = (row.status()?, row.member()?);
+    let (status, response) = (row.status()?, row.matching_user()?);
     let duplicates = if status.is_open() { list_possible_duplicates(visit, view, row, caller)? } else { Vec::new() };
     let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
     let resend = match status {
@@ -127,7 +128,7 @@ fn build_page(
         }
         _ => None,
     };
-    let shell = visitor.shell(view, MenuSection::Requests)?;
+    let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(Some(RegistrationDetailPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
@@ -218,7 +219,7 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
     let lang = visit.lang;
     let state = match sent.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
-        Err(ResendError::InvalidAddress(_)) => DetailPageState {
+        Err(ResendError::InvalidEmail(_)) => DetailPageState {
             errors: FormErrors::single(EMAIL, lang.text("register-no-email")),
             ..DetailPageState::default()
         },
@@ -229,7 +230,7 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
         Err(ResendError::Outbox(_)) => {
             DetailPageState { error: Some(lang.text("requests-no-email")), ..DetailPageState::default() }
         }
-        Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::AddressFinal) => {
+        Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::EmailNotChangeable) => {
             DetailPageState { error: Some(lang.text("requests-final")), ..DetailPageState::default() }
         }
     };

@@ -82,7 +82,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
     let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
     let rows =
         visible.map(|request| RegistrationRow::new(visit, view, registration::build_view(view, request)?, caller));
-    let shell = visitor.shell(view, MenuSection::Requests)?;
+    let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(RegistrationListPage {
         lines: rows.collect::<Result<_, _>>()?,
         tabs: build_tabs(visitor, view, Some(RequestsTab::Registrations))?,

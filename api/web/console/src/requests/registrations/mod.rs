@@ -1,6 +1,6 @@
 //! `/requests` and `/requests/{id}`: approvers decide registration requests, individually or in bulk.
 
-pub(super) mod decide;
+pub(super) mod approve_reject;
 pub(super) mod detail;
 pub(super) mod list;
 mod outcome;

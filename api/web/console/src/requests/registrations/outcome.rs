@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, View};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::registration::{self, DecideRegistrationError, RegistrationDecision, RegistrationNotFoundError};
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::registration::{RegistrationRequest, RequestStatus};
+use woad_identity::lifecycle::registration::{RegistrationRequest, RequestStatus};
 use woad_identity::{ClassifiedError, RequestId};
 
 use super::PAGE_SIZE;

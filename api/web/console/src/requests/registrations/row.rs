@@ -4,11 +4,12 @@ use askama::filters::Safe;
 use raft_store_core::{AbortError, Read as _, View};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::registration::{DuplicateMatch, ResolvedRegistration, find_duplicates};
+use woad_identity::UserId;
 use woad_identity::access::{self, Caller, Permission};
-use woad_identity::registration::RegistrationRequest;
+use woad_identity::lifecycle::invitation;
+use woad_identity::lifecycle::registration::RegistrationRequest;
 use woad_identity::text::{fold, mailbox};
-use woad_identity::user::User;
-use woad_identity::{UserId, invitation};
+use woad_identity::users::user::User;
 
 use woad_ui::html::{isolate, message_with_html, message_with_text, plain};
 use woad_ui::i18n::Lang;

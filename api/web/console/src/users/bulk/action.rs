@@ -3,10 +3,10 @@
 use raft_store_core::{StoredRecord, Tx};
 use woad_http::Form;
 use woad_identity::access::{self, Permission};
-use woad_identity::group::{add_member, remove_member};
-use woad_identity::realm::Realms;
-use woad_identity::step::{self, HandlerError, TransactionStep};
-use woad_identity::user::{self, Provenance, User, Users};
+use woad_identity::realms::realm::Realms;
+use woad_identity::transaction_step::{self, HandlerError, TransactionStep};
+use woad_identity::users::group::{add_member, remove_member};
+use woad_identity::users::user::{self, Provenance, User, Users};
 use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
 
 use crate::groups::undo::{MembershipPeriods, load_memberships};
@@ -103,7 +103,7 @@ impl BulkAction {
         id: UserId,
         caller: &Caller,
     ) -> TxResult<ActionEffect, DomainError> {
-        step::run_all(tx, |tx| match self {
+        transaction_step::run_all(tx, |tx| match self {
             Self::Suspend | Self::Resume | Self::SetExpiry(_) => self.apply_to_account(tx, &realm.key, id, caller),
             Self::AddToGroup(group) | Self::RemoveFromGroup(group) => {
                 let before = load_memberships(tx, &realm.key, id, caller)?;

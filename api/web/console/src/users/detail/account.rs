@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Permission;
-use woad_identity::aup;
-use woad_identity::user::{UserStatus, Users};
+use woad_identity::lifecycle::aup;
+use woad_identity::users::user::{UserStatus, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::time_format;
 

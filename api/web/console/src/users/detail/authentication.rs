@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_enrolment::forgotten_password;
 use woad_identity::access::Permission;
-use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
+use woad_identity::users::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
 use woad_identity::{ClientId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
@@ -49,7 +49,7 @@ pub(super) fn credentials_section(
         is_allowed(visitor, view, Permission::ManageLinks(id))?,
     );
     let has_password = reader.has_password(id)?;
-    let is_forbidden = woad_identity::password::find_forbidding_source(view, user)?.is_some();
+    let is_forbidden = woad_identity::authentication::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
     let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row) && row.primary_email().is_some();
@@ -161,7 +161,7 @@ pub(super) fn clients_section(
             let label = lang.with("user-revoke-access", "application", item_label.as_str());
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
-            let since = time_format::format_date(lang, access.since_ms).text;
+            let since = time_format::format_date(lang, access.granted_ms).text;
             lines.push(SectionRow {
                 href: href(client),
                 details: vec![lang.with("user-access-since", "day", since)],

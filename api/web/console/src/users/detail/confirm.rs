@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Permission;
-use woad_identity::role::Role;
-use woad_identity::user::{LinkedIdentity, Users};
+use woad_identity::users::admin_role::Role;
+use woad_identity::users::user::{LinkedIdentity, Users};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;

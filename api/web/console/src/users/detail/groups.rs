@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::user::Users;
+use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::time_format;
 

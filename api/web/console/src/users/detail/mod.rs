@@ -15,7 +15,7 @@ use woad_enrolment::group_request::display_name;
 use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
 use woad_identity::access::{self, Permission};
-use woad_identity::user::Users;
+use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 

@@ -5,9 +5,10 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
 use woad_enrolment::email;
-use woad_identity::link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
-use woad_identity::opaque::OpaqueToken;
-use woad_identity::{UserId, realm};
+use woad_identity::UserId;
+use woad_identity::authentication::one_time_link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::realms::realm;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
@@ -45,7 +46,7 @@ pub(in crate::users) async fn show(
             return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));
         };
         let options = (token.hash(), MAX_LIFETIME);
-        let created = link::create(tx, &realm.key, id, LinkKind::SetPassword, options, &visitor.caller)?;
+        let created = one_time_link::create(tx, &realm.key, id, LinkKind::SetPassword, options, &visitor.caller)?;
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
         Ok(created.map(|created| created.map(|created| (url, created.expires.0))))
     });
@@ -54,7 +55,7 @@ pub(in crate::users) async fn show(
         Err(error) => return Ok(Err(error)),
     };
     let template = PasswordLinkPage {
-        shell: visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?,
+        shell: visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?,
         title: lang.with("user-link-title", "name", name),
         text: lang.with("user-link-text", "until", format_expiry(lang, ends_ms)),
         link,

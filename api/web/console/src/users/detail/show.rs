@@ -7,9 +7,9 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::page::PageCall;
 use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
-use woad_identity::access_blocker::{self, AccessBlocker};
-use woad_identity::session::Amr;
-use woad_identity::user::Users;
+use woad_identity::authentication::session::Amr;
+use woad_identity::users::access_blocker::{self, AccessBlocker};
+use woad_identity::users::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
@@ -88,7 +88,7 @@ fn build_page(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserPage, AbortError> {
-    let (lang, shell, id) = (visitor.lang(), visitor.shell(view, MenuSection::Users)?, user.key.1);
+    let (lang, shell, id) = (visitor.lang(), visitor.layout(view, MenuSection::Users)?, user.key.1);
     let can_read = visitor.has_permission(view, Permission::ReadUsers)?;
     let mut sections = vec![groups::groups_section(visitor, view, user)?];
     let (mut more, mut blocker) = (Vec::new(), None);

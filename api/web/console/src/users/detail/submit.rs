@@ -6,15 +6,18 @@ use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::password_link;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services, WithPath};
-use woad_identity::realm::{self, Realms};
-use woad_identity::role::{self, Role, RoleHolder};
-use woad_identity::step::{self, HandlerError, TransactionStep as _};
+use woad_identity::authentication::{factor, session};
+use woad_identity::lifecycle::{aup, erasure};
+use woad_identity::realms::realm::{self, Realms};
 use woad_identity::text::trim;
-use woad_identity::user::{
+use woad_identity::tokens::consent;
+use woad_identity::transaction_step::{self, HandlerError, TransactionStep as _};
+use woad_identity::users::admin_role::{self, Role, RoleHolder};
+use woad_identity::users::user::{
     self, Attribute, CertificateIdentity, Label, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
     Provenance, SshPublicKey, Users,
 };
-use woad_identity::{ClientId, DomainError, GroupId, UserId, aup, consent, erasure, factor, session};
+use woad_identity::{ClientId, DomainError, GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
@@ -70,7 +73,7 @@ async fn run_in_transaction<T: Send>(
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
         };
-        step::run_all(tx, |tx| operation(tx, &realm))
+        transaction_step::run_all(tx, |tx| operation(tx, &realm))
     });
     run.await
 }
@@ -158,7 +161,7 @@ async fn grant_role(
         },
     };
     let granted = run_in_transaction(visitor, |tx, realm| {
-        Ok(role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &visitor.caller).into_result()?)
+        Ok(admin_role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &visitor.caller).into_result()?)
     });
     granted.await.map(Ok)
 }
@@ -306,7 +309,7 @@ async fn execute(
             let role =
                 form.get(ROLE).and_then(parse_role).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
             let result = run_in_transaction(visitor, |tx, realm| {
-                Ok(role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?)
+                Ok(admin_role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?)
             });
             (None, "user-done-role-revoked", result.await?)
         }

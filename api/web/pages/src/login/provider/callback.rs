@@ -6,17 +6,17 @@ use std::sync::Arc;
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision, View};
-use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
+use woad_connectors::oidc_upstream::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
-use woad_identity::realm;
-use woad_identity::rejection::RejectionKind;
-use woad_identity::session::Amr;
-use woad_identity::signin::SignInProgress;
+use woad_identity::authentication::session::Amr;
+use woad_identity::authentication::signin::SignInProgress;
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::realms::realm;
 use woad_identity::text::to_single_line;
-use woad_identity_sources::provider::{
+use woad_identity_sources::oidc_upstream::{
     self, CallbackParams, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
 };
 use woad_identity_sources::{MappingError, SourceConfig, SourceKind};
@@ -80,7 +80,7 @@ async fn sign_in_user(
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
-        provider::complete_login(tx, &realm, (source, identity), &session, device, &caller)
+        oidc_upstream::complete_login(tx, &realm, (source, identity), &session, device, &caller)
     });
     let progress = match result.await? {
         Ok(progress) => progress.ok_or_else(|| visit.fail(PageErrorKind::Stale))?,

@@ -3,11 +3,11 @@
 
 pub(crate) mod callback;
 pub(crate) mod failure;
+mod first_login;
 pub(crate) mod start;
-mod welcome;
 
 pub(crate) use callback::{callback_get, callback_post, indigo_callback};
 pub(super) use failure::failure_message;
+pub(crate) use first_login::{read_unlinked_identity, show_welcome};
 pub(super) use start::redirect_to_hinted;
 pub(crate) use start::{ProviderButton, list_buttons, start_sign_in};
-pub(crate) use welcome::{read_unlinked_identity, show_welcome};

@@ -8,7 +8,7 @@ use raft_store_core::{AbortError, Freshness, Read, View};
 use woad_connectors::SourceConnector;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, WithPath, cookie};
-use woad_identity_sources::provider::{UpstreamLoginState, is_accepted_issuer};
+use woad_identity_sources::oidc_upstream::{UpstreamLoginState, is_accepted_issuer};
 use woad_identity_sources::{SourceConfig, setting};
 use woad_ui::urls;
 

@@ -6,11 +6,11 @@ use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::page::{SessionlessCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::RealmId;
-use woad_identity::saml_idp::logout::{self, LogoutRound, LogoutStep};
-use woad_identity::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError};
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::session::LiveSession;
+use woad_identity::protocols::saml_idp::logout::{self, LogoutRound, LogoutStep};
+use woad_identity::protocols::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError};
 
-use super::provider::{load_identity_provider, reject};
+use super::metadata::{load_identity_provider, reject};
 use crate::error::PageError;
 use crate::page;
 use crate::page_request::PageRequest;

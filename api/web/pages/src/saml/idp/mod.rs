@@ -1,17 +1,17 @@
 //! `/saml/idp/…`: Woad as the identity provider for SAML applications.
 
 mod logout;
-mod provider;
+mod metadata;
 mod sso;
 
 use woad_http::{Route, Services};
-use woad_identity::saml_idp::{LOGOUT_PATH, METADATA_PATH, RESPONSE_PATH, SSO_PATH};
+use woad_identity::protocols::saml_idp::{LOGOUT_PATH, METADATA_PATH, RESPONSE_PATH, SSO_PATH};
 
 pub(crate) use logout::front_channel_logout_url;
 
 pub(crate) fn routes() -> [Route<Services>; 7] {
     [
-        Route::get(METADATA_PATH, provider::metadata),
+        Route::get(METADATA_PATH, metadata::metadata),
         Route::get(SSO_PATH, sso::sso_get),
         Route::post(SSO_PATH, sso::sso_post),
         Route::get("/saml/idp/start/{client}", sso::start_idp_initiated),

@@ -5,10 +5,12 @@ use raft_store_core::{Freshness, Read as _, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
 use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
-use woad_identity::authorize::FormPostResponse;
-use woad_identity::saml_idp::{self, AssertionContent, FailureStatus, PendingSamlRequest, ReceivedMessage, SamlError};
+use woad_identity::protocols::oauth::authorize::FormPostResponse;
+use woad_identity::protocols::saml_idp::{
+    self, AssertionContent, FailureStatus, PendingSamlRequest, ReceivedMessage, SamlError,
+};
 
-use super::provider::{load_identity_provider, reject};
+use super::metadata::{load_identity_provider, reject};
 use crate::error::{DefaultPageRenderer, PageError};
 use crate::page;
 use crate::page_request::PageRequest;

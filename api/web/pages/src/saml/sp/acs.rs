@@ -4,12 +4,12 @@
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, Read as _, View};
-use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome};
+use woad_connectors::oidc_upstream::{UpstreamLoginError, UpstreamLoginOutcome};
 use woad_connectors::{SourceConnector, SourceRequestContext, saml_sp};
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Services, cookie};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity_sources::provider::{CallbackError, UpstreamLoginState};
+use woad_identity::opaque_token::{OpaqueToken, TokenHash};
+use woad_identity_sources::oidc_upstream::{CallbackError, UpstreamLoginState};
 use woad_identity_sources::saml_sp::response::{self, VerifiedResponse};
 use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, idps};
 use woad_identity_sources::{SourceKind, setting};

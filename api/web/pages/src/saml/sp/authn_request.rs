@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Freshness, Read, View};
 use woad_connectors::SourceConnector;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_identity_sources::provider::UpstreamLoginState;
+use woad_identity_sources::oidc_upstream::UpstreamLoginState;
 use woad_identity_sources::saml_sp::{self, idps};
 use woad_identity_sources::setting;
 use woad_ui::urls;

@@ -90,7 +90,7 @@ pub(crate) async fn show_discovery(
     let (continuation, search_text) = (param("continue"), param("search").trim());
     let load = |view: &View<'_>| {
         let last = remembered_idp(&visit).map(|entity_id| idps::find(view, source, &entity_id)).transpose()?;
-        Ok((visit.shell(view)?, last.flatten()))
+        Ok((visit.layout(view)?, last.flatten()))
     };
     let (shell, last) = visit.view(Freshness::Local, load).await?;
     let to_option = |entry: &IdpSummary| IdpOption {

@@ -7,8 +7,8 @@ use raft_store_core::{Freshness, Read as _, View};
 use woad_connectors::SourceConnector;
 use woad_http::page::{PageCall, UploadCall};
 use woad_http::{Services, cookie};
-use woad_identity::continuation::{self, ContinuationKind};
-use woad_identity::session::LiveSession;
+use woad_identity::authentication::continuation::{self, ContinuationKind};
+use woad_identity::authentication::session::LiveSession;
 use woad_identity_sources::saml_sp::{self, IdpSummary, LOGOUT_PATH, ReceivedMessage, idps};
 use woad_identity_sources::{SourceConfig, setting};
 
@@ -30,7 +30,7 @@ pub(crate) async fn redirect_to_idp_logout(
     session: &LiveSession,
     next: &str,
 ) -> Result<Option<Response>, PageError> {
-    let Some(idp_session) = session.record().institute.as_deref() else { return Ok(None) };
+    let Some(idp_session) = session.record().idp_session.as_deref() else { return Ok(None) };
     let (realm, id) = (&visit.call.realm, generate_message_id(visit)?);
     let wants_logout =
         |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
@@ -38,7 +38,7 @@ pub(crate) async fn redirect_to_idp_logout(
         let Some(remote) = SourceConnector::list_enabled(&visit.services, view, &realm.key, wants_logout)?.pop() else {
             return Ok(None);
         };
-        let Some(idp) = idps::find(view, remote.source(), &idp_session.institute)? else { return Ok(None) };
+        let Some(idp) = idps::find(view, remote.source(), &idp_session.idp_entity_id)? else { return Ok(None) };
         let cookie_value = continuation::sign(view, &realm.key, ContinuationKind::PostLogoutRedirect, next.as_bytes())?;
         Ok(Some((remote, idp, cookie_value, view.now().0 / 1000)))
     };

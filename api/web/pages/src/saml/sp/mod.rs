@@ -22,7 +22,7 @@ use woad_connectors::SourceConnector;
 use woad_http::AUTH_FAILURE_EVENT;
 use woad_http::metrics::SignInOutcome;
 use woad_identity::SourceId;
-use woad_identity::rejection::RejectionKind;
+use woad_identity::events::rejection::RejectionKind;
 use woad_identity_sources::{SourceKind, saml_sp};
 
 use crate::error::PageError;

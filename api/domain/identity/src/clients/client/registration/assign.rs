@@ -6,11 +6,12 @@ use serde_json::json;
 use super::record::{are_tables_available, load_registration};
 use super::{MAX_CLIENTS_PER_USER, MAX_OWNERS, owner};
 use crate::access::{self, Caller};
-use crate::client::{self, Client, ClientNotFoundError};
+use crate::clients::client::{self, Client, ClientNotFoundError};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::opaque::OpaqueToken;
-use crate::{TxResult, reject, user};
+use crate::opaque_token::OpaqueToken;
+use crate::users::user;
+use crate::{TxResult, reject};
 
 /// An error from adding an owner to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

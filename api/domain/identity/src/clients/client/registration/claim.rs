@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, StoredRecord, Tx};
 use super::owner::{is_at_client_limit, list_owners, put};
 use super::record::{are_tables_available, load_registration};
 use crate::access;
-use crate::client::Clients;
+use crate::clients::client::Clients;
 use crate::ids::UserId;
 
 /// The prefix of the name of every client that `oidc-agent` registers.

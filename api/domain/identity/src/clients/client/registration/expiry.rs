@@ -8,9 +8,9 @@ use serde_json::json;
 use super::record::{ClientRegistration, Registrations, RegistrationsByExpiry, are_tables_available};
 use super::{IDLE_LIFETIME_MS, owner};
 use crate::access::{Caller, WriteAccess};
-use crate::client::{self, Client};
+use crate::clients::client::{self, Client};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::Realms;
+use crate::realms::realm::Realms;
 
 /// Number of clients that one transaction deletes. Each takes at most 36 of the 1024 mutations allowed, including all
 /// its owners.
@@ -39,7 +39,7 @@ pub fn record_use(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId) 
     if let Some(StoredRecord { row: registration, .. }) = tx.get::<Registrations>(&key)? {
         let ends_ms = if registration.registered_by.is_empty() { now.plus_ms(retention_ms(&row, realm)).0 } else { 0 };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<Registrations>(key, ClientRegistration { ends_ms, ..registration })?;
+        let _ = tx.put::<Registrations>(key, ClientRegistration { expires_at_ms: ends_ms, ..registration })?;
     }
     Ok(true)
 }
@@ -64,7 +64,7 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
     }
     let next = view.page_index::<RegistrationsByExpiry>(&(), None, BATCH_SIZE)?;
     let now = view.now().0;
-    Ok(next.into_iter().take_while(|stored| stored.row.ends_ms <= now).map(|stored| stored.key).collect())
+    Ok(next.into_iter().take_while(|stored| stored.row.expires_at_ms <= now).map(|stored| stored.key).collect())
 }
 
 /// Deletes those of these clients that are still unused, and returns their number.
@@ -78,7 +78,7 @@ pub fn expire(
 ) -> Result<TxDecision<usize>, AbortError> {
     let mut deleted: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
     for key in clients {
-        let expires_ms = tx.get::<Registrations>(key)?.map_or(0, |stored| stored.row.ends_ms);
+        let expires_ms = tx.get::<Registrations>(key)?.map_or(0, |stored| stored.row.expires_at_ms);
         if expires_ms != 0 && expires_ms <= tx.now().0 {
             client::delete_unchecked(tx, &key.0, &key.1, caller)?;
             deleted.entry(&key.0).or_default().push(key.1.as_str());

@@ -6,11 +6,11 @@ use super::tests::{
     ANNA, BEN, TestClient, anonymous_caller, register_client, session_caller, setup_with_registrants, web_metadata,
 };
 use super::*;
-use crate::client;
+use crate::clients::client;
 use crate::ids::{RealmId, UserId};
-use crate::realm::ClientRegistrationPolicy;
+use crate::realms::realm::ClientRegistrationPolicy;
 use crate::testing::{TestRealm, root, vo};
-use crate::user::{self, PurgeProgress};
+use crate::users::user::{self, PurgeProgress};
 
 const DAY: u64 = 24 * 3600;
 
@@ -154,7 +154,7 @@ fn a_new_registration_token_revokes_the_previous_ones() {
         let managed = ManagementRequest { id: &client.id, token: Some(token) };
         fixture.store.with_view(|view| load_authorized(view, &vo(), managed, &anonymous_caller())).unwrap().is_ok()
     };
-    let token = crate::opaque::OpaqueToken::from_random(&[9; 32]);
+    let token = crate::opaque_token::OpaqueToken::from_random(&[9; 32]);
     fixture.transact(|tx| set_token(tx, &vo(), &client.id, Some(&token), &root())).unwrap();
     assert_eq!((can_read(&client.token), can_read(token.reveal())), (false, true));
     fixture.transact(|tx| set_token(tx, &vo(), &client.id, None, &root())).unwrap();

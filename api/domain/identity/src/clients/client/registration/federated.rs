@@ -9,15 +9,16 @@ use super::register::{RegisteredClient, RegistrationError};
 use super::{UNUSED_LIFETIME_MS, rate_limit};
 use super::{locked_values, sector};
 use crate::access::{Caller, WriteAccess};
-use crate::client::create::create_unchecked;
-use crate::client::{
+use crate::clients::client::create::create_unchecked;
+use crate::clients::client::{
     self, AuthMethod, Client, ClientSecret, CreateClientError, FederationTrust, InvalidClientError, NewClient, secret,
     to_object,
 };
 use crate::ids::{ClientId, RealmId};
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::{TxResult, domain, realm_scope, reject};
+use crate::realms::realm::Realms;
+use crate::tokens::realm_scope;
+use crate::tokens::scope::ScopeList;
+use crate::{TxResult, reject, unchecked};
 
 /// Time before its expiry at which a chain is resolved again, so that a chain about to expire does not cut access
 /// tokens short.
@@ -49,9 +50,9 @@ pub struct FederationMember {
 pub fn is_chain_due(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let (Some(StoredRecord { row, .. }), now) = (client::get(read, realm, id)?, read.now().0) else { return Ok(true) };
     Ok(row.trust.filter(|_| row.active).is_some_and(|trust| {
-        trust.ends_ms <= now
+        trust.expires_at_ms <= now
             || (!trust.explicit
-                && trust.ends_ms <= now + REFRESH_MARGIN_MS
+                && trust.expires_at_ms <= now + REFRESH_MARGIN_MS
                 && trust.resolved_ms + MIN_REFRESH_INTERVAL_MS <= now)
     }))
 }
@@ -72,13 +73,14 @@ fn apply_metadata(
     fields.client_name.get_or_insert_with(|| member.id.to_string());
     let default_method =
         if member.request_id.is_some() { AuthMethod::ClientSecretBasic } else { AuthMethod::PrivateKeyJwt };
-    let method =
-        AuthMethod::by_name(fields.token_endpoint_auth_method.get_or_insert_with(|| default_method.name().to_owned()));
+    let method = AuthMethod::from_name(
+        fields.token_endpoint_auth_method.get_or_insert_with(|| default_method.name().to_owned()),
+    );
     if member.request_id.is_none() && !method.is_some_and(AuthMethod::needs_keys) {
         return Ok(Err(InvalidClientError { field: "token_endpoint_auth_method", reason: "private_key_jwt" }.into()));
     }
     if old.is_some() {
-        locked_values::keep_all(&row, &mut fields);
+        locked_values::ignore_locked_changes(&row, &mut fields);
         return Ok(fields.apply(&mut row, &realm.row, tx.level())?.map(|()| row).map_err(Into::into));
     }
     Ok(
@@ -118,12 +120,12 @@ pub fn register_member(
         _ => {}
     }
     if let Err(seconds) = rate_limit::consume(tx, &realm.key, caller.ip)? {
-        return reject(RegistrationError::RateLimited { seconds });
+        return reject(RegistrationError::RateLimited { retry_after_seconds: seconds });
     }
     // A member's removal from its federation is noticed within a day, whatever its old chain says.
     let ends_ms = member.expires_at.saturating_mul(1000).min(now.0 + if explicit { 366 * DAY_MS } else { DAY_MS });
     if let Some(request) = &member.request_id
-        && !domain::use_once(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
+        && !unchecked::mark_used(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
     {
         return reject(
             InvalidClientError { field: "iat", reason: "this request was already sent: send a new one" }.into(),
@@ -141,12 +143,18 @@ pub fn register_member(
     if with_secret {
         secret::set(tx, &realm.key, id, &mut row, new_secret)?;
     }
-    row.trust =
-        Some(Box::new(FederationTrust { anchor: member.anchor.clone(), ends_ms, resolved_ms: now.0, explicit }));
+    row.trust = Some(Box::new(FederationTrust {
+        anchor: member.anchor.clone(),
+        expires_at_ms: ends_ms,
+        resolved_ms: now.0,
+        explicit,
+    }));
     client::put(tx, &realm.key, id, &row)?;
     if is_new {
-        let unused =
-            ClientRegistration { registered_by: Vec::new(), ends_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0) };
+        let unused = ClientRegistration {
+            registered_by: Vec::new(),
+            expires_at_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0),
+        };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), unused)?;
     }
@@ -155,7 +163,7 @@ pub fn register_member(
     WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "client.register", id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(RegisteredClient {
         client: to_object(id, &row)?,
-        with_secret,
+        uses_secret: with_secret,
         rejected_scopes: ScopeList::default(),
     })))
 }

@@ -1,8 +1,8 @@
 //! Keeps the values of locked fields when a client's metadata is replaced.
 
 use super::metadata::ClientMetadata;
-use crate::client::locks::{is_locked, with_lockable_fields};
-use crate::client::{Client, ClientPatch};
+use crate::clients::client::locked_fields::{is_locked, with_lockable_fields};
+use crate::clients::client::{Client, ClientPatch};
 
 macro_rules! declare {
     ($($name:ident)+) => {
@@ -18,7 +18,7 @@ macro_rules! declare {
 with_lockable_fields!(declare);
 
 /// Ignores all changes to locked fields, for metadata that a client publishes to a whole federation.
-pub(super) fn keep_all(client: &Client, patch: &mut ClientPatch) {
+pub(super) fn ignore_locked_changes(client: &Client, patch: &mut ClientPatch) {
     keep_omitted(client, &ClientMetadata::default(), patch);
     // Setting either of these clears the other.
     if patch.jwk.is_none() || patch.jwks_uri.is_none() {

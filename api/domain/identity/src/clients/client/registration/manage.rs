@@ -8,13 +8,14 @@ use super::record::load_registration;
 use super::register::{NewCredentials, RegisteredClient, RegistrationError};
 use super::{ClientMetadata, MAX_OWNERS, locked_values, owner, provenance, rate_limit, sector};
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::lifecycle::diff_fields;
-use crate::client::{self, Client, ClientObject, Clients, InvalidClientError, secret};
+use crate::clients::client::update_delete::diff_fields;
+use crate::clients::client::{self, Client, ClientObject, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::{TxResult, realm_scope, reject};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::tokens::realm_scope;
+use crate::tokens::scope::ScopeList;
+use crate::{TxResult, reject};
 
 /// The client that a caller wants to manage, and the token that authorizes them.
 #[derive(Clone, Copy)]
@@ -162,7 +163,7 @@ pub fn replace(
     if let Some(token) = request.token {
         // An update writes an audit event, so it is rate-limited like a registration.
         if let Err(seconds) = rate_limit::consume(tx, &realm.key, caller.ip)? {
-            return reject(RegistrationError::RateLimited { seconds });
+            return reject(RegistrationError::RateLimited { retry_after_seconds: seconds });
         }
         // A caller who presents the previous token never received the current one, so the previous token stays valid.
         if matches_hash(&client.registration_access_token_hash, token) {
@@ -191,7 +192,7 @@ pub fn replace(
         changes,
     )?;
     let client = client::to_object(request.id, &client)?;
-    Ok(TxDecision::Commit(Ok(RegisteredClient { client, with_secret, rejected_scopes })))
+    Ok(TxDecision::Commit(Ok(RegisteredClient { client, uses_secret: with_secret, rejected_scopes })))
 }
 
 /// Deletes a client and revokes every token issued to it.

@@ -7,13 +7,14 @@ use serde_json::Value;
 use super::RegistrationError;
 use super::scopes::{self, ScopeSelection};
 use crate::access::sector_host;
-use crate::client::{
-    AuthMethod, Client, ClientPatch, GrantType, InvalidClientError, ResponseType, SIGNED_USERINFO_SINCE, locks, uris,
+use crate::clients::client::{
+    AuthMethod, Client, ClientPatch, GrantType, InvalidClientError, ResponseType, SIGNED_USERINFO_SINCE, locked_fields,
+    uris,
 };
-use crate::discovery;
-use crate::realm::Realm;
-use crate::realm_scope::KnownScope;
-use crate::scope::ScopeList;
+use crate::realms::realm::Realm;
+use crate::tokens::discovery;
+use crate::tokens::realm_scope::KnownScope;
+use crate::tokens::scope::ScopeList;
 
 /// Client metadata (RFC 7591 §2, OpenID Connect Dynamic Client Registration §2), with INDIGO IAM's names for the
 /// remaining fields. Null and the empty string are treated as omitted. Other members are ignored, because an operator
@@ -207,7 +208,7 @@ impl ClientMetadata {
         }
         let method = non_empty(self.token_endpoint_auth_method.as_ref());
         let is_supported = |name: &str| {
-            AuthMethod::by_name(name).is_some_and(|candidate| discovery::AUTH_METHODS.contains(&candidate))
+            AuthMethod::from_name(name).is_some_and(|candidate| discovery::AUTH_METHODS.contains(&candidate))
         };
         if method.is_some_and(|name| !is_supported(name)) {
             return invalid("token_endpoint_auth_method", "a method that the discovery document lists");
@@ -223,14 +224,14 @@ impl ClientMetadata {
     ) -> Result<Vec<GrantType>, RegistrationError> {
         let mut grants = Vec::new();
         for name in self.grant_types.iter().flatten() {
-            let Some(grant) = GrantType::by_name(name) else { return invalid("grant_types", "unknown value") };
+            let Some(grant) = GrantType::from_name(name) else { return invalid("grant_types", "unknown value") };
             let open = OPEN_GRANTS.contains(&grant) || (by_user && grant == GrantType::ClientCredentials);
             if !open && !row.allows_grant(grant) {
                 return Err(RegistrationError::GrantNotAllowed(grant.name()));
             }
             grants.push(grant);
         }
-        if locks::is_locked(row, locks::GRANT_TYPES) {
+        if locked_fields::is_locked(row, locked_fields::GRANT_TYPES) {
             // The response lists the grant types that were accepted (RFC 7591 §3.2.1).
             grants.retain(|grant| row.allows_grant(*grant));
             let held = row.grant_types.iter().flat_map(|stored| GrantType::from_stored(*stored));

@@ -1,6 +1,6 @@
 //! Dynamic client registration (RFC 7591, RFC 7592, INDIGO IAM's client registration).
 //!
-//! The realm decides who may register ([`ClientRegistrationPolicy`](crate::realm::ClientRegistrationPolicy)). A client
+//! The realm decides who may register ([`ClientRegistrationPolicy`](crate::realms::realm::ClientRegistrationPolicy)). A client
 //! that a signed-in user registers belongs to that user. The holder of a client's registration access token can also
 //! manage it.
 //!

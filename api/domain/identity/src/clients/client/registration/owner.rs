@@ -7,7 +7,7 @@ use super::record::{
     ClientOwner, ClientOwners, ClientRegistration, ClientsOfOwner, OwnersOfClient, Registrations, are_tables_available,
     load_registration,
 };
-use crate::client::Clients;
+use crate::clients::client::Clients;
 use crate::ids::{ClientId, RealmId, UserId};
 
 /// Maximum number of clients that a user may register. More than that suggests a program that registers repeatedly.
@@ -80,7 +80,7 @@ pub(super) fn set_registrant(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, us
     let (realm, id) = &client.key;
     if load_registration(tx, realm, id)?.is_some() {
         let ends_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_LIFETIME_MS).0 } else { 0 };
-        let row = ClientRegistration { registered_by: user.0.to_vec(), ends_ms };
+        let row = ClientRegistration { registered_by: user.0.to_vec(), expires_at_ms: ends_ms };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.clone(), id.clone()), row)?;
     }
@@ -109,7 +109,7 @@ pub(crate) fn release_ownership(
     let registered = load_registration(tx, realm, client)?.filter(|row| !row.registered_by.is_empty());
     let Some(registered) = registered else { return Ok(()) };
     let row = match list_owners(tx, realm, client)?.first() {
-        None => ClientRegistration { registered_by: Vec::new(), ends_ms: tx.now().plus_ms(IDLE_LIFETIME_MS).0 },
+        None => ClientRegistration { registered_by: Vec::new(), expires_at_ms: tx.now().plus_ms(IDLE_LIFETIME_MS).0 },
         Some(other) if registered.registrant()? == Some(user) => {
             ClientRegistration { registered_by: other.0.to_vec(), ..registered }
         }

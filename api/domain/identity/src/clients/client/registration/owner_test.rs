@@ -7,14 +7,15 @@ use super::tests::{
     ANNA, BEN, anonymous_caller, register_client, session_caller, setup_with_registrants, update_client, web_metadata,
 };
 use super::*;
-use crate::client::{self, ClientObject, ClientPatch, ClientSecret, RevocationScope};
+use crate::access;
+use crate::authentication::session::testing::set_active;
+use crate::clients::client::{self, ClientObject, ClientPatch, ClientSecret, RevocationScope};
 use crate::ids::{ClientId, UserId};
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::realm::ClientRegistrationPolicy;
-use crate::session::testing::set_active;
+use crate::realms::realm::ClientRegistrationPolicy;
 use crate::testing::{id, root, vo};
-use crate::token::testing::TokenFixture;
-use crate::{access, user};
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::tokens::token::testing::TokenFixture;
+use crate::users::user;
 
 /// A scope that is open to registration.
 const DATA_SCOPE: &str = "storage.read:/data";

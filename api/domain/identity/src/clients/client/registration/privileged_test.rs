@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 use super::tests::session_caller;
 use super::*;
 use crate::access::Caller;
-use crate::client::{ClientPatch, ClientSecret};
-use crate::opaque::OpaqueToken;
+use crate::clients::client::{ClientPatch, ClientSecret};
+use crate::opaque_token::OpaqueToken;
 use crate::testing::{id, root, vo};
-use crate::token;
-use crate::token::testing::{TokenFixture, uid};
+use crate::tokens::token;
+use crate::tokens::token::testing::{TokenFixture, uid};
 
 const SCOPES: [(&str, &str); 3] = [("sync", "scim:write"), ("list", "scim:read"), ("jobs", "storage.read:/")];
 
@@ -105,10 +105,11 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
     let (here, elsewhere) = ("https://page.example/cb", "https://elsewhere.example/cb");
     assert_eq!(update_client(&fixture, "jobs", &page(here, ""), &alice), Ok(()));
     let vouch = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
-    fixture.transact(|tx| crate::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
+    fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
     let approved = |redirect_uri: &str, description: &str| {
         assert_eq!(update_client(&fixture, "jobs", &page(redirect_uri, description), &alice), Ok(()));
-        let stored = fixture.store.with_view(|view| crate::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
+        let stored =
+            fixture.store.with_view(|view| crate::clients::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
         stored.row.approved_for_everybody
     };
     assert!(approved(here, "Words change nothing"));

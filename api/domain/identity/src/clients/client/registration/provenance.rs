@@ -4,10 +4,10 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
 use super::{owner, scopes};
 use crate::access;
-use crate::client::{Client, ClientPatch, Clients, InvalidClientError, locks};
-use crate::realm::Realm;
-use crate::realm_scope::KnownScope;
-use crate::scope::{HeldScopes, ScopeList};
+use crate::clients::client::{Client, ClientPatch, Clients, InvalidClientError, locked_fields};
+use crate::realms::realm::Realm;
+use crate::tokens::realm_scope::KnownScope;
+use crate::tokens::scope::{HeldScopes, ScopeList};
 
 /// Nodes of 0.3 would drop these fields whenever they write the client.
 pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
@@ -50,7 +50,7 @@ pub(in crate::clients::client) fn record_administrator_update(
     let has_owners = !owner::list_accountable_owners(read, &key.0, &key.1)?.is_empty();
     let has_token = !old.registration_access_token_hash.is_empty();
     if patch.locked_fields.is_none() && (has_owners || has_token || old.dynamically_registered) {
-        locks::lock_changes(old, new);
+        locked_fields::lock_changes(old, new);
     }
     if patch.owner_scope.is_none() {
         // Without owners, adding the grant would otherwise have no effect.

@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use raft_store_core::{AbortError, Read, Tx};
 
 use super::record::{RegistrationRate, RegistrationRates};
+use crate::authentication::signin::network_prefix;
 use crate::ids::RealmId;
-use crate::signin::network_prefix;
 
 /// Number of clients that one network may register per hour. One IP address may stand for a whole institution, or for a
 /// course of a few hundred users who set up the same program.
@@ -22,12 +22,12 @@ const COST_MS: u64 = HOUR_MS / REGISTRATIONS_PER_HOUR;
 pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, ip: Option<IpAddr>) -> Result<Result<(), u64>, AbortError> {
     let key = (realm.clone(), network_prefix(ip));
     let now = tx.now().0;
-    let used_up = tx.get::<RegistrationRates>(&key)?.map_or(now, |stored| stored.row.free_ms.max(now));
+    let used_up = tx.get::<RegistrationRates>(&key)?.map_or(now, |stored| stored.row.refilled_at_ms.max(now));
     let free_ms = used_up + COST_MS;
     if free_ms > now + HOUR_MS {
         return Ok(Err((free_ms - now - HOUR_MS).div_ceil(1000)));
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<RegistrationRates>(key, RegistrationRate { free_ms })?;
+    let _ = tx.put::<RegistrationRates>(key, RegistrationRate { refilled_at_ms: free_ms })?;
     Ok(Ok(()))
 }

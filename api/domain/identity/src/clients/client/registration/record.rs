@@ -91,7 +91,7 @@ pub struct ClientRegistration {
     pub registered_by: Vec<u8>,
     /// The time at which the client expires unless it is used, in milliseconds of cluster time; zero means never.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_at_ms: u64,
 }
 
 impl ClientRegistration {
@@ -133,7 +133,7 @@ impl Index for RegistrationsByExpiry {
     const NAME: &'static str = "client registrations by end";
     const UNIQUE: bool = false;
     fn keys(_: &(RealmId, ClientId), row: &ClientRegistration) -> Vec<u64> {
-        Some(row.ends_ms).filter(|expires_ms| *expires_ms != 0).into_iter().collect()
+        Some(row.expires_at_ms).filter(|expires_ms| *expires_ms != 0).into_iter().collect()
     }
 }
 
@@ -151,7 +151,7 @@ pub(crate) fn load_registration(
 pub struct RegistrationRate {
     /// The time at which the budget is full again, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
-    pub free_ms: u64,
+    pub refilled_at_ms: u64,
 }
 
 /// Registration budgets by realm and network.
@@ -167,6 +167,6 @@ impl Table for RegistrationRates {
     const NAME: &'static str = "client registration rates";
     const SINCE: ClusterLevel = SINCE;
     fn expires(row: &RegistrationRate) -> Option<Timestamp> {
-        Some(Timestamp(row.free_ms))
+        Some(Timestamp(row.refilled_at_ms))
     }
 }

@@ -9,15 +9,16 @@ use super::{
     IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, UNUSED_LIFETIME_MS, owner, provenance, rate_limit, sector,
 };
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::create::create_unchecked;
-use crate::client::{
+use crate::clients::client::create::create_unchecked;
+use crate::clients::client::{
     Client, ClientObject, ClientSecret, CreateClientError, CreatedClient, InvalidClientError, NewClient, to_object,
 };
 use crate::ids::{ClientId, UserId};
-use crate::opaque::OpaqueToken;
-use crate::realm::{ClientRegistrationPolicy, Realms};
-use crate::scope::ScopeList;
-use crate::{TxResult, realm_scope, reject};
+use crate::opaque_token::OpaqueToken;
+use crate::realms::realm::{ClientRegistrationPolicy, Realms};
+use crate::tokens::realm_scope;
+use crate::tokens::scope::ScopeList;
+use crate::{TxResult, reject};
 
 /// An error from registering a client or managing a registered one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -38,7 +39,7 @@ pub enum RegistrationError {
     #[error("too many clients were registered or changed from this address in the last hour")]
     RateLimited {
         /// The number of seconds after which to retry.
-        seconds: u64,
+        retry_after_seconds: u64,
     },
     /// Only an operator can give this grant type to a client. The message is INDIGO IAM's.
     #[error("Grant type not allowed: {0}")]
@@ -77,7 +78,7 @@ pub struct RegisteredClient {
     /// The client object to return.
     pub client: ClientObject,
     /// Whether the client uses the secret of [`NewCredentials`]. Show the secret only if it does.
-    pub with_secret: bool,
+    pub uses_secret: bool,
     /// The requested scopes that were not granted because only an operator can give them.
     pub rejected_scopes: ScopeList,
 }
@@ -110,13 +111,14 @@ pub fn register(
     // Users need a name for the client.
     fields.client_name.get_or_insert_with(|| id.to_string());
     let new = NewClient { id: id.clone(), fields, dynamically_registered: true };
-    let CreatedClient { mut client, with_secret } = match create_unchecked(tx, realm, &new, &credentials.secret)? {
-        Ok(created) => created,
-        Err(CreateClientError::Invalid(invalid)) => return reject(invalid.into()),
-        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
-            return Err(AbortError::corrupt("a random client id is taken"));
-        }
-    };
+    let CreatedClient { mut client, uses_secret: with_secret } =
+        match create_unchecked(tx, realm, &new, &credentials.secret)? {
+            Ok(created) => created,
+            Err(CreateClientError::Invalid(invalid)) => return reject(invalid.into()),
+            Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
+                return Err(AbortError::corrupt("a random client id is taken"));
+            }
+        };
     if let Err(invalid) = sector::enforce(tx, (&realm.key, id), None, &client) {
         return reject(invalid.into());
     }
@@ -124,11 +126,14 @@ pub fn register(
         client.owner_scope.clone_from(&client.scope);
     }
     client.registration_access_token_hash = credentials.token.hash().as_bytes().to_vec();
-    crate::client::put(tx, &realm.key, id, &client)?;
+    crate::clients::client::put(tx, &realm.key, id, &client)?;
     let ends_ms = tx.now().plus_ms(if user_id.is_some() { IDLE_LIFETIME_MS } else { UNUSED_LIFETIME_MS }).0;
     let registered_by = user_id.map(|user_id| user_id.0.to_vec()).unwrap_or_default();
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), ClientRegistration { registered_by, ends_ms })?;
+    let _ = tx.put::<Registrations>(
+        (realm.key.clone(), id.clone()),
+        ClientRegistration { registered_by, expires_at_ms: ends_ms },
+    )?;
     if let Some(user_id) = user_id {
         owner::add(tx, &realm.key, id, user_id)?;
     }
@@ -136,7 +141,7 @@ pub fn register(
     let changes = json!({"name": client.client_name, "redirect_uri": client.redirect_uris.first()});
     WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "client.register", id.as_str(), changes)?;
     let client = to_object(id, &client)?;
-    Ok(TxDecision::Commit(Ok(RegisteredClient { client, with_secret, rejected_scopes })))
+    Ok(TxDecision::Commit(Ok(RegisteredClient { client, uses_secret: with_secret, rejected_scopes })))
 }
 
 /// Checks that the realm lets the caller register a client. Returns the registering user, or `None` for an anonymous
@@ -163,7 +168,9 @@ fn authorize_registrant(
         None if registrants == ClientRegistrationPolicy::Users => Ok(Err(RegistrationError::LoginRequired)),
         Some(Err(_)) | None => {
             let counted = rate_limit::consume(tx, &realm.key, caller.ip)?;
-            Ok(counted.map(|()| None).map_err(|seconds| RegistrationError::RateLimited { seconds }))
+            Ok(counted
+                .map(|()| None)
+                .map_err(|seconds| RegistrationError::RateLimited { retry_after_seconds: seconds }))
         }
     }
 }

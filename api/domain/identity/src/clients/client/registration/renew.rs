@@ -6,7 +6,7 @@ use serde_json::json;
 use super::manage::{ManagementRequest, load_authorized};
 use super::register::RegistrationError;
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::{self, ClientObject, ClientSecret, InvalidClientError, secret};
+use crate::clients::client::{self, ClientObject, ClientSecret, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, reject};
 

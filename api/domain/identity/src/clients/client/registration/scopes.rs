@@ -2,12 +2,12 @@
 
 use raft_store_core::AbortError;
 
-use crate::client::patch::parse_scope_list;
-use crate::client::{Client, InvalidClientError, locks};
-use crate::realm::Realm;
-use crate::realm_scope::KnownScope;
-use crate::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
-use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise};
+use crate::clients::client::patch::parse_scope_list;
+use crate::clients::client::{Client, InvalidClientError, locked_fields};
+use crate::realms::realm::Realm;
+use crate::tokens::realm_scope::KnownScope;
+use crate::tokens::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
+use crate::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 
 /// The scope for groups in the WLCG profile. Like `profile`, it only describes the user.
 const WLCG_GROUPS_SCOPE: &str = "wlcg.groups";
@@ -52,8 +52,11 @@ pub(super) fn select(
     requested: Option<&str>,
 ) -> Result<Result<ScopeSelection, InvalidClientError>, AbortError> {
     let held = client.scopes()?;
-    let offered =
-        if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { list_offered(realm, known)? };
+    let offered = if locked_fields::is_locked(client, locked_fields::SCOPE) {
+        ScopeList::default()
+    } else {
+        list_offered(realm, known)?
+    };
     let possible: ScopeList = offered.iter().chain(&held).cloned().collect();
     let requested = match requested.map(|requested| parse_scope_list(requested, &realm.path_scopes)).transpose() {
         Ok(requested) => requested.filter(|requested| !requested.is_empty()),

@@ -3,7 +3,7 @@
 use raft_store_core::Tx;
 
 use crate::access;
-use crate::client::{Client, ClientNotBefore, InvalidClientError};
+use crate::clients::client::{Client, ClientNotBefore, InvalidClientError};
 use crate::ids::{ClientId, RealmId};
 
 /// Checks a registration or update that is not made by an administrator. Revokes the tokens of a client that joins a

@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::access::Caller;
-use crate::client::{self, AuthMethod, ClientPatch, ClientSecret};
+use crate::authentication::session::testing::create_user;
+use crate::authentication::session::{self, Amr, SessionParams};
+use crate::clients::client::{self, AuthMethod, ClientPatch, ClientSecret};
 use crate::ids::{ClientId, UserId};
-use crate::opaque::{OpaqueToken, TokenHash};
-use crate::realm::{self, ClientRegistrationPolicy};
-use crate::session::testing::create_user;
-use crate::session::{self, Amr, SessionParams};
+use crate::opaque_token::{OpaqueToken, TokenHash};
+use crate::realms::realm::{self, ClientRegistrationPolicy};
 use crate::testing::{TestRealm, new_realm, root, vo};
-use crate::user;
+use crate::users::user;
 
 pub(super) const ANNA: UserId = UserId([1; 16]);
 pub(super) const BEN: UserId = UserId([2; 16]);
@@ -263,7 +263,7 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
         ("openid storage.modify:/a", "iam:admin.read".into())
     );
     assert_eq!((object.allow_introspection, object.access_token_validity_seconds), (true, Some(60)));
-    assert!(!changed.with_secret, "it keeps its secret");
+    assert!(!changed.uses_secret, "it keeps its secret");
     let other = json!({"client_id": "other", "redirect_uris": ["https://rp.example/cb"]});
     let rejected = super::tests::update_client(&fixture, &client.id, Some(&client.token), &other, &anonymous_caller());
     assert!(rejected.is_err());
@@ -325,7 +325,7 @@ fn an_ip_address_can_register_five_hundred_clients_an_hour() {
     }
     assert_eq!(
         register_client(&fixture, &web_metadata(), &anonymous_caller()).err(),
-        Some(RegistrationError::RateLimited { seconds: 8 })
+        Some(RegistrationError::RateLimited { retry_after_seconds: 8 })
     );
     assert!(register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(), "another address");
     assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(), "a signed-in user");
@@ -339,10 +339,10 @@ fn a_public_client_that_becomes_confidential_gets_a_secret() {
     let mut metadata = web_metadata();
     metadata["token_endpoint_auth_method"] = json!("none");
     let client = register_client(&fixture, &metadata, &anonymous_caller()).unwrap();
-    assert!(!client.registered.with_secret);
+    assert!(!client.registered.uses_secret);
     metadata["token_endpoint_auth_method"] = json!("client_secret_post");
     let changed = update_client(&fixture, &client.id, Some(&client.token), &metadata, &anonymous_caller()).unwrap();
-    assert!(changed.registered.with_secret);
+    assert!(changed.registered.uses_secret);
     let secret = ClientSecret::from_random(&[7; 64]);
     assert!(
         fixture.authenticate_client(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok()

@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::macros::format_description;
 
-use crate::event::AuditEventBody;
+use crate::events::event::AuditEventBody;
 use crate::ids::{GroupId, RealmId, UserId};
 use name_resolver::NameResolver;
 use types::{EventFields, EventType};
@@ -103,7 +103,7 @@ fn event_fields(
     let fields = match event_type.fields {
         EventFields::None => [None, None, None],
         EventFields::Account => [object_account(), None, None],
-        EventFields::Holder => {
+        EventFields::TokenUser => {
             // The subject of a client's own token is the client, not a user.
             let user_id = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
             [user_id.filter(|id| names.user_name(id).is_some()).and_then(account), None, None]

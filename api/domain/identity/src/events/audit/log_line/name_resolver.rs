@@ -3,11 +3,11 @@
 use raft_store_core::{EvaluatedTx, Read, Table};
 use serde_json::{Value, json};
 
-use crate::client::{self, Clients};
-use crate::group::{Groups, MAX_DEPTH};
+use crate::clients::client::{self, Clients};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::policy::{PolicyId, ScopePolicies, UserSelector};
-use crate::user::{User, Users};
+use crate::tokens::scope_policy::{PolicyId, ScopePolicies, UserSelector};
+use crate::users::group::{Groups, MAX_DEPTH};
+use crate::users::user::{User, Users};
 
 /// Looks up a realm's records as they are before and after a transaction.
 pub(super) struct NameResolver<'t, 'v> {

@@ -10,9 +10,9 @@ use super::types::TYPES;
 use super::*;
 use crate::TxResult;
 use crate::access::{self, Caller};
-use crate::group::{self, NewGroup};
 use crate::testing::{START, TestRealm, root, vo};
-use crate::user::{self, NewUser, Provenance, UserPatch};
+use crate::users::group::{self, NewGroup};
+use crate::users::user::{self, NewUser, Provenance, UserPatch};
 
 const ALICE: UserId = UserId([1; 16]);
 const GROUP: GroupId = GroupId([2; 16]);

@@ -24,7 +24,7 @@ pub(super) enum EventFields {
     /// `account`: the event's object, if that is a user.
     Account,
     /// `account`: the token's user, if it had one.
-    Holder,
+    TokenUser,
     /// `account`, `previousAccount`.
     Replaced,
     /// `account`, `previousEndTime`.
@@ -56,7 +56,7 @@ impl EventFields {
     pub(super) const fn names(self) -> &'static [&'static str] {
         match self {
             Self::None => &[],
-            Self::Account | Self::Holder => &["account"],
+            Self::Account | Self::TokenUser => &["account"],
             Self::Replaced => &["account", "previousAccount"],
             Self::EndTime => &["account", "previousEndTime"],
             Self::Authority => &["account", "authority"],
@@ -228,11 +228,11 @@ types! {
     "device_code.delayed" "DeviceCodeDelayedEvent" AUTHORIZATION Account
         "Too many invalid device codes from user {account}: further attempts are delayed",
 
-    "code.reuse" "AuthorizationCodeReusedEvent" TOKEN Holder "Authorization code reused: its tokens were revoked",
-    "device_code.reuse" "DeviceCodeReusedEvent" TOKEN Holder "Device code reused: its tokens were revoked",
-    "refresh.reuse" "RefreshTokenReusedEvent" TOKEN Holder "Refresh token reused: its token family was revoked",
-    "refresh.revoke" "RevocationEvent" TOKEN Holder "Token revocation request",
-    "token.revoke" "RevocationEvent" TOKEN Holder "Token revocation request",
+    "code.reuse" "AuthorizationCodeReusedEvent" TOKEN TokenUser "Authorization code reused: its tokens were revoked",
+    "device_code.reuse" "DeviceCodeReusedEvent" TOKEN TokenUser "Device code reused: its tokens were revoked",
+    "refresh.reuse" "RefreshTokenReusedEvent" TOKEN TokenUser "Refresh token reused: its token family was revoked",
+    "refresh.revoke" "RevocationEvent" TOKEN TokenUser "Token revocation request",
+    "token.revoke" "RevocationEvent" TOKEN TokenUser "Token revocation request",
 
     "scope.create" "ScopeCreatedEvent" SCOPE None "Scope created",
     "scope.update" "ScopeUpdatedEvent" SCOPE None "Scope updated",

@@ -9,13 +9,15 @@ use super::par;
 use super::redirect::RedirectUrl;
 use super::request::AuthorizationRequest;
 use crate::access::{self, Caller, Permission, WriteAccess};
-use crate::client::registration;
-use crate::code::{AuthorizationCode, CODE_LIFETIME_MS, Codes};
-use crate::consent::{self, ConsentDuration};
-use crate::opaque::OpaqueToken;
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::{TxResult, backchannel, binding, reject};
+use crate::authentication::backchannel_logout;
+use crate::clients::client::registration;
+use crate::opaque_token::OpaqueToken;
+use crate::protocols::oauth::code::{AuthorizationCode, CODE_LIFETIME_MS, Codes};
+use crate::realms::realm::Realms;
+use crate::tokens::consent::{self, ConsentDuration};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::sender_constraint;
+use crate::{TxResult, reject};
 
 /// The user's approval on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,7 +88,7 @@ pub fn approve(
         consent::record_preapproved(tx, &realm.key, &consent_key, &granted.prompt.scopes)?;
     }
     if let Some(session) = context.session.filter(|_| !granted.grant.sid.is_empty()) {
-        backchannel::add_participant(
+        backchannel_logout::add_participant(
             tx,
             &session.user().key,
             (&session.sid(), &granted.grant.sid),
@@ -108,7 +110,7 @@ pub fn approve(
         expires_ms: now.plus_ms(CODE_LIFETIME_MS).0,
         used_ms: 0,
         reused_ms: 0,
-        dpop_key: request.dpop_key().filter(|_| tx.level() >= binding::SINCE).unwrap_or_default().to_owned(),
+        dpop_key: request.dpop_key().filter(|_| tx.level() >= sender_constraint::SINCE).unwrap_or_default().to_owned(),
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Codes>((realm.key.clone(), code.hash()), row)?;

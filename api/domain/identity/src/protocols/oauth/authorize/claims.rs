@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, scope_for_claim};
+use crate::tokens::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, scope_for_claim};
 
 /// Maximum length of the parameter, in bytes.
 const MAX_LEN: usize = 8 * 1024;

@@ -5,10 +5,10 @@
 //! redirect.
 
 use super::response_target::RequestedTarget;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
-use crate::client::RequestObjectError;
+use crate::clients::client::RequestObjectError;
 use crate::ids::ClientId;
-use crate::token::IssueTokenError;
+use crate::tokens::token::IssueTokenError;
+use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
 
 /// An error that is shown only to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -170,7 +170,7 @@ impl AuthorizeRedirectError {
         AuthorizeRequestError::Redirect(Box::new(Self { error, ..self }))
     }
 
-    pub(super) fn address(&self) -> RequestedTarget<'_> {
+    pub(super) fn requested_target(&self) -> RequestedTarget<'_> {
         RequestedTarget {
             client_id: self.client_id.as_str(),
             redirect_uri: self.redirect_uri.as_deref(),

@@ -8,14 +8,16 @@ use super::prompt::Prompt;
 use super::redirect::{RedirectUrl, is_custom_scheme};
 use super::request::AuthorizationRequest;
 use super::response_target::{ResponseTarget, find_client_and_target};
-use crate::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
-use crate::grant::Grant;
+use crate::access;
+use crate::authentication::session::{Acr, LiveSession};
+use crate::authentication::{backchannel_logout, factor};
+use crate::clients::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
 use crate::ids::UserId;
-use crate::realm::{Realm, Realms};
-use crate::scope::{ScopeList, check_requested};
-use crate::session::{Acr, LiveSession};
-use crate::token::{self, IssueTokenError, PreviewRequest};
-use crate::{access, backchannel, consent, factor};
+use crate::realms::realm::{Realm, Realms};
+use crate::tokens::consent;
+use crate::tokens::grant::Grant;
+use crate::tokens::scope::{ScopeList, check_requested};
+use crate::tokens::token::{self, IssueTokenError, PreviewRequest};
 
 /// The next step for an authorization request.
 #[derive(Clone, Debug)]
@@ -47,7 +49,7 @@ pub struct LoginPrompt {
     /// The client that the user signs in to.
     pub client: StoredRecord<Clients>,
     /// The user whom the client expects (`login_hint`). This is untrusted input.
-    pub hint: Option<String>,
+    pub login_hint: Option<String>,
     /// The client's preferred languages. This is untrusted input.
     pub ui_locales: Option<String>,
 }
@@ -99,7 +101,7 @@ pub fn evaluate_error(
     realm: &StoredRecord<Realms>,
     redirect_error: &AuthorizeRedirectError,
 ) -> Result<AuthorizeDecision, AbortError> {
-    Ok(match find_client_and_target(read, realm, &redirect_error.address())? {
+    Ok(match find_client_and_target(read, realm, &redirect_error.requested_target())? {
         Ok((_, target)) => target.build_error_response(redirect_error.error.clone()),
         Err(page_error) => AuthorizeDecision::ErrorPage(page_error),
     })
@@ -178,7 +180,7 @@ pub(super) fn evaluate_with(
             let hint = request.login_hint().map(str::to_owned);
             AuthorizeDecision::Login(Box::new(LoginPrompt {
                 client,
-                hint,
+                login_hint: hint,
                 ui_locales: request.ui_locales().map(str::to_owned),
             }))
         });
@@ -208,7 +210,7 @@ pub(super) fn evaluate_with(
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &consent_key, &scopes)?);
     let wants_logout_notification = !client.row.backchannel_logout_uri.is_empty() || client.row.saml.is_some();
     let sid = if wants_logout_notification {
-        backchannel::client_sid(read, &client, user, &session.sid())?
+        backchannel_logout::client_sid(read, &client, user, &session.sid())?
     } else {
         String::new()
     };
@@ -322,7 +324,8 @@ pub(crate) fn grantable_scopes(
     request: &AuthorizationRequest,
 ) -> Result<Result<ScopeList, AuthorizeError>, AbortError> {
     let requested = request.effective_scopes(&client.row.scopes()?, &realm.row.path_scopes, read.level());
-    let preview = PreviewRequest { client, user: Some(user), grant, scopes: requested.as_ref(), expires_in: None };
+    let preview =
+        PreviewRequest { client, user: Some(user), grant_type: grant, scopes: requested.as_ref(), expires_in: None };
     Ok(match token::preview_scopes(read, realm, &preview)? {
         Ok(scopes) if scopes.is_empty() => {
             Err(AuthorizeError::InvalidScope("none of these scopes is allowed".to_owned()))

@@ -7,8 +7,8 @@ use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, A
 use super::par::{self, RequestUri};
 use super::parameters::RequestParameters;
 use super::request::{AuthorizationRequest, ParsedRequest, RequestFields};
-use crate::client::{self, FetchedKeys, RequestObject};
-use crate::realm::Realms;
+use crate::clients::client::{self, FetchedKeys, RequestObject};
+use crate::realms::realm::Realms;
 
 /// An authorization request as the browser presents it.
 pub enum IncomingRequest {
@@ -24,7 +24,7 @@ pub enum IncomingRequest {
 pub struct SignedRequest {
     /// The request object.
     pub object: RequestObject,
-    outer: AuthorizeRedirectError,
+    error_redirect: AuthorizeRedirectError,
 }
 
 impl IncomingRequest {
@@ -46,7 +46,7 @@ impl IncomingRequest {
                 let object = RequestObject::parse(text, client.as_str());
                 let outer = fields.into_error(client, AuthorizeError::RequestNotSupported);
                 match object {
-                    Ok(object) => Ok(Self::Signed(Box::new(SignedRequest { object, outer }))),
+                    Ok(object) => Ok(Self::Signed(Box::new(SignedRequest { object, error_redirect: outer }))),
                     Err(error) => Err(outer.with_error(error.into())),
                 }
             }
@@ -67,12 +67,12 @@ impl SignedRequest {
         realm: &StoredRecord<Realms>,
         fetched: Option<&FetchedKeys>,
     ) -> Result<Result<ParsedRequest, AuthorizeRequestError>, AbortError> {
-        let Some(client) = client::get(read, &realm.key, &self.outer.client_id)? else {
+        let Some(client) = client::get(read, &realm.key, &self.error_redirect.client_id)? else {
             return Ok(Err(AuthorizePageError::ClientUnknown.into()));
         };
         Ok(match self.object.verify(&client.row, fetched, &realm.row.issuer, read.now()) {
             Ok(signed_parameters) => AuthorizationRequest::parse(&signed_parameters).map(ParsedRequest::mark_signed),
-            Err(error) => Err(self.outer.clone().with_error(error.into())),
+            Err(error) => Err(self.error_redirect.clone().with_error(error.into())),
         })
     }
 }

@@ -39,4 +39,4 @@ pub use redirect::{FormPostResponse, RedirectUrl};
 pub use request::{AuthorizationRequest, MAX_REQUEST_BYTES, ParsedRequest};
 
 /// How long a request waits for its user: long enough to find a password, but too short to be forgotten in a tab.
-pub const MAX_WAIT: Duration = Duration::from_secs(3600);
+pub const REQUEST_LIFETIME: Duration = Duration::from_secs(3600);

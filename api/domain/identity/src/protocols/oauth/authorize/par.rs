@@ -7,16 +7,16 @@ use std::fmt;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Timestamp, Tx, TxDecision};
 
-use super::MAX_WAIT;
+use super::REQUEST_LIFETIME;
 use super::error::{AuthorizePageError, AuthorizeRequestError};
 use super::evaluate::check_client;
 use super::parameters::invalid_parameter;
 use super::request::AuthorizationRequest;
 use super::response_target::ResponseTarget;
-use crate::client::AuthenticatedClient;
+use crate::clients::client::AuthenticatedClient;
 use crate::ids::{ClientId, RealmId};
-use crate::opaque::{OpaqueToken, TokenHash};
-use crate::realm::Realms;
+use crate::opaque_token::{OpaqueToken, TokenHash};
+use crate::realms::realm::Realms;
 use crate::{TxResult, reject, restore, tables};
 
 /// The prefix of a pushed request's `request_uri`.
@@ -33,7 +33,7 @@ pub struct PushedRequest {
     pub request: Vec<u8>,
     /// The hash of the token of the browser that opened the request; empty if none has.
     #[prost(bytes = "vec", tag = "2")]
-    pub browser: Vec<u8>,
+    pub browser_token_hash: Vec<u8>,
     /// Expiry time, in ms of cluster time.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
@@ -91,7 +91,7 @@ pub fn push(
         return reject(AuthorizePageError::ClientUnknown.into());
     }
     let token = OpaqueToken::from_random(random);
-    let proven_key = client.possession().key();
+    let proven_key = client.possession().key_thumbprint();
     let request = request.mark_pushed(&token.hash(), proven_key);
     if proven_key.is_some() && proven_key != request.dpop_key() {
         return reject(request.into_error(
@@ -107,7 +107,7 @@ pub fn push(
         return reject(request.into_error(client.id().clone(), error));
     }
     let expires_ms = tx.now().plus_ms(PUSHED_REQUEST_LIFETIME_SECONDS * 1000).0;
-    let row = PushedRequest { request: request.to_full_bytes(), browser: Vec::new(), expires_ms };
+    let row = PushedRequest { request: request.to_full_bytes(), browser_token_hash: Vec::new(), expires_ms };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PushedRequests>((realm.key.clone(), token.hash()), row)?;
     Ok(TxDecision::Commit(Ok(format!("{REQUEST_URI_PREFIX}{}", token.reveal()))))
@@ -146,16 +146,16 @@ pub fn open_pushed(
     if request.client_id() != uri.client.as_str() {
         return reject(AuthorizePageError::RequestUriInvalid);
     }
-    if !row.browser.is_empty() {
-        let is_same_browser = row.browser == browser.as_bytes();
+    if !row.browser_token_hash.is_empty() {
+        let is_same_browser = row.browser_token_hash == browser.as_bytes();
         return if is_same_browser {
             Ok(TxDecision::NoWrite(Ok(request)))
         } else {
             reject(AuthorizePageError::RequestUriInvalid)
         };
     }
-    let expires_ms = tx.now().plus_ms(MAX_WAIT.as_secs() * 1000).0;
-    let row = PushedRequest { browser: browser.as_bytes().to_vec(), expires_ms, ..row };
+    let expires_ms = tx.now().plus_ms(REQUEST_LIFETIME.as_secs() * 1000).0;
+    let row = PushedRequest { browser_token_hash: browser.as_bytes().to_vec(), expires_ms, ..row };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PushedRequests>((realm.clone(), uri.hash), row)?;
     Ok(TxDecision::Commit(Ok(request)))
@@ -175,7 +175,7 @@ pub fn resume(
     let Some(request) = AuthorizationRequest::from_bytes(payload) else { return Ok(None) };
     let Some(hash) = request.pushed_hash() else { return Ok(Some(request)) };
     let Some(row) = load_pending(read, realm, hash)? else { return Ok(None) };
-    let is_same_browser = browser.is_some_and(|browser| row.browser == browser.as_bytes());
+    let is_same_browser = browser.is_some_and(|browser| row.browser_token_hash == browser.as_bytes());
     Ok(if is_same_browser { Some(row.request()?.mark_browser_verified()) } else { None })
 }
 

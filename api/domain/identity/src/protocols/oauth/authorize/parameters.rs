@@ -2,8 +2,8 @@
 
 use super::error::AuthorizeError;
 use super::pkce;
-use crate::audience::{Audience, AudienceError};
-use crate::client::ResponseType;
+use crate::clients::client::ResponseType;
+use crate::tokens::audience::{Audience, AudienceError};
 
 /// Maximum size of a hint in bytes: the longest user name or email address. A longer hint is useless and is ignored.
 const MAX_HINT_BYTES: usize = 256;

@@ -11,15 +11,15 @@ use super::parameters::{
 };
 use super::prompt::{Prompt, PromptSet};
 use super::response_target::RequestedTarget;
-use crate::audience::Audience;
-use crate::client;
+use crate::authentication::session::Acr;
+use crate::clients::client;
 use crate::ids::{ClientId, UserId};
-use crate::keys::KeyCache;
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::scope::{ClaimDestinations, HeldScopes, ScopeList};
-use crate::session::Acr;
-use crate::token::{self, pairwise};
+use crate::opaque_token::TokenHash;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::keys::KeyCache;
+use crate::tokens::scope::{ClaimDestinations, HeldScopes, ScopeList};
+use crate::tokens::token::{self, pairwise};
 
 /// Maximum size of an encoded request in bytes, so that it fits in a URL in base64 together with its integrity proof.
 pub const MAX_REQUEST_BYTES: usize = 5 * 1024;
@@ -85,13 +85,13 @@ pub(super) struct RequestFields {
     minimal_claim_scopes: String,
     /// Whether the most preferred supported authentication context class requires a second factor.
     #[prost(bool, tag = "21")]
-    second_factor: bool,
+    prefers_second_factor: bool,
     /// The authentication context classes of which the login must have one; empty means any.
     #[prost(string, repeated, tag = "22")]
     essential_acr: Vec<String>,
     /// The hash under which the request was pushed; empty if it was not pushed.
     #[prost(bytes = "vec", tag = "23")]
-    pushed: Vec<u8>,
+    pushed_hash: Vec<u8>,
     /// Whether the client signed the request.
     #[prost(bool, tag = "24")]
     signed: bool,
@@ -260,7 +260,7 @@ impl RequestFields {
                 self.essential_acr = requested.acr;
             }
         }
-        self.second_factor = preferred == Some(Acr::MultiFactor);
+        self.prefers_second_factor = preferred == Some(Acr::MultiFactor);
         self.login_hint = get_hint(parameters, "login_hint");
         self.ui_locales = get_hint(parameters, "ui_locales");
         if self.encoded_len() > MAX_REQUEST_BYTES {
@@ -305,12 +305,19 @@ impl AuthorizationRequest {
     /// the stored request and the fields that the login pages show.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        if self.0.pushed.is_empty() {
+        if self.0.pushed_hash.is_empty() {
             return self.to_full_bytes();
         }
-        let RequestFields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
-        RequestFields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..RequestFields::default() }
-            .encode_to_vec()
+        let RequestFields { pushed_hash: pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
+        RequestFields {
+            client_id,
+            redirect_uri,
+            login_hint,
+            ui_locales,
+            pushed_hash: pushed,
+            ..RequestFields::default()
+        }
+        .encode_to_vec()
     }
 
     pub(super) fn to_full_bytes(&self) -> Vec<u8> {
@@ -331,11 +338,11 @@ impl AuthorizationRequest {
     }
 
     pub(super) fn pushed_hash(&self) -> Option<TokenHash> {
-        TokenHash::from_stored(&self.0.pushed)
+        TokenHash::from_stored(&self.0.pushed_hash)
     }
 
     pub(super) fn mark_pushed(mut self, hash: &TokenHash, dpop_key: Option<&str>) -> Self {
-        self.0.pushed = hash.as_bytes().to_vec();
+        self.0.pushed_hash = hash.as_bytes().to_vec();
         self.0.dpop_key = self.0.dpop_key.or_else(|| dpop_key.map(str::to_owned));
         self
     }
@@ -445,7 +452,7 @@ impl AuthorizationRequest {
     }
 
     pub(super) const fn prefers_second_factor(&self) -> bool {
-        self.0.second_factor
+        self.0.prefers_second_factor
     }
 
     /// Returns whether a login with this authentication context class satisfies the request.

@@ -5,10 +5,10 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::error::{AuthorizeError, AuthorizePageError};
 use super::evaluate::AuthorizeDecision;
 use super::redirect::{self, RedirectUrl};
-use crate::client::{self, AuthMethod, Clients};
+use crate::clients::client::{self, AuthMethod, Clients};
 use crate::ids::ClientId;
-use crate::realm::{Realm, Realms};
-use crate::saml_idp::RESPONSE_PATH;
+use crate::protocols::saml_idp::RESPONSE_PATH;
+use crate::realms::realm::{Realm, Realms};
 
 /// The response target as the request specifies it, not yet validated.
 pub(super) struct RequestedTarget<'a> {

@@ -10,20 +10,20 @@ use serde_json::Value;
 use url::{Url, form_urlencoded};
 
 use super::*;
-use crate::audience::Audience;
-use crate::client::{self, AuthMethod, AuthenticatedClient, ClientPatch};
-use crate::code::{self, PresentedCode, RedeemCodeError, RedeemedGrant};
-use crate::consent::ConsentDuration;
+use crate::authentication::session::testing::create_user;
+use crate::authentication::session::{self, Amr, LiveSession, SessionParams};
+use crate::clients::client::{self, AuthMethod, AuthenticatedClient, ClientPatch};
 use crate::ids::UserId;
-use crate::opaque::TokenHash;
-use crate::realm::{self, NewRealm};
-use crate::refresh::{self, PresentedRefresh, RefreshGrantError, RefreshOutcome};
-use crate::scope::ScopeList;
-use crate::session::testing::create_user;
-use crate::session::{self, Amr, LiveSession, SessionParams};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::code::{self, PresentedCode, RedeemCodeError, RedeemedGrant};
+use crate::protocols::oauth::refresh::{self, PresentedRefresh, RefreshGrantError, RefreshOutcome};
+use crate::realms::realm::{self, NewRealm};
 use crate::testing::{SECRET, TestRealm, id, new_realm, root, vo};
-use crate::token::{self, ConsentNotBefore};
-use crate::user;
+use crate::tokens::audience::Audience;
+use crate::tokens::consent::ConsentDuration;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{self, ConsentNotBefore};
+use crate::users::user;
 
 pub(crate) const ANNA: UserId = UserId([1; 16]);
 pub(crate) const BEN: UserId = UserId([2; 16]);
@@ -232,7 +232,7 @@ impl FlowFixture {
             verifier: None,
             audience: &audience,
             expires_in: None,
-            secret: &secret,
+            refresh_secret: &secret,
         };
         change(&mut presented);
         self.fixture.transact(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
@@ -248,7 +248,7 @@ impl FlowFixture {
             verifier: None,
             audience: &audience,
             expires_in: None,
-            secret: &secret,
+            refresh_secret: &secret,
         };
         self.fixture.transact(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
     }

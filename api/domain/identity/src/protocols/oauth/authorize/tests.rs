@@ -4,13 +4,13 @@ use proptest::prelude::*;
 
 use super::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, challenge, parse_query, public_client_query, query_parameter};
 use super::*;
-use crate::client::ClientPatch;
-use crate::consent::ConsentDuration;
-use crate::keys::IdTokenSigner;
-use crate::policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
-use crate::session::testing::set_active;
+use crate::authentication::session::testing::set_active;
+use crate::clients::client::ClientPatch;
 use crate::testing::{START, root, vo};
-use crate::token::{self, IdTokenRequest};
+use crate::tokens::consent::ConsentDuration;
+use crate::tokens::keys::IdTokenSigner;
+use crate::tokens::scope_policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
+use crate::tokens::token::{self, IdTokenRequest};
 
 const ALL: &str = "openid profile offline_access";
 
@@ -204,7 +204,7 @@ fn request_for_one_user_is_not_granted_to_another() {
         .fixture
         .store
         .with_view(|view| flow.fixture.keys.signer(view, &vo(), flow.fixture.realm().row.access_token_alg()?));
-    let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: &access };
+    let prompt = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: &access };
     let hint =
         token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16])
             .unwrap();
@@ -252,7 +252,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
         block_parents: false,
         scopes: Some(vec!["profile".into()]),
     };
-    flow.fixture.transact(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
+    flow.fixture.transact(|tx| scope_policy::create(tx, &vo(), &fields, &root())).unwrap();
     let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("no consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access");
     assert_eq!(flow.redeem(&code).unwrap().permit.scopes().to_string(), "openid offline_access");
@@ -412,7 +412,7 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
         let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
         let signer =
             flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
-        let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: "a" };
+        let prompt = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "a" };
         let token = super::testing::decode_claims(
             &token::issue_id_token(&permit, &prompt, &signer.unwrap().unwrap(), [0; 16]).unwrap(),
         );

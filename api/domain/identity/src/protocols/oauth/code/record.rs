@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, Table, TableId, Timestamp};
 
-use crate::grant::Grant;
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
 use crate::tables;
-use crate::token::GrantId;
+use crate::tokens::grant::Grant;
+use crate::tokens::token::GrantId;
 
 /// How long a code can be redeemed, in ms. A browser redirect takes less time, even to a slow client.
 pub const CODE_LIFETIME_MS: u64 = 60_000;

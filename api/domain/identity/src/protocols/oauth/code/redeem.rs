@@ -5,15 +5,15 @@ use serde_json::json;
 
 use super::record::{AuthorizationCode, Codes, USED_CODE_RETENTION_MS};
 use crate::access::{Caller, WriteAccess};
-use crate::audience::Audience;
-use crate::authorize::pkce;
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::refresh::{self, RefreshToken};
-use crate::token::{GrantId, TokenPermit};
-use crate::user::Users;
+use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::pkce;
+use crate::protocols::oauth::refresh::{self, RefreshToken};
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
+use crate::tokens::token::{GrantId, TokenPermit};
+use crate::users::user::Users;
 use crate::{TxResult, reject};
 
 /// The parameters that a client presents to redeem a code.
@@ -30,7 +30,7 @@ pub struct PresentedCode<'a> {
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
     /// Fresh random bytes for the first refresh token's secret.
-    pub secret: &'a [u8; 32],
+    pub refresh_secret: &'a [u8; 32],
 }
 
 impl std::fmt::Debug for PresentedCode<'_> {
@@ -109,10 +109,10 @@ pub fn redeem(
         return handle_reuse(tx, realm, code, &grant, id, caller);
     }
     let request = FirstTokenRequest {
-        grant: GrantType::AuthorizationCode,
+        grant_type: GrantType::AuthorizationCode,
         audience: presented.audience,
         expires_in: presented.expires_in,
-        groups: None,
+        group_limit: None,
     };
     let FirstToken { permit, user, with_refresh_token } =
         match grant::authorize_first_token(tx, realm, client, (id, &grant), &request)? {
@@ -120,7 +120,7 @@ pub fn redeem(
             Err(grant_error) => return reject(grant_error.into()),
         };
     let refresh = if with_refresh_token {
-        Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.secret)?)
+        Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.refresh_secret)?)
     } else {
         None
     };
@@ -146,7 +146,7 @@ fn verify_proofs(
     if !uri_matches {
         return Err(RedeemCodeError::RedirectUriMismatch);
     }
-    if !code.dpop_key.is_empty() && client.possession().key() != Some(&code.dpop_key) {
+    if !code.dpop_key.is_empty() && client.possession().key_thumbprint() != Some(&code.dpop_key) {
         return Err(RedeemCodeError::DpopKeyMismatch);
     }
     let verifier_matches = match (presented.verifier, code.code_challenge.as_str()) {

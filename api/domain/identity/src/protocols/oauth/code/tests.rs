@@ -4,18 +4,19 @@ use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
 use super::*;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
-use crate::audience::Audience;
-use crate::authorize::testing::{
+use crate::authentication::session;
+use crate::authentication::session::testing::set_active;
+use crate::clients::client::{ClientNotBefore, ClientPatch};
+use crate::protocols::oauth::authorize::testing::{
     ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, challenge, decode_claims, public_client_query,
 };
-use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{GrantError, InactiveGrantReason};
-use crate::realm::RealmNotBefore;
-use crate::session::testing::set_active;
+use crate::realms::realm::RealmNotBefore;
 use crate::testing::{id, root, vo};
-use crate::token::ConsentNotBefore;
-use crate::{session, user};
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{GrantError, InactiveGrantReason};
+use crate::tokens::token::ConsentNotBefore;
+use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::users::user;
 
 /// An event that invalidates a grant, and the reason reported afterwards.
 type RevocationCase = (fn(&FlowFixture), InactiveGrantReason);
@@ -221,7 +222,7 @@ fn concurrent_redemptions_conflict() {
         verifier: None,
         audience: &audience,
         expires_in: None,
-        secret: &[9; 32],
+        refresh_secret: &[9; 32],
     };
     let use_it = |tx: &mut Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
     let suspend = |tx: &mut Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());

@@ -6,12 +6,12 @@ use super::EXPIRED_RETENTION_MS;
 use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use super::user_code::UserCode;
 use crate::access::Caller;
-use crate::authorize::{self, AuthorizationRequest};
-use crate::client::{self, ClientAuthError, ClientProof, Clients, GrantType, PresentedCredentials};
+use crate::clients::client::{self, ClientAuthError, ClientProof, Clients, GrantType, PresentedCredentials};
 use crate::ids::ClientId;
-use crate::opaque::{OPAQUE_TOKEN_LEN, OpaqueToken};
-use crate::realm::{Realm, Realms};
-use crate::token::IssueTokenError;
+use crate::opaque_token::{OPAQUE_TOKEN_LEN, OpaqueToken};
+use crate::protocols::oauth::authorize::{self, AuthorizationRequest};
+use crate::realms::realm::{Realm, Realms};
+use crate::tokens::token::IssueTokenError;
 use crate::{TxResult, reject};
 
 /// The lifetime of the codes in seconds, unless the client has its own. The same as in INDIGO IAM.
@@ -109,7 +109,7 @@ pub fn create_authorization(
             created_ms: now.0,
             valid_until_ms: expiry.0,
             expires_ms: expiry.plus_ms(EXPIRED_RETENTION_MS).0,
-            address: caller.ip.map(|address| address.to_string()).unwrap_or_default(),
+            ip: caller.ip.map(|address| address.to_string()).unwrap_or_default(),
             ..DeviceCode::default()
         };
         if tx.insert::<DeviceCodes>((client.key.0.clone(), device_code.hash()), row)?.is_ok() {

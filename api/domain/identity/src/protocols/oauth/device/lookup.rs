@@ -8,13 +8,13 @@ use super::record::{DeviceCode, DeviceCodeByUserCode, DeviceCodeState, DeviceCod
 use super::throttle::UserCodeThrottle;
 use super::user_code::UserCode;
 use crate::access::Caller;
-use crate::authorize::{self, AuthorizeContext, AuthorizeError};
-use crate::client::{self, Clients, GrantType};
+use crate::authentication::session::LiveSession;
+use crate::authentication::signin::ThrottledError;
+use crate::clients::client::{self, Clients, GrantType};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::session::LiveSession;
-use crate::signin::ThrottledError;
+use crate::protocols::oauth::authorize::{self, AuthorizeContext, AuthorizeError};
+use crate::realms::realm::Realms;
+use crate::tokens::scope::ScopeList;
 use crate::{TxResult, restore};
 
 /// The content of the page that asks the user whether a device may have access.
@@ -29,7 +29,7 @@ pub struct DeviceConsentPrompt {
     /// Time of the device's request, in ms of cluster time.
     pub requested_ms: u64,
     /// The IP address that the request came from.
-    pub address: Option<IpAddr>,
+    pub ip: Option<IpAddr>,
 }
 
 /// The reason a user code cannot be shown, approved or denied.
@@ -126,7 +126,7 @@ pub(super) fn build_prompt(
         scopes,
         audiences: request.audience().values().to_vec(),
         requested_ms: code.created_ms,
-        address: code.address(),
+        ip: code.ip(),
     }))
 }
 

@@ -6,8 +6,8 @@
 //! [`redeem()`] issues its tokens once. Remembered consent never applies here: otherwise an attacker could get a user's
 //! tokens just by sending them a link.
 
+mod approve_deny;
 mod authorization;
-mod decide;
 mod lookup;
 mod record;
 mod redeem;
@@ -21,11 +21,11 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
+pub use approve_deny::{approve, deny};
 pub use authorization::{
     DEFAULT_LIFETIME_SECONDS, DeviceAuthorization, DeviceAuthorizationError, DeviceSeed, create_authorization,
     identify_client,
 };
-pub use decide::{approve, deny};
 pub use lookup::{DeviceConsentPrompt, UserCodeError, lookup};
 pub use record::{DeviceCode, DeviceCodeByUserCode, DeviceCodeState, DeviceCodes};
 pub use redeem::{PollError, PresentedDeviceCode, may_be_approved, redeem};

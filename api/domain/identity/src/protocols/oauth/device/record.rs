@@ -5,12 +5,12 @@ use std::net::IpAddr;
 use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Table, TableId, Timestamp, UniqueIndex};
 
 use super::user_code::UserCode;
-use crate::authorize::AuthorizationRequest;
-use crate::grant::Grant;
 use crate::ids::RealmId;
-use crate::opaque::TokenHash;
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::AuthorizationRequest;
 use crate::tables;
-use crate::token::GrantId;
+use crate::tokens::grant::Grant;
+use crate::tokens::token::GrantId;
 
 /// The state of a device code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ pub struct DeviceCode {
     pub expires_ms: u64,
     /// The IP address that the request came from; empty if unknown.
     #[prost(string, tag = "7")]
-    pub address: String,
+    pub ip: String,
     /// The grant, once a user has approved the request.
     #[prost(message, optional, tag = "8")]
     pub grant: Option<Grant>,
@@ -106,8 +106,8 @@ impl DeviceCode {
         AuthorizationRequest::from_bytes(&self.request).ok_or_else(|| AbortError::corrupt("device code request"))
     }
 
-    pub(super) fn address(&self) -> Option<IpAddr> {
-        self.address.parse().ok()
+    pub(super) fn ip(&self) -> Option<IpAddr> {
+        self.ip.parse().ok()
     }
 
     pub(super) fn grant(&self) -> Result<(GrantId, &Grant), AbortError> {

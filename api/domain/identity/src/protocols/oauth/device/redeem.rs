@@ -10,17 +10,17 @@ use serde_json::json;
 use zeroize::Zeroizing;
 
 use super::RETRY_WINDOW_MS;
-use super::decide::replace_record;
+use super::approve_deny::replace_record;
 use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use crate::access::{Caller, WriteAccess};
-use crate::audience::Audience;
-use crate::authorize::{AuthorizationRequest, pkce};
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::{RedeemedGrant, USED_CODE_RETENTION_MS};
-use crate::grant::{self, FirstToken, FirstTokenRequest, GrantError};
-use crate::opaque::TokenHash;
-use crate::realm::Realms;
-use crate::refresh;
+use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::{AuthorizationRequest, pkce};
+use crate::protocols::oauth::code::{RedeemedGrant, USED_CODE_RETENTION_MS};
+use crate::protocols::oauth::refresh;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{self, FirstToken, FirstTokenRequest, GrantError};
 use crate::{TxResult, reject, restore};
 
 /// Domain separation label for this use of a device code.
@@ -168,10 +168,10 @@ fn issue_tokens(
     let (id, grant) = code.row.grant()?;
     let (id, grant) = (id, grant.clone());
     let token_request = FirstTokenRequest {
-        grant: GrantType::DeviceCode,
+        grant_type: GrantType::DeviceCode,
         audience: presented.audience,
         expires_in: presented.expires_in,
-        groups: None,
+        group_limit: None,
     };
     let FirstToken { permit, user, with_refresh_token } =
         match grant::authorize_first_token(tx, realm, client, (id, &grant), &token_request)? {

@@ -6,14 +6,14 @@ use serde_json::json;
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
 use crate::access::Caller;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
-use crate::audience::Audience;
-use crate::authorize::testing::{ANNA, VERIFIER, challenge, decode_claims};
-use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{GrantError, InactiveGrantReason};
+use crate::authentication::session::testing::set_active;
+use crate::clients::client::{ClientNotBefore, ClientPatch};
+use crate::protocols::oauth::authorize::testing::{ANNA, VERIFIER, challenge, decode_claims};
 use crate::restore::{IncarnationTag, RestoreInfo, begin_incarnation, incarnation_of};
-use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{GrantError, InactiveGrantReason};
+use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
 
 #[test]
 fn a_poll_before_the_approval_writes_nothing() {
@@ -56,7 +56,8 @@ fn device_that_lost_the_response_gets_the_same_refresh_token() {
     for client in ["web", "app"] {
         let devices = DeviceFixture::new();
         let codes = devices.request_and_approve(client);
-        let token = |redeemed: crate::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
+        let token =
+            |redeemed: crate::protocols::oauth::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
         let first = token(devices.poll(client, &codes).unwrap());
         assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "a refresh token is kept as its hash");
         let before = devices.revision();
@@ -145,7 +146,7 @@ fn revoked_refresh_token_is_not_reissued() {
     let devices = DeviceFixture::new();
     let codes = devices.request_and_approve("web");
     let redeemed = devices.poll("web", &codes).unwrap();
-    devices.flow.fixture.commit(|tx| crate::grant::revoke(tx, &vo(), redeemed.grant_id).unwrap());
+    devices.flow.fixture.commit(|tx| crate::tokens::grant::revoke(tx, &vo(), redeemed.grant_id).unwrap());
     assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::AlreadyRedeemed);
 }
 
@@ -208,8 +209,8 @@ fn codes_from_before_a_restore_have_expired() {
     let restored = RestoreInfo {
         incarnation: incarnation_of(point.0) + 1,
         tag: IncarnationTag::generate(|bytes| bytes.fill(1)),
-        point: point.0,
-        point_time: point.1,
+        restored_revision: point.0,
+        restore_point_time: point.1,
         backup: "b".into(),
         keeps_sessions: true,
         excluded_authors: Vec::new(),

@@ -4,14 +4,14 @@ use raft_store_core::{Read, Tx};
 
 use super::*;
 use crate::access::Caller;
-use crate::audience::Audience;
-use crate::authorize::AuthorizationRequest;
-use crate::authorize::testing::{FlowFixture, parse_query};
-use crate::client::{self, ClientPatch, GrantType};
-use crate::code::RedeemedGrant;
-use crate::scope::ScopeList;
-use crate::session::LiveSession;
+use crate::authentication::session::LiveSession;
+use crate::clients::client::{self, ClientPatch, GrantType};
+use crate::protocols::oauth::authorize::AuthorizationRequest;
+use crate::protocols::oauth::authorize::testing::{FlowFixture, parse_query};
+use crate::protocols::oauth::code::RedeemedGrant;
 use crate::testing::{id, vo};
+use crate::tokens::audience::Audience;
+use crate::tokens::scope::ScopeList;
 
 /// The scopes that devices request in these tests.
 pub(crate) const SCOPES: &str = "openid profile offline_access";

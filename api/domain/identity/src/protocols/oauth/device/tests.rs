@@ -6,14 +6,14 @@ use serde_json::json;
 
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, WEB_QUERY};
-use crate::authorize::{AuthorizeDecision, AuthorizeError};
-use crate::client::{ClientPatch, GrantType};
-use crate::consent::ConsentDuration;
-use crate::scope::ScopeRequestError;
-use crate::signin::ThrottledError;
+use crate::authentication::signin::ThrottledError;
+use crate::clients::client::{ClientPatch, GrantType};
+use crate::protocols::oauth::authorize::testing::{ANNA, BEN, WEB_QUERY};
+use crate::protocols::oauth::authorize::{AuthorizeDecision, AuthorizeError};
 use crate::testing::{id, vo};
-use crate::token::IssueTokenError;
+use crate::tokens::consent::ConsentDuration;
+use crate::tokens::scope::ScopeRequestError;
+use crate::tokens::token::IssueTokenError;
 
 fn unknown_code() -> UserCode {
     UserCode::parse("ZZZZ-ZZZZ").unwrap()
@@ -26,7 +26,7 @@ fn prompt_shows_the_client_and_its_scopes() {
     assert_eq!(codes.expires_in, 600);
     let displayed = devices.lookup(codes.user_code).unwrap();
     assert_eq!((displayed.client.key.1.as_str(), displayed.scopes.to_string().as_str()), ("web", SCOPES));
-    assert_eq!(displayed.address, Some("198.51.100.7".parse().unwrap()));
+    assert_eq!(displayed.ip, Some("198.51.100.7".parse().unwrap()));
     assert!(
         !devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()),
         "a device code is kept as its hash"
@@ -56,7 +56,7 @@ fn unauthorized_client_gets_no_code() {
     devices
         .flow
         .fixture
-        .transact(|tx| crate::client::set_active(tx, &vo(), &id("web"), false, &crate::testing::root()))
+        .transact(|tx| crate::clients::client::set_active(tx, &vo(), &id("web"), false, &crate::testing::root()))
         .unwrap();
     assert_eq!(rejection("web", ""), IssueTokenError::ClientSuspended);
 }
@@ -64,14 +64,15 @@ fn unauthorized_client_gets_no_code() {
 #[test]
 fn a_user_code_belongs_to_one_device() {
     let devices = DeviceFixture::new();
-    let request = crate::authorize::AuthorizationRequest::parse_device_request(&id("web"), &[]).unwrap();
+    let request =
+        crate::protocols::oauth::authorize::AuthorizationRequest::parse_device_request(&id("web"), &[]).unwrap();
     let begin = |device_code: u8, user_codes| {
         let seed = DeviceSeed { device_code: [device_code; 32], user_codes };
         devices.flow.fixture.transact(|tx| {
-            let client = crate::client::get(tx, &vo(), &id("web"))?.unwrap();
+            let client = crate::clients::client::get(tx, &vo(), &id("web"))?.unwrap();
             create_authorization(
                 tx,
-                &crate::realm::get(tx, &vo())?.unwrap(),
+                &crate::realms::realm::get(tx, &vo())?.unwrap(),
                 &client,
                 &request,
                 &seed,
@@ -152,7 +153,7 @@ fn expired_code_and_deleted_client_are_reported() {
     let devices = DeviceFixture::new();
     let (old, gone) = (devices.request_codes("web"), devices.request_codes("app"));
     let root = crate::testing::root();
-    devices.flow.fixture.transact(|tx| crate::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
+    devices.flow.fixture.transact(|tx| crate::clients::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
     assert_eq!(devices.lookup(gone.user_code), Err(UserCodeError::ClientUnavailable));
     devices.flow.fixture.advance_seconds(600);
     assert_eq!(devices.lookup(old.user_code), Err(UserCodeError::Expired));

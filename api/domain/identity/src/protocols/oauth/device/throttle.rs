@@ -6,8 +6,8 @@ use raft_store_core::{AbortError, Read, Tx};
 use serde_json::json;
 
 use crate::access::{Caller, WriteAccess};
+use crate::authentication::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError, network_prefix};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError, network_prefix};
 
 /// The counters of wrong codes that apply to a user's next attempt.
 pub(super) struct UserCodeThrottle<'a> {

@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use raft_store_core::{Read as _, StoredRecord, Timestamp, Tx, TxDecision};
 
 use super::{DirectAuthentication, DirectGrantRequest, create_grant};
-use crate::access_blocker::AccessMethod;
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::RedeemedGrant;
-use crate::grant::GrantError;
-use crate::realm::Realms;
-use crate::session::Amr;
-use crate::signin::{self, CertificateSignInError};
-use crate::token::{GroupLimit, IssueTokenError};
-use crate::user::{self, CertificateIdentity};
-use crate::voms::{self, Fqan};
+use crate::authentication::session::Amr;
+use crate::authentication::signin::{self, CertificateSignInError};
+use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::protocols::oauth::code::RedeemedGrant;
+use crate::protocols::voms::{self, Fqan};
+use crate::realms::realm::Realms;
+use crate::tokens::grant::GrantError;
+use crate::tokens::token::{GroupLimit, IssueTokenError};
+use crate::users::access_blocker::AccessMethod;
+use crate::users::user::{self, CertificateIdentity};
 use crate::{TxResult, reject};
 
 /// The reason a certificate grant fails.
@@ -74,7 +74,8 @@ pub fn redeem_certificate(
         None => None,
     };
     let (user, amr, grant) = (owner.key.1, Amr::Certificate, GrantType::TokenExchange);
-    let authentication = DirectAuthentication { user, amr, grant, allows_refresh_token: false, groups };
+    let authentication =
+        DirectAuthentication { user, amr, grant_type: grant, allows_refresh_token: false, group_limit: groups };
     Ok(match create_grant(tx, realm, client, &authentication, &request)? {
         Ok(redeemed) if owner.row != before => TxDecision::Commit(Ok(redeemed)),
         result => TxDecision::NoWrite(result.map_err(CertificateGrantError::from)),

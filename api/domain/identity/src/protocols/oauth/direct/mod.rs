@@ -16,16 +16,16 @@ pub use password::{
     PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt, redeem_password,
 };
 
-use crate::audience::Audience;
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::RedeemedGrant;
-use crate::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
+use crate::authentication::session::Amr;
+use crate::clients::client::{AuthenticatedClient, GrantType};
 use crate::ids::UserId;
-use crate::realm::Realms;
-use crate::refresh;
-use crate::scope::ScopeList;
-use crate::session::Amr;
-use crate::token::{self, GrantId, GroupLimit, PreviewRequest};
+use crate::protocols::oauth::code::RedeemedGrant;
+use crate::protocols::oauth::refresh;
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{self, GrantId, GroupLimit, PreviewRequest};
 
 /// The parameters of a token request with a direct grant.
 #[derive(Clone, Copy)]
@@ -37,9 +37,9 @@ pub struct DirectGrantRequest<'a> {
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
     /// Fresh random bytes for the grant's ID.
-    pub grant: GrantId,
+    pub grant_id: GrantId,
     /// Fresh random bytes for the refresh token's secret.
-    pub secret: &'a [u8; 32],
+    pub refresh_secret: &'a [u8; 32],
 }
 
 impl std::fmt::Debug for DirectGrantRequest<'_> {
@@ -53,11 +53,11 @@ struct DirectAuthentication {
     user: UserId,
     amr: Amr,
     /// The grant type of the client's request.
-    grant: GrantType,
+    grant_type: GrantType,
     /// Whether the client may get a refresh token.
     allows_refresh_token: bool,
     /// The only groups of the user that tokens may include; `None` means all.
-    groups: Option<GroupLimit>,
+    group_limit: Option<GroupLimit>,
 }
 
 /// Creates the grant. It is stored only if a refresh token is issued.
@@ -68,11 +68,11 @@ fn create_grant(
     authentication: &DirectAuthentication,
     request: &DirectGrantRequest<'_>,
 ) -> Result<Result<RedeemedGrant, GrantError>, AbortError> {
-    let DirectAuthentication { user, amr, grant, .. } = *authentication;
+    let DirectAuthentication { user, amr, grant_type: grant, .. } = *authentication;
     let preview = PreviewRequest {
         client: client.stored(),
         user: Some(user),
-        grant,
+        grant_type: grant,
         scopes: request.scopes,
         expires_in: request.expires_in,
     };
@@ -98,17 +98,22 @@ fn create_grant(
         created_revision: tx.revision().0,
         ..Grant::default()
     };
-    let groups = authentication.groups.as_ref();
-    let token_request = FirstTokenRequest { grant, audience: request.audience, expires_in: request.expires_in, groups };
+    let groups = authentication.group_limit.as_ref();
+    let token_request = FirstTokenRequest {
+        grant_type: grant,
+        audience: request.audience,
+        expires_in: request.expires_in,
+        group_limit: groups,
+    };
     let FirstToken { permit, user, with_refresh_token } =
-        match grant::authorize_first_token(tx, realm, client, (request.grant, &record), &token_request)? {
+        match grant::authorize_first_token(tx, realm, client, (request.grant_id, &record), &token_request)? {
             // The scopes may have come from policies for groups that the limit excludes.
             Ok(first) if first.permit.scopes().is_empty() => return Ok(Err(GrantError::NoScope)),
             Ok(first) => first,
             Err(error) => return Ok(Err(error)),
         };
     let refresh = if with_refresh_token {
-        Some(refresh::create_family(tx, realm, client, request.grant, record.clone(), request.secret)?)
+        Some(refresh::create_family(tx, realm, client, request.grant_id, record.clone(), request.refresh_secret)?)
     } else {
         None
     };
@@ -116,7 +121,7 @@ fn create_grant(
         permit,
         refresh,
         grant: record,
-        grant_id: request.grant,
+        grant_id: request.grant_id,
         user,
         nonce: None,
         auth_time_requested: false,

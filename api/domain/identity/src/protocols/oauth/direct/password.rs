@@ -4,14 +4,16 @@ use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::{DirectAuthentication, DirectGrantRequest, create_grant};
 use crate::access::Caller;
-use crate::access_blocker::{AccessMethod, UserBlockedError};
-use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::RedeemedGrant;
-use crate::grant::{GrantError, InactiveGrantReason};
-use crate::realm::Realms;
-use crate::session::Amr;
-use crate::signin::{self, AuthenticatedUser, PasswordProof, PasswordSignInError, SignInAttempt, ThrottledError};
-use crate::token::IssueTokenError;
+use crate::authentication::session::Amr;
+use crate::authentication::signin::{
+    self, AuthenticatedUser, PasswordProof, PasswordSignInError, SignInAttempt, ThrottledError,
+};
+use crate::clients::client::{AuthenticatedClient, GrantType};
+use crate::protocols::oauth::code::RedeemedGrant;
+use crate::realms::realm::Realms;
+use crate::tokens::grant::{GrantError, InactiveGrantReason};
+use crate::tokens::token::IssueTokenError;
+use crate::users::access_blocker::{AccessMethod, UserBlockedError};
 use crate::{TxResult, reject};
 
 /// The reason a password is not checked.
@@ -89,9 +91,9 @@ pub fn redeem_password(
     let authentication = DirectAuthentication {
         user: user.key.1,
         amr: Amr::Password,
-        grant: GrantType::Password,
+        grant_type: GrantType::Password,
         allows_refresh_token: true,
-        groups: None,
+        group_limit: None,
     };
     let result = create_grant(tx, realm, client, &authentication, &presented.request)?;
     Ok(TxDecision::Commit(result.map_err(PasswordGrantError::from)))

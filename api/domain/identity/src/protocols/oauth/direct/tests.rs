@@ -1,15 +1,15 @@
 use super::*;
-use crate::access_blocker::AccessBlocker;
-use crate::client::ClientPatch;
-use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
-use crate::session::testing::set_active;
-use crate::signin::testing::{ANNA, HOME_IP, caller_from, correct_password_hash, setup};
-use crate::signin::{CertificateSignInError, PasswordProof, PasswordSignInError};
+use crate::authentication::session::testing::set_active;
+use crate::authentication::signin::testing::{ANNA, HOME_IP, caller_from, correct_password_hash, setup};
+use crate::authentication::signin::{CertificateSignInError, PasswordProof, PasswordSignInError};
+use crate::clients::client::ClientPatch;
+use crate::protocols::voms::Fqan;
 use crate::testing::{TestRealm, root, vo};
-use crate::token::IssueTokenError;
-use crate::token::testing::{TokenFixture, gid, scope_list, uid};
-use crate::user::{self, CertificateIdentity, NewCertificate, Provenance};
-use crate::voms::Fqan;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::tokens::token::IssueTokenError;
+use crate::tokens::token::testing::{TokenFixture, gid, scope_list, uid};
+use crate::users::access_blocker::AccessBlocker;
+use crate::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 
 const PEM: &str = include_str!("../../../../testdata/person.pem");
 const SCOPES: &str = "openid profile offline_access storage.read:/";
@@ -24,7 +24,7 @@ fn build_request<'a>(
     audience: &'a Audience,
     expires_in: Option<u32>,
 ) -> DirectGrantRequest<'a> {
-    DirectGrantRequest { scopes, audience, expires_in, grant: GrantId([3; 16]), secret: &[4; 32] }
+    DirectGrantRequest { scopes, audience, expires_in, grant_id: GrantId([3; 16]), refresh_secret: &[4; 32] }
 }
 
 fn redeem_with_password(
@@ -104,7 +104,8 @@ fn token_expires_with_the_certificate() {
     assert_eq!(issued.permit.scopes().to_string(), "openid profile storage.read:/", "no refresh token is asked for");
     assert!(issued.refresh.is_none());
     let lifetime = |issued: RedeemedGrant| {
-        let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), crate::keys::SigningAlg::Es256));
+        let signer =
+            fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), crate::tokens::keys::SigningAlg::Es256));
         token::issue(&issued.permit, &signer.unwrap().unwrap(), [0; 16], None).unwrap().expires_in
     };
     assert_eq!(lifetime(issued), 3_600);

@@ -1,9 +1,9 @@
 //! The errors of a token exchange.
 
 use super::policy::ExchangePolicyId;
-use crate::keys::TokenVerificationError;
-use crate::scope::Scope;
-use crate::token::{InactiveTokenReason, IssueTokenError, MAX_ACTORS};
+use crate::tokens::keys::TokenVerificationError;
+use crate::tokens::scope::Scope;
+use crate::tokens::token::{InactiveTokenReason, IssueTokenError, MAX_ACTORS};
 
 /// The reason a token exchange fails. The details of an invalid token are only logged; the client learns only which
 /// token is invalid.

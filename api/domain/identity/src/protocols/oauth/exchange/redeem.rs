@@ -6,14 +6,14 @@ use super::error::ExchangeError;
 use super::policy::ExchangePolicy;
 use super::scope_check::{self, ScopeChecker};
 use super::subject_token::SubjectToken;
-use crate::audience::Audience;
-use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
-use crate::grant::Grant;
-use crate::keys::KeyCache;
-use crate::realm::Realms;
-use crate::refresh::{self, RefreshToken};
-use crate::scope::{GrantedScopes, HeldScopes, Scope, ScopeList};
-use crate::token::{
+use crate::clients::client::{AuthMethod, AuthenticatedClient, GrantType};
+use crate::protocols::oauth::refresh::{self, RefreshToken};
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::Grant;
+use crate::tokens::keys::KeyCache;
+use crate::tokens::scope::{GrantedScopes, HeldScopes, Scope, ScopeList};
+use crate::tokens::token::{
     self, DelegatedSubject, ExchangedSubject, GrantId, IssueTokenError, IssueTokenRequest, TokenPermit,
 };
 use crate::{TxResult, reject};
@@ -38,9 +38,9 @@ pub struct PresentedExchange<'a> {
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
     /// Fresh random bytes for the grant's ID, used if there is a refresh token.
-    pub grant: GrantId,
+    pub grant_id: GrantId,
     /// Fresh random bytes for the refresh token's secret.
-    pub secret: &'a [u8; 32],
+    pub refresh_secret: &'a [u8; 32],
 }
 
 impl std::fmt::Debug for PresentedExchange<'_> {
@@ -102,21 +102,21 @@ pub fn redeem(
             Ok(scopes) => scopes,
             Err(error) => return reject(error),
         };
-    let (delegated, subject_grant) = (subject.subject(), subject.token.jti.grant);
+    let (delegated, subject_grant) = (subject.subject(), subject.token.jti.grant_id);
     // The user's authentication time and methods stay the same, however often a token is exchanged.
     let (auth_time_ms, amr) = subject.token.authentication();
-    let grant = if with_refresh_token { Some(presented.grant) } else { subject_grant };
+    let grant = if with_refresh_token { Some(presented.grant_id) } else { subject_grant };
     let request = IssueTokenRequest {
         client,
         subject: token::TokenSubject::Exchanged(ExchangedSubject {
             delegated: delegated.clone(),
-            grant,
+            grant_id: grant,
             actors: actors.clone(),
-            groups: subject.token.group_limit(),
+            group_limit: subject.token.group_limit(),
             auth_time_ms,
             amr: amr.clone(),
         }),
-        grant: GrantType::TokenExchange,
+        grant_type: GrantType::TokenExchange,
         scopes: Some(&scopes),
         audience: presented.audience,
         expires_in: presented.expires_in,
@@ -150,7 +150,7 @@ pub fn redeem(
         sid: String::new(),
         claims: None,
     };
-    let refresh = refresh::create_family(tx, realm, client, presented.grant, record, presented.secret)?;
+    let refresh = refresh::create_family(tx, realm, client, presented.grant_id, record, presented.refresh_secret)?;
     Ok(TxDecision::Commit(outcome(Some(refresh))))
 }
 

@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::error::ExchangeError;
 use super::policy::{self, ExchangePolicy, ScopeRules};
 use super::redeem::OFFLINE_ACCESS;
-use crate::client::Clients;
-use crate::policy::PolicyRule;
-use crate::realm::Realms;
-use crate::scope::{GrantedScopes, HeldScopes, Scope, ScopeList, canonicalise};
-use crate::token::IssueTokenError;
+use crate::clients::client::Clients;
+use crate::realms::realm::Realms;
+use crate::tokens::scope::{GrantedScopes, HeldScopes, Scope, ScopeList, canonicalise};
+use crate::tokens::scope_policy::PolicyRule;
+use crate::tokens::token::IssueTokenError;
 
 /// Finds the policy that permits an exchange between these clients.
 pub(super) fn find_permitting_policy(

@@ -3,11 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::error::ExchangeError;
-use crate::client::AuthenticatedClient;
-use crate::keys::KeyCache;
-use crate::realm::Realms;
-use crate::scope::ScopeList;
-use crate::token::{self, ActiveToken, DelegatedSubject, MAX_ACTORS, VerifiedToken, effective_scopes, parse_actors};
+use crate::clients::client::AuthenticatedClient;
+use crate::realms::realm::Realms;
+use crate::tokens::keys::KeyCache;
+use crate::tokens::scope::ScopeList;
+use crate::tokens::token::{
+    self, ActiveToken, DelegatedSubject, MAX_ACTORS, VerifiedToken, effective_scopes, parse_actors,
+};
 
 /// An active subject token.
 pub(super) struct SubjectToken {

@@ -3,17 +3,17 @@ use serde_json::{Value, json};
 
 use super::policy::{self, ClientSelector, ExchangePolicyFields, ExchangePolicyId, ScopeRule};
 use super::*;
-use crate::audience::Audience;
-use crate::client::{self, ClientPatch};
-use crate::grant::{GrantError, InactiveGrantReason};
+use crate::clients::client::{self, ClientPatch};
 use crate::ids::ClientId;
-use crate::policy::{MatchingPolicy, PolicyRule};
-use crate::refresh::{self, PresentedRefresh, RefreshGrantError};
-use crate::scope::Scope;
+use crate::protocols::oauth::refresh::{self, PresentedRefresh, RefreshGrantError};
 use crate::testing::{START, id, root, vo};
-use crate::token::testing::{TokenFixture, scope_list, uid};
-use crate::token::{self, GrantId, IssueTokenError, TokenPermit};
-use crate::user;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{GrantError, InactiveGrantReason};
+use crate::tokens::scope::Scope;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule};
+use crate::tokens::token::testing::{TokenFixture, scope_list, uid};
+use crate::tokens::token::{self, GrantId, IssueTokenError, TokenPermit};
+use crate::users::user;
 
 const ALL: &str = "openid offline_access email storage.read:/ storage.modify:/";
 
@@ -89,7 +89,10 @@ impl ExchangeFixture {
     }
 }
 
-fn build_request<'a>(subject_token: &'a str, scopes: Option<&'a crate::scope::ScopeList>) -> PresentedExchange<'a> {
+fn build_request<'a>(
+    subject_token: &'a str,
+    scopes: Option<&'a crate::tokens::scope::ScopeList>,
+) -> PresentedExchange<'a> {
     static ANY: std::sync::OnceLock<Audience> = std::sync::OnceLock::new();
     PresentedExchange {
         subject_token,
@@ -98,8 +101,8 @@ fn build_request<'a>(subject_token: &'a str, scopes: Option<&'a crate::scope::Sc
         wants_refresh_token: false,
         audience: ANY.get_or_init(Audience::default),
         expires_in: None,
-        grant: GrantId([6; 16]),
-        secret: &[5; 32],
+        grant_id: GrantId([6; 16]),
+        refresh_secret: &[5; 32],
     }
 }
 
@@ -230,17 +233,21 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     let (subject, scopes) =
         (fixture.issue_access_token("openid email storage.read:/"), scope_list("storage.read:/a offline_access"));
     let exchange = |n| {
-        let presented = PresentedExchange { grant: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
+        let presented = PresentedExchange { grant_id: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     };
     let observed = || {
-        let all =
-            fixture.store.with_view(|view| crate::consent::list_client_access(view, &vo(), uid(1))).unwrap().clients;
+        let all = fixture
+            .store
+            .with_view(|view| crate::tokens::consent::list_client_access(view, &vo(), uid(1)))
+            .unwrap()
+            .clients;
         all.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
     assert_eq!(observed(), ["fts: offline_access storage.read:/"]);
-    let take_back = |client| fixture.transact(|tx| crate::consent::revoke(tx, &vo(), uid(1), &id(client), &root()));
+    let take_back =
+        |client| fixture.transact(|tx| crate::tokens::consent::revoke(tx, &vo(), uid(1), &id(client), &root()));
     assert_eq!(take_back("fts"), Ok(()));
     assert_eq!(observed(), Vec::<String>::new());
     for token in tokens {
@@ -250,7 +257,7 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     // Without a refresh token nothing is recorded, but revocation still works.
     let short = fixture.sign(&fixture.exchange(&subject, "storage.read:/a").unwrap().permit);
     assert!(fixture.is_active(&short));
-    assert_eq!(take_back("fts"), Err(crate::consent::AccessNotFoundError));
+    assert_eq!(take_back("fts"), Err(crate::tokens::consent::AccessNotFoundError));
     assert!(!fixture.is_active(&short));
 }
 
@@ -261,7 +268,7 @@ fn exchanged_refresh_tokens_are_exempt_from_the_family_limit() {
         (fixture.issue_access_token("openid storage.read:/"), scope_list("storage.read:/ offline_access"));
     let tokens = (0..=refresh::MAX_FAMILIES_PER_CLIENT).map(|n| {
         let grant = GrantId(u128::try_from(n).unwrap().to_be_bytes());
-        let presented = PresentedExchange { grant, ..build_request(&subject, Some(&scopes)) };
+        let presented = PresentedExchange { grant_id: grant, ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     });
     let tokens: Vec<_> = tokens.collect();

@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use super::record::{FamiliesOfUser, RefreshFamilies, RefreshFamily};
 use super::token::{RefreshToken, SECRET_LEN, TagKey, TokenSecret};
 use super::{MAX_FAMILIES, MAX_FAMILIES_PER_CLIENT};
-use crate::client::AuthenticatedClient;
-use crate::consent;
-use crate::grant::Grant;
-use crate::realm::Realms;
-use crate::token::{DelegatedSubject, GrantId};
+use crate::clients::client::AuthenticatedClient;
+use crate::realms::realm::Realms;
+use crate::tokens::consent;
+use crate::tokens::grant::Grant;
+use crate::tokens::token::{DelegatedSubject, GrantId};
 
 /// The lower of the two limits. With fewer families than this, one more exceeds neither.
 const LOWEST_LIMIT: usize = if MAX_FAMILIES < MAX_FAMILIES_PER_CLIENT { MAX_FAMILIES } else { MAX_FAMILIES_PER_CLIENT };
@@ -38,13 +38,13 @@ pub(crate) fn create_family(
     }
     let row = RefreshFamily {
         grant: Some(grant),
-        current: secret.hash(),
-        previous: Vec::new(),
+        current_hash: secret.hash(),
+        previous_hash: Vec::new(),
         seed: Vec::new(),
         rotated_ms: tx.now().0,
         created_ms: tx.now().0,
         expires_ms,
-        bound_to: client.refresh_binding(),
+        bound_thumbprint: client.refresh_binding(),
     };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RefreshFamilies>((realm.key.clone(), id), row)?;

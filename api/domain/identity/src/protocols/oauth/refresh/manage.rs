@@ -6,11 +6,12 @@ use serde_json::json;
 use super::record::{FamiliesOfUser, RefreshFamilies};
 use super::validate::ActiveRefreshToken;
 use crate::access::{self, Caller, Permission};
-use crate::access_blocker::AccessMethod;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::token::{DelegatedSubject, GrantId};
-use crate::{TxResult, grant, reject};
+use crate::tokens::grant;
+use crate::tokens::token::{DelegatedSubject, GrantId};
+use crate::users::access_blocker::AccessMethod;
+use crate::{TxResult, reject};
 
 /// Maximum number of families on one page of a listing.
 pub const MAX_PAGE: usize = 200;
@@ -80,7 +81,7 @@ pub fn revoke_by_id(
 ) -> TxResult<(), RefreshTokenNotFoundError> {
     let family = tx.get::<RefreshFamilies>(&(realm.clone(), id))?;
     let grant = family.as_ref().map(|family| family.row.grant()).transpose()?;
-    let subject = grant.map(crate::grant::Grant::subject).transpose()?;
+    let subject = grant.map(crate::tokens::grant::Grant::subject).transpose()?;
     let permission = if let Some(DelegatedSubject::User(user)) = &subject {
         Permission::ManageSessions(*user)
     } else {

@@ -4,10 +4,10 @@ use raft_store_core::{
     AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, Tx,
 };
 
-use crate::grant::Grant;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
-use crate::token::GrantId;
+use crate::tokens::grant::Grant;
+use crate::tokens::token::GrantId;
 
 /// The stored record of a refresh family. It is deleted when the family expires or is revoked.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -18,10 +18,10 @@ pub struct RefreshFamily {
     pub grant: Option<Grant>,
     /// The SHA-256 hash of the current token's secret.
     #[prost(bytes = "vec", tag = "2")]
-    pub current: Vec<u8>,
+    pub current_hash: Vec<u8>,
     /// The SHA-256 hash of the previous token's secret; empty if there is none.
     #[prost(bytes = "vec", tag = "3")]
-    pub previous: Vec<u8>,
+    pub previous_hash: Vec<u8>,
     /// The seed that derives the current secret from the previous one.
     #[prost(bytes = "vec", tag = "4")]
     pub seed: Vec<u8>,
@@ -36,7 +36,7 @@ pub struct RefreshFamily {
     pub expires_ms: u64,
     /// The thumbprint of the key or certificate that the tokens are bound to; empty if they are not sender-constrained.
     #[prost(string, tag = "8")]
-    pub bound_to: String,
+    pub bound_thumbprint: String,
 }
 
 impl std::fmt::Debug for RefreshFamily {

@@ -7,14 +7,14 @@ use super::record::{RefreshFamilies, RefreshFamily};
 use super::token::{RefreshToken, SECRET_LEN, TokenSecret};
 use super::validate::{RefreshTokenLookup, TokenPosition, find, is_in_grace_period};
 use crate::access::{Caller, WriteAccess};
-use crate::access_blocker::AccessMethod;
-use crate::audience::Audience;
-use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
-use crate::grant::{self, Grant, GrantError, GrantSubject, GrantTokenRequest};
-use crate::realm::Realms;
-use crate::scope::system::self_service_scope;
-use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise, capability_set_group};
-use crate::token::{self, DelegatedSubject, GrantId, PreviewRequest, TokenPermit};
+use crate::clients::client::{AuthMethod, AuthenticatedClient, GrantType};
+use crate::realms::realm::Realms;
+use crate::tokens::audience::Audience;
+use crate::tokens::grant::{self, Grant, GrantError, GrantSubject, GrantTokenRequest};
+use crate::tokens::scope::system::self_service_scope;
+use crate::tokens::scope::{HeldScopes, Scope, ScopeList, canonicalise, capability_set_group};
+use crate::tokens::token::{self, DelegatedSubject, GrantId, PreviewRequest, TokenPermit};
+use crate::users::access_blocker::AccessMethod;
 use crate::{TxResult, reject};
 
 /// The parameters of a refresh request.
@@ -99,7 +99,7 @@ pub fn redeem(
     if grant.client_id != client.id().as_str() {
         return reject(RefreshGrantError::ClientMismatch);
     }
-    let bound_to = &lookup.family.row.bound_to;
+    let bound_to = &lookup.family.row.bound_thumbprint;
     if !bound_to.is_empty() && !client.possession().has_thumbprint(bound_to) {
         return reject(RefreshGrantError::BindingNotProven);
     }
@@ -144,11 +144,11 @@ fn rotate(
     seed: &[u8; SECRET_LEN],
 ) -> Result<TokenSecret, AbortError> {
     let next = lookup.secret.derive_successor(seed);
-    let old_binding = &lookup.family.row.bound_to;
+    let old_binding = &lookup.family.row.bound_thumbprint;
     let row = RefreshFamily {
-        bound_to: if old_binding.is_empty() { client.refresh_binding() } else { old_binding.clone() },
-        current: next.hash(),
-        previous: lookup.secret.hash(),
+        bound_thumbprint: if old_binding.is_empty() { client.refresh_binding() } else { old_binding.clone() },
+        current_hash: next.hash(),
+        previous_hash: lookup.secret.hash(),
         seed: seed.to_vec(),
         rotated_ms: tx.now().0,
         ..lookup.family.row.clone()
@@ -203,8 +203,7 @@ fn authorize_refresh(
     };
     let grant_type = GrantType::RefreshToken;
     let expires_in = presented.expires_in;
-    let request =
-        GrantTokenRequest { grant: grant_type, scopes: &scopes, audience: &audience, expires_in, groups: None };
+    let request = GrantTokenRequest { grant_type, scopes: &scopes, audience: &audience, expires_in, group_limit: None };
     Ok(grant::authorize_token(read, realm, client, (id, grant), &request)?
         .map_err(|error| GrantError::from(error).into()))
 }
@@ -241,13 +240,8 @@ fn expand_capability_sets(
     let sets: ScopeList = requested.iter().filter(|scope| capability_set_group(scope).is_some()).cloned().collect();
     let (false, DelegatedSubject::User(user)) = (sets.is_empty(), grant.subject()?) else { return Ok(requested) };
     let grant_type = GrantType::RefreshToken;
-    let preview = PreviewRequest {
-        client: client.stored(),
-        user: Some(user),
-        grant: grant_type,
-        scopes: Some(&sets),
-        expires_in: None,
-    };
+    let preview =
+        PreviewRequest { client: client.stored(), user: Some(user), grant_type, scopes: Some(&sets), expires_in: None };
     let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), grant.scopes()?);
     let granted = HeldScopes::new(&granted, &realm.row.path_scopes);
     Ok(requested.iter().chain(expanded.iter().filter(|scope| granted.allows(scope))).cloned().collect())

@@ -5,8 +5,8 @@ use serde_json::json;
 
 use super::validate::find;
 use crate::access::{Caller, WriteAccess};
-use crate::grant;
 use crate::ids::{ClientId, RealmId};
+use crate::tokens::grant;
 
 /// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

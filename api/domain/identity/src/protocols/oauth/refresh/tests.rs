@@ -3,17 +3,17 @@
 use serde_json::json;
 
 use super::*;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
-use crate::authorize::AuthorizeDecision;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims, query_parameter};
-use crate::client::ClientPatch;
-use crate::consent::ConsentDuration;
-use crate::grant::{GrantError, InactiveGrantReason};
+use crate::authentication::session::testing::set_active;
+use crate::clients::client::ClientPatch;
 use crate::ids::RealmId;
-use crate::session::testing::set_active;
+use crate::protocols::oauth::authorize::AuthorizeDecision;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims, query_parameter};
 use crate::testing::{id, root, vo};
-use crate::token::{GrantId, IssueTokenError};
-use crate::user;
+use crate::tokens::consent::ConsentDuration;
+use crate::tokens::grant::{GrantError, InactiveGrantReason};
+use crate::tokens::token::{GrantId, IssueTokenError};
+use crate::users::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::users::user;
 
 fn count_families(flow: &FlowFixture) -> usize {
     use raft_store_core::Read;
@@ -354,7 +354,7 @@ fn concurrent_refreshes_conflict() {
     let flow = FlowFixture::new();
     let (token, realm, client) =
         (flow.issue_refresh_token("app"), flow.fixture.realm(), flow.authenticate_client("app"));
-    let audience = crate::audience::Audience::default();
+    let audience = crate::tokens::audience::Audience::default();
     let presented =
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };
     let use_it = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());

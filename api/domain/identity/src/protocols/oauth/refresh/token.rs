@@ -23,8 +23,8 @@ use subtle::ConstantTimeEq;
 use zeroize::Zeroizing;
 
 use crate::ids::RealmId;
-use crate::realm::secrets::load_client_secret_key;
-use crate::token::GrantId;
+use crate::realms::realm::secrets::load_client_secret_key;
+use crate::tokens::token::GrantId;
 
 const VERSION: &str = "wr1";
 /// Domain separation label for this use of the realm's key.

@@ -5,11 +5,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::GRACE_MS;
 use super::record::{RefreshFamilies, RefreshFamily};
 use super::token::{RefreshToken, SECRET_LEN, TagKey, TokenSecret};
-use crate::access_blocker::AccessMethod;
-use crate::client::{AuthMethod, Clients};
-use crate::grant::{self, GrantSubject, InactiveGrantReason};
+use crate::clients::client::{AuthMethod, Clients};
 use crate::ids::RealmId;
-use crate::token::GrantId;
+use crate::tokens::grant::{self, GrantSubject, InactiveGrantReason};
+use crate::tokens::token::GrantId;
+use crate::users::access_blocker::AccessMethod;
 
 /// The reason a refresh token is invalid. It is used for logging, and for the one case that clients may learn.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -69,9 +69,9 @@ pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Opt
     let key = TagKey::load(read, realm)?;
     let Some((id, secret)) = key.parse(token) else { return Ok(None) };
     let Some(family) = read.get::<RefreshFamilies>(&(realm.clone(), id))? else { return Ok(None) };
-    let position = if secret.matches_hash(&family.row.current) {
+    let position = if secret.matches_hash(&family.row.current_hash) {
         TokenPosition::Current
-    } else if secret.matches_hash(&family.row.previous) {
+    } else if secret.matches_hash(&family.row.previous_hash) {
         TokenPosition::Previous
     } else {
         TokenPosition::Older
@@ -100,7 +100,7 @@ pub(crate) fn reissue_first_token(
 ) -> Result<Option<RefreshToken>, AbortError> {
     let Some(family) = read.get::<RefreshFamilies>(&(realm.clone(), id))? else { return Ok(None) };
     let secret = TokenSecret::from_random(random);
-    let is_current = secret.matches_hash(&family.row.current);
+    let is_current = secret.matches_hash(&family.row.current_hash);
     is_current.then(|| Ok(TagKey::load(read, realm)?.build_token(id, &secret))).transpose()
 }
 

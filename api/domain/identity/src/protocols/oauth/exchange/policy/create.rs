@@ -6,9 +6,10 @@ use serde_json::{Value, json};
 use super::fields::{ClientSelector, ExchangePolicyFields, InvalidExchangePolicyError, ScopeRule};
 use super::record::{ExchangePolicies, ExchangePolicy, ExchangePolicyId};
 use crate::access::{self, Caller, Permission};
+use crate::clients::client;
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
-use crate::{TxResult, client, reject};
+use crate::{TxResult, reject};
 
 /// Maximum number of exchange policies per realm. All of them are read for each exchange.
 pub const MAX_EXCHANGE_POLICIES: usize = 500;

@@ -6,10 +6,10 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::fields::{ClientSelector, ScopeRule};
 use super::record::{ExchangePolicies, ExchangePolicy};
-use crate::client::Clients;
-use crate::policy::{PolicyRule, scope_matches};
-use crate::realm::Realms;
-use crate::scope::{HeldScopes, Scope, governing_scope};
+use crate::clients::client::Clients;
+use crate::realms::realm::Realms;
+use crate::tokens::scope::{HeldScopes, Scope, governing_scope};
+use crate::tokens::scope_policy::{PolicyRule, scope_matches};
 
 /// Finds the policy that decides whether `destination` may exchange tokens of `origin`. Returns `None` if no policy
 /// applies to them.

@@ -2,9 +2,9 @@
 
 use super::record::{ExchangePolicy, StoredScopeRule};
 use crate::ids::ClientId;
-use crate::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule, PolicyScopeError, to_stored_form};
-use crate::scope::Scope;
 use crate::text::{self, InvalidTextError};
+use crate::tokens::scope::Scope;
+use crate::tokens::scope_policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule, PolicyScopeError, to_stored_form};
 
 /// Maximum number of scope rules per policy. All of them are checked for each exchanged scope.
 pub const MAX_SCOPE_RULES: usize = 32;

@@ -6,9 +6,9 @@ use raft_store_core::{AbortError, ClusterLevel, RecordSet, SetAccessPath, SetId,
 
 use super::fields::{ClientSelector, ExchangePolicyFields, ScopeRule};
 use crate::ids::{ClientId, RealmId};
-use crate::policy::{MatchingPolicy, PolicyRule};
-use crate::scope::Scope;
 use crate::tables;
+use crate::tokens::scope::Scope;
+use crate::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 
 /// An exchange policy's number within its realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

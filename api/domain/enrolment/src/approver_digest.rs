@@ -1,0 +1,278 @@
+//! Notifies approvers of pending requests: immediately for the first request, then at most once an hour, however many
+//! arrive.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use raft_store_core::{AbortError, Read as _, Revision, StoredRecord, Tx, TxDecision, View};
+use serde_json::json;
+use woad_identity::access;
+use woad_identity::events::outbox::OutboxError;
+use woad_identity::lifecycle::email_cursor::EmailCursor;
+use woad_identity::lifecycle::registration::{self, RegistrationRequest, RequestStatus};
+use woad_identity::lifecycle::{email_cursor, group_request as requests};
+use woad_identity::realms::realm;
+use woad_identity::realms::realm::Realms;
+use woad_identity::restore::incarnation_of;
+use woad_identity::text::{fold, mailbox};
+use woad_identity::unchecked::user;
+use woad_identity::users::user::Users;
+use woad_identity::{RealmId, unchecked};
+
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, send};
+use crate::forgotten_password::is_available;
+use crate::group_request::{display_name, list_approvers, list_responsible_users};
+use crate::list_offered_groups;
+use crate::recipients::approver_recipients;
+
+/// The minimum interval between two digests to the same address.
+pub const MIN_INTERVAL: Duration = Duration::from_secs(3600);
+/// After this time, requests that are still pending are reported again.
+const REPEAT_AFTER: Duration = Duration::from_secs(30 * 86_400);
+/// The maximum number of users that one email lists.
+const MAX_LISTED_USERS: usize = 10;
+
+/// A digest email to an approver.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ApproverDigest {
+    recipient: EmailRecipient,
+    registrations: usize,
+    group_requests: usize,
+    /// For each pending request, the time since which it has been pending (cluster time in ms) and its requester.
+    pending: Vec<(u64, String)>,
+    /// The time of the newest pending request that was not in the backup from which the cluster was restored. A trial
+    /// restore therefore notifies no one of the older requests.
+    newest_request_at_ms: u64,
+}
+
+fn cursor_name(address: &str) -> String {
+    format!("requests/{}", fold::email(address))
+}
+
+/// Returns the digests that are due now.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ApproverDigest>, AbortError> {
+    let mut digests: BTreeMap<String, ApproverDigest> = BTreeMap::new();
+    let incarnation = incarnation_of(view.revision());
+    let mut add =
+        |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
+            let digest = digests
+                .entry(mailbox::key(&recipient.address))
+                .or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
+            digest.registrations += usize::from(is_registration);
+            digest.group_requests += usize::from(!is_registration);
+            digest.pending.push((since, label));
+            if incarnation_of(revision) == incarnation {
+                digest.newest_request_at_ms = digest.newest_request_at_ms.max(since);
+            }
+        };
+    for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
+        for recipient in approver_recipients(realm, &list_registration_approvers(view, realm, &request.row)?) {
+            add(recipient, (request.row.changed_ms, request.revision), request.row.full_name(), true);
+        }
+    }
+    // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
+    // registrations needs one anyway.
+    let group_requests = if is_available(&realm.row) { requests::list_pending(view, &realm.key)? } else { Vec::new() };
+    for request in group_requests {
+        let user = user::get(view, &realm.key, request.row.user()?)?;
+        let group = unchecked::group::full_name(view, &realm.key, request.row.group()?)?;
+        let (Some(user), Some(group)) = (user, group) else { continue };
+        let approvers = list_approvers(view, &realm.key, &request.row)?;
+        // No approvers means that there is nothing left to decide.
+        for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) } {
+            add(
+                recipient,
+                (request.row.created_ms, request.revision),
+                format!("{}: {group}", display_name(&user.row)),
+                false,
+            );
+        }
+    }
+    let mut due = Vec::new();
+    for digest in digests.into_values() {
+        let cursor = email_cursor::get(view, &realm.key, &cursor_name(&digest.recipient.address))?;
+        let interval_ms = u64::try_from(MIN_INTERVAL.as_millis()).unwrap_or(u64::MAX);
+        let is_notified = |cursor: EmailCursor| {
+            digest.newest_request_at_ms <= cursor.position
+                || cursor.updated_at_ms.saturating_add(interval_ms) > view.now().0
+        };
+        if digest.newest_request_at_ms != 0 && !cursor.is_some_and(is_notified) {
+            due.push(digest);
+        }
+    }
+    Ok(due)
+}
+
+/// Returns the approvers of a registration request: the managers of the requested group if they are allowed to decide,
+/// and otherwise the administrators.
+fn list_registration_approvers(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &RegistrationRequest,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    if let [group] = request.groups()?.as_slice()
+        && list_offered_groups(view, realm)?.iter().any(|offered| offered.id == *group)
+        && !access::joining_grants_roles(view, &realm.key, &[*group])?
+    {
+        return list_responsible_users(view, &realm.key, *group);
+    }
+    user::active_administrators(view, &realm.key)
+}
+
+/// Queues a due digest, unless another node has already done so. Returns `false` if the outbox is full and the digest
+/// has to wait.
+///
+/// # Errors
+/// When storage fails.
+pub fn send_digest(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    digest: &ApproverDigest,
+    random: [u8; 10],
+) -> Result<TxDecision<bool>, AbortError> {
+    let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
+    let (cursor_key, newest_ms) = (cursor_name(&digest.recipient.address), digest.newest_request_at_ms);
+    if email_cursor::get(tx, &realm.key, &cursor_key)?.is_some_and(|cursor| cursor.position >= newest_ms) {
+        return Ok(TxDecision::NoWrite(true));
+    }
+    let mut pending = digest.pending.clone();
+    pending.sort_by_key(|(since, _)| std::cmp::Reverse(*since));
+    let listed: Vec<&str> = pending.iter().take(MAX_LISTED_USERS).map(|(_, label)| label.as_str()).collect();
+    let page = if digest.registrations == 0 { "/requests/groups" } else { "/requests" };
+    let email_request = EmailRequest {
+        kind: EmailKind::RequestsWaiting,
+        recipient: &digest.recipient,
+        values: json!({
+            "registrations": digest.registrations,
+            "group_requests": digest.group_requests,
+            "people": listed,
+            "more": pending.len().saturating_sub(MAX_LISTED_USERS),
+            "link": absolute_url(&realm.row, page),
+        }),
+        topic: &cursor_key,
+        valid_until: None,
+    };
+    if send(tx, &realm, &email_request, random)? == Err(OutboxError::Full) {
+        return Ok(TxDecision::NoWrite(false));
+    }
+    email_cursor::set(tx, &realm.key, &cursor_key, newest_ms, Some(REPEAT_AFTER))?;
+    Ok(TxDecision::Commit(true))
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::events::outbox::{self, MessageKind, MessageState, OutboxMessage};
+    use woad_identity::lifecycle::registration::RegistrationRequests;
+    use woad_identity::realms::realm::{RealmPatch, SettingsPatch};
+    use woad_identity::users::user::{Authority, set_authority};
+    use woad_identity::{Caller, RequestId, UserId};
+    use woad_test_realm::{TestRealm, vo};
+
+    use super::*;
+
+    const ADA: UserId = UserId([1; 16]);
+    const BEA: UserId = UserId([2; 16]);
+
+    fn new_fixture() -> TestRealm {
+        let fixture = TestRealm::new(woad_identity::tables());
+        for (id, name) in [(ADA, "ada"), (BEA, "bea")] {
+            fixture.insert_user(id, name, name, None);
+            fixture.run_operation(|tx| set_authority(tx, &vo(), id, Authority::Administrator, true, &Caller::system()));
+        }
+        fixture
+    }
+
+    /// Adds the registration request of an applicant who has confirmed their email address.
+    fn add_confirmed_registration(fixture: &TestRealm, number: u8) {
+        fixture.commit(|tx| {
+            let row = RegistrationRequest {
+                given_name: format!("Applicant {number}"),
+                email: format!("a{number}@example.org"),
+                account: vec![number; 16],
+                status: RequestStatus::Confirmed.stored().into(),
+                changed_ms: tx.now().0,
+                ..RegistrationRequest::default()
+            };
+            tx.put::<RegistrationRequests>((vo(), RequestId([number; 16])), row).unwrap().unwrap();
+        });
+        fixture.advance_time(Duration::from_millis(1));
+    }
+
+    fn run_job(fixture: &TestRealm) -> usize {
+        let due = fixture.memory.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+        for (number, digest) in (0..).zip(&due) {
+            let mut random = [number; 10];
+            random[..8].copy_from_slice(&fixture.revision().0.to_be_bytes());
+            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            let revision = fixture.revision();
+            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            assert_eq!(fixture.revision(), revision, "another node that leads at the same time does nothing");
+        }
+        due.len()
+    }
+
+    /// Returns the queued emails with their text.
+    fn queued_emails(fixture: &TestRealm) -> Vec<(OutboxMessage, String)> {
+        let read = fixture.memory.with_view(|view| {
+            let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            found
+                .iter()
+                .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
+                .collect::<Result<Vec<_>, _>>()
+        });
+        let entry = read.unwrap().into_iter().flatten();
+        entry.map(|entry| (entry.message.row, format!("{:?}", entry.content.map(email_text)))).collect()
+    }
+
+    fn email_text(content: outbox::MessageContent) -> String {
+        if let outbox::MessageContent::Email(email) = content { email.text } else { String::new() }
+    }
+
+    #[test]
+    fn first_request_is_reported_immediately_and_a_flood_sends_one_email_per_hour() {
+        let fixture = new_fixture();
+        assert_eq!(run_job(&fixture), 0);
+        add_confirmed_registration(&fixture, 1);
+        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0), "each administrator, once");
+        for number in 2..30 {
+            add_confirmed_registration(&fixture, number);
+            assert_eq!(run_job(&fixture), 0);
+        }
+        fixture.advance_time(MIN_INTERVAL);
+        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0));
+        let emails = queued_emails(&fixture);
+        assert_eq!(emails.len(), 2, "the newer one takes the place of the first, if that was not sent");
+        let (email, text) = &emails[0];
+        assert!(email.to.ends_with("@example.org"));
+        assert!(text.contains("account: 29") && text.contains("- Applicant 29") && text.contains("19 more"), "{text}");
+        fixture.advance_time(MIN_INTERVAL);
+        assert_eq!(run_job(&fixture), 0, "there are no new requests");
+    }
+
+    #[test]
+    fn realm_can_send_digests_to_a_shared_mailbox() {
+        let fixture = new_fixture();
+        let settings = SettingsPatch { requests_mail: Some("join@example.org".into()), ..SettingsPatch::default() };
+        let patch = RealmPatch { settings, ..RealmPatch::default() };
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        add_confirmed_registration(&fixture, 1);
+        assert_eq!(run_job(&fixture), 1);
+        assert_eq!(queued_emails(&fixture)[0].0.to, "join@example.org");
+    }
+
+    #[test]
+    fn three_days_of_reminders_without_a_mail_server_result_in_one_email() {
+        let fixture = new_fixture();
+        for day in 1..=3 {
+            add_confirmed_registration(&fixture, day);
+            run_job(&fixture);
+            fixture.advance_time(Duration::from_secs(86_400));
+        }
+        let due = fixture.memory.with_view(outbox::list_due).unwrap().due;
+        assert_eq!(due.len(), 2, "one for each administrator");
+        assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("account: 3")));
+    }
+}

@@ -1,0 +1,138 @@
+//! Verifies a provider's ID token (OpenID Connect Core §3.1.3.7).
+
+use serde_json::{Map, Value};
+use subtle::ConstantTimeEq as _;
+use woad_identity::authentication::session::SamlIdpSession;
+use woad_identity::clients::client::{AssertionAlg, KeySet, verify_jwt_signature};
+use woad_identity::text::{self, to_single_line};
+use woad_identity::users::user::{LinkedIdentity, limits};
+use woad_settings::identity_source;
+
+use super::login_state::UpstreamLoginState;
+use super::metadata::is_accepted_issuer;
+use crate::claims::Claims;
+use crate::source::SourceConfig;
+
+/// The allowed clock skew between the provider and Woad, in seconds.
+const LEEWAY_SECONDS: f64 = 60.0;
+
+/// An error from verifying an ID token.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum UpstreamIdTokenError {
+    /// The token is not signed by one of the provider's keys with an algorithm that the settings allow.
+    #[error("the ID token is not signed by a key of the provider with an algorithm listed in the algorithms setting")]
+    InvalidSignature,
+    /// The token comes from this unexpected issuer.
+    #[error("the ID token was issued by {0}, which is neither the configured issuer nor that of a listed tenant")]
+    UnexpectedIssuer(String),
+    /// This claim is missing or invalid.
+    #[error("the ID token's {0} is missing or wrong")]
+    InvalidClaim(&'static str),
+}
+
+/// An identity that an upstream provider has authenticated.
+#[derive(Clone, Debug)]
+pub struct UpstreamIdentity {
+    /// The user's account at the provider.
+    pub account: LinkedIdentity,
+    /// The provider's claims about the user.
+    pub claims: Map<String, Value>,
+    /// Whether the provider verified a second factor in a way that the settings accept.
+    pub used_mfa: bool,
+    /// All identifiers that a SAML IdP sent for the user, most persistent first. `account` is one of them. Empty for
+    /// other providers.
+    pub identifiers: Vec<LinkedIdentity>,
+    /// The user's session at a SAML IdP.
+    pub session: Option<SamlIdpSession>,
+}
+
+impl UpstreamIdentity {
+    /// Creates an identity from the user information of a provider without ID tokens, or from sample claims for a test.
+    /// Returns `None` if the claims contain no valid subject.
+    #[must_use]
+    pub fn from_claims(source: &SourceConfig, claims: Map<String, Value>) -> Option<Self> {
+        let name = if source.kind == identity_source::SourceKind::Oidc {
+            "sub"
+        } else {
+            source.text(identity_source::ID_FROM)
+        };
+        let subject = Claims::from_json(&claims).first(name).filter(|value| is_valid_subject(value))?.to_owned();
+        let claimed = claims.get("iss").and_then(Value::as_str).filter(|issuer| is_accepted_issuer(source, issuer));
+        let issuer = claimed.unwrap_or(source.text(identity_source::ISSUER)).to_owned();
+        let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
+        Some(Self { account, claims, used_mfa: false, identifiers: Vec::new(), session: None })
+    }
+
+    /// Adds the claims from the userinfo response that the ID token lacks.
+    ///
+    /// # Errors
+    /// When the response is about a different subject (OpenID Connect Core §5.3.2).
+    pub fn merge_userinfo(&mut self, mut userinfo: Map<String, Value>) -> Result<(), UpstreamIdTokenError> {
+        if userinfo.get("sub").and_then(Value::as_str) != Some(&self.account.subject) {
+            return Err(UpstreamIdTokenError::InvalidClaim("sub, compared with the userinfo response,"));
+        }
+        // `email_verified` applies only to the address in the same response.
+        if self.claims.get("email").is_some_and(|email| userinfo.get("email") != Some(email)) {
+            userinfo.remove("email_verified");
+        }
+        for (name, value) in userinfo {
+            self.claims.entry(name).or_insert(value);
+        }
+        Ok(())
+    }
+}
+
+fn is_valid_subject(subject: &str) -> bool {
+    subject.trim() == subject && text::validate(subject, 1, limits::IDENTITY).is_ok()
+}
+
+/// Verifies the ID token that a provider returned for this sign-in's authorization code. `now` is in seconds.
+///
+/// # Errors
+/// See [`UpstreamIdTokenError`].
+pub fn verify_id_token(
+    source: &SourceConfig,
+    login_state: &UpstreamLoginState,
+    (token, keys): (&str, &KeySet),
+    now: u64,
+) -> Result<UpstreamIdentity, UpstreamIdTokenError> {
+    let algorithms: Vec<AssertionAlg> =
+        source.items(identity_source::ALGORITHMS).filter_map(AssertionAlg::from_name).collect();
+    let signed =
+        verify_jwt_signature(token, &["", "JWT"], &algorithms, keys).ok_or(UpstreamIdTokenError::InvalidSignature)?;
+    let claims: Map<String, Value> =
+        serde_json::from_slice(&signed).map_err(|_| UpstreamIdTokenError::InvalidClaim("content"))?;
+    let text = |name: &str| claims.get(name).and_then(Value::as_str);
+    let time = |name: &str| claims.get(name).and_then(Value::as_f64);
+    let issuer = text("iss").unwrap_or_default();
+    if !is_accepted_issuer(source, issuer) {
+        return Err(UpstreamIdTokenError::UnexpectedIssuer(to_single_line(issuer, 200)));
+    }
+    let (client, claimed) = (source.text(identity_source::CLIENT_ID), Claims::from_json(&claims));
+    let audiences = claimed.get_all("aud").unwrap_or_default();
+    let seconds = |at: u64| f64::from(u32::try_from(at).unwrap_or(u32::MAX));
+    let (now, min_auth_time) = (seconds(now), login_state.proved_after.map(seconds));
+    let checks = [
+        ("aud", audiences.iter().any(|audience| audience == client)),
+        ("azp", text("azp").map_or(audiences.len() == 1, |party| party == client)),
+        ("exp", time("exp").is_some_and(|expires_at| now < expires_at + LEEWAY_SECONDS)),
+        ("iat", time("iat").is_some_and(|issued_at| issued_at <= now + LEEWAY_SECONDS)),
+        ("nbf", time("nbf").is_none_or(|not_before| not_before <= now + LEEWAY_SECONDS)),
+        ("nonce", text("nonce").is_some_and(|nonce| nonce.as_bytes().ct_eq(login_state.nonce().as_bytes()).into())),
+        (
+            "auth_time",
+            min_auth_time.zip(time("auth_time")).is_none_or(|(after, auth_time)| after <= auth_time + LEEWAY_SECONDS),
+        ),
+        ("sub", text("sub").is_some_and(is_valid_subject)),
+    ];
+    if let Some((claim, _)) = checks.into_iter().find(|(_, is_valid)| !is_valid) {
+        return Err(UpstreamIdTokenError::InvalidClaim(claim));
+    }
+    let methods = || ["acr", "amr"].into_iter().flat_map(|name| claimed.get_all(name).unwrap_or_default());
+    let used_mfa =
+        source.items(identity_source::SECOND_FACTOR).any(|accepted| methods().any(|method| method == accepted));
+    Ok(UpstreamIdentity {
+        used_mfa,
+        ..UpstreamIdentity::from_claims(source, claims).ok_or(UpstreamIdTokenError::InvalidClaim("sub"))?
+    })
+}

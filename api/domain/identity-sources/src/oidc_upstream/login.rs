@@ -1,0 +1,113 @@
+//! Creates a session for a user whom a provider has authenticated.
+
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use serde_json::json;
+use woad_identity::authentication::session;
+use woad_identity::authentication::signin::{self, NewSession, SignInProgress};
+use woad_identity::realms::realm::{Realm, Realms, RegistrationMode};
+use woad_identity::users::access_blocker::AccessBlocker;
+use woad_identity::users::user::{self, LinkedIdentity, Provenance};
+use woad_identity::{Caller, TxResult, unchecked};
+use woad_settings::identity_source;
+
+use super::id_token::UpstreamIdentity;
+use crate::account_matching::{AccountMatch, match_account};
+use crate::mapping::MappedUser;
+use crate::source::SourceConfig;
+use crate::upsert::record_sign_in;
+
+/// The action to take for a user whom a provider has authenticated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LoginDecision {
+    /// The upstream account is linked to a user who does not belong to this source. None of its attributes are
+    /// imported.
+    LinkedAccount,
+    /// The attributes are imported, and an account is created if the user has none.
+    Upsert,
+    /// No account is created automatically.
+    NoAccount,
+}
+
+/// Decides how to handle an authenticated user, so that no groups are created for a user who gets no account. If the
+/// realm accepts registration requests, a user without a verified email address must register, which confirms the
+/// address.
+///
+/// # Errors
+/// When storage fails.
+pub fn decide_login(
+    read: &impl Read,
+    realm: &Realm,
+    source: &SourceConfig,
+    (user, account): (&MappedUser, &LinkedIdentity),
+) -> Result<LoginDecision, AbortError> {
+    let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
+    let can_create =
+        source.text(identity_source::NEWCOMERS) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
+    Ok(match match_account(read, source, user, Some(account))? {
+        Ok(AccountMatch::Linked(_)) => LoginDecision::LinkedAccount,
+        Ok(AccountMatch::Managed(_) | AccountMatch::Movable(_)) => LoginDecision::Upsert,
+        Ok(AccountMatch::NotFound) if can_create => LoginDecision::Upsert,
+        Ok(AccountMatch::NotFound) | Err(_) => LoginDecision::NoAccount,
+    })
+}
+
+/// Starts a session, or a pending sign-in, for the user linked to this upstream account. Returns `None` if no user is
+/// linked or the source's settings have changed.
+///
+/// # Errors
+/// Inner error: an access blocker that the user cannot resolve themselves; nothing is written in that case.
+pub fn complete_login(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    (source, identity): (&SourceConfig, &UpstreamIdentity),
+    new: &NewSession,
+    device: Option<&str>,
+    caller: &Caller,
+) -> TxResult<Option<SignInProgress>, AccessBlocker> {
+    let mut user = match unchecked::user::find_by_identity(tx, &realm.key, identity.account.identity_key())? {
+        Some(user) if source.is_current(tx)? => record_sign_in(tx, source, user)?,
+        _ => return Ok(TxDecision::NoWrite(Ok(None))),
+    };
+    let provenance =
+        if user.row.is_from_source(&source.id) { Provenance::IdentitySource } else { Provenance::SelfService };
+    for other in &identity.identifiers {
+        // An identifier that cannot be linked, for example because of the limit, does not block the sign-in.
+        if let Ok(updated) =
+            user::link_identity(tx, &realm.key, user.key.1, other, provenance, &source.as_caller(caller))?.into_inner()
+        {
+            user = updated;
+        }
+    }
+    let decision = signin::with_provider(tx, realm, (user, &source.id), new, device, caller)?;
+    if let (TxDecision::Commit(_), Some(idp_session)) = (&decision, &identity.session) {
+        session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
+    }
+    Ok(decision.map(|result| result.map(Some)))
+}
+
+/// Records in the audit log that a provider sent no groups at a sign-in, and whether that was because there were too
+/// many.
+///
+/// # Errors
+/// When storage fails.
+pub fn record_missing_groups(
+    tx: &mut Tx<'_>,
+    (source, account): (&SourceConfig, &LinkedIdentity),
+    too_many: bool,
+    caller: &Caller,
+) -> Result<TxDecision<()>, AbortError> {
+    // Skip unknown users, who could otherwise flood the audit log.
+    let Some(user) = unchecked::user::find_by_identity(tx, &source.realm, account.identity_key())? else {
+        return Ok(TxDecision::NoWrite(()));
+    };
+    let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
+    let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string(), "result": result }));
+    unchecked::record_event(
+        tx,
+        &unchecked::unchecked_access(&source.realm, &actor),
+        "idm.groups_missing",
+        source.id.as_str(),
+        changes,
+    )?;
+    Ok(TxDecision::Commit(()))
+}

@@ -1,0 +1,67 @@
+//! Turns terminated sessions into logout messages in the outbox.
+
+use raft_store_core::{AbortError, Read as _, Table as _, Tx, TxDecision, View};
+
+use super::record::{LogoutsDue, SessionClients, get, put};
+use crate::clients::client;
+use crate::events::outbox::{self, LogoutContent, MessageContent, NewMessage, Priority};
+use crate::ids::{ClientId, RealmId, UserId};
+use crate::realms::realm;
+
+/// The number of messages that one transaction writes.
+const BATCH_SIZE: u8 = 16;
+/// How long delivery to an unresponsive client is retried, in ms. Its messages must not fill the outbox for days.
+const RETRY_PERIOD_MS: u64 = 8 * 3_600_000;
+
+/// Lists the users with a logout that a client has not yet been notified of. Returns at most `limit` per realm, so that
+/// realms take turns.
+///
+/// # Errors
+/// When storage fails.
+pub fn list_due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>, AbortError> {
+    let mut due = Vec::new();
+    if view.level() < SessionClients::SINCE || view.count_index::<LogoutsDue>(&(), 1)? == 0 {
+        return Ok(due);
+    }
+    for realm in realm::list(view)? {
+        due.extend(view.page_index::<LogoutsDue>(&realm.key, None, limit)?.into_iter().map(|stored| stored.key));
+    }
+    Ok(due)
+}
+
+/// Writes the next logout messages for one such user. `random` must be fresh. A backlog in the outbox does not delay
+/// them.
+///
+/// # Errors
+/// When storage fails.
+pub fn enqueue_notifications(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId),
+    mut random: [u8; 10],
+) -> Result<TxDecision<()>, AbortError> {
+    let mut entries = get(tx, key)?;
+    for number in 0..BATCH_SIZE {
+        let Some(entry) = entries.iter().position(|entry| entry.terminated).map(|position| entries.remove(position))
+        else {
+            break;
+        };
+        let id = ClientId::parse(&entry.client).map_err(|_| AbortError::corrupt("client of a session"))?;
+        let url = client::get(tx, &key.0, &id)?.map(|client| client.row.backchannel_logout_uri).unwrap_or_default();
+        let content = MessageContent::Logout(LogoutContent {
+            url,
+            sid: entry.client_sid().to_owned(),
+            client: entry.client,
+            user: key.1.to_string(),
+            name_id: entry.name_id,
+        });
+        let valid_until = Some(tx.now().plus_ms(RETRY_PERIOD_MS));
+        let new =
+            NewMessage { about: "logout", content: &content, priority: Priority::Revocation, topic: "", valid_until };
+        let [.., last] = &mut random;
+        *last = number;
+        // A client that was deleted, or no longer wants notifications, has no logout URI; nothing is written for it.
+        let _without_address = outbox::enqueue(tx, Some(&key.0), &new, random)?.into_inner();
+    }
+    put(tx, key, entries)?;
+    Ok(TxDecision::Commit(()))
+}

@@ -1,0 +1,59 @@
+//! Reads the audit chains between the restore point and the last state.
+
+use raft_store_core::audit::StoredEvent;
+use raft_store_core::{AbortError, AuditChain, Read as _, View};
+
+use super::collect_revocations::{RawAuditEvent, collect_revocations};
+use super::revocation::Revocations;
+use crate::events::audit;
+use crate::realms::realm;
+
+/// The number of audit events read at a time.
+const PAGE_SIZE: usize = 1000;
+
+/// Returns the events of one chain after the restore point, and whether some of them have been pruned.
+fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(Vec<StoredEvent>, bool), AbortError> {
+    let name = chain.name();
+    let (from, end) = (past.audit_head(name)?.count, last.audit_head(name)?.count);
+    let mut all = Vec::new();
+    let kept_after = last.audit_base(name)?.head.count;
+    let mut next = from.max(kept_after) + 1;
+    while next <= end {
+        let mut page = last.audit_events(name, next, PAGE_SIZE)?;
+        audit::fill_redacted_bodies(last, chain, &mut page)?;
+        let Some(newest) = page.last() else { break };
+        next = newest.number + 1;
+        all.extend(page);
+    }
+    Ok((all, kept_after > from))
+}
+
+/// Returns the [`collect_revocations`] in the audit chains of the cluster and of each realm that exists at the restore
+/// point.
+///
+/// # Errors
+/// When storage fails, or an event is malformed.
+pub fn revocations_since(past: &View<'_>, last: &View<'_>) -> Result<Revocations, AbortError> {
+    let realms = realm::list(past)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
+    let chains: Vec<AuditChain> = [AuditChain::Cluster].into_iter().chain(realms).collect();
+    let (mut all, mut incomplete) = (Vec::new(), Vec::new());
+    for chain in &chains {
+        let (events, is_pruned) = load_events(past, last, chain)?;
+        all.extend(events.into_iter().map(|event| (chain.name(), event)));
+        incomplete.extend(is_pruned.then_some(chain.name()));
+    }
+    all.sort_by_key(|(_, event)| event.index);
+    let events = all.iter().map(|(chain, event)| RawAuditEvent {
+        chain,
+        body: &event.body,
+        revision: event.index,
+        timestamp: event.timestamp,
+    });
+    let pruned = incomplete.iter().map(|chain| RawAuditEvent {
+        chain,
+        body: b"",
+        revision: last.revision(),
+        timestamp: last.now(),
+    });
+    collect_revocations(past, last, pruned.chain(events))
+}

@@ -1,0 +1,221 @@
+//! Tests that the latest passwords, secrets, keys and tokens are the valid ones after a restore.
+
+use raft_store_core::{Read as _, Tx, TxDecision};
+
+use super::testing::{
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, plan_restore,
+    repeat_all, restore, setup, sync_operator,
+};
+use super::*;
+use crate::authentication::one_time_link::{self, LinkKind};
+use crate::authentication::password;
+use crate::authentication::session::testing::create_user;
+use crate::clients::client::{self, AuthMethod, ClientPatch, ClientSecret, RevocationScope};
+use crate::opaque_token::TokenHash;
+use crate::protocols::oauth::authorize::testing::{ANNA, FlowFixture};
+use crate::testing::{SECRET, TestRealm, id, root, vo};
+use crate::tokens::keys::{GeneratedKey, KeyState, SigningAlg, SigningKeys, generate};
+use crate::users::user::{self, LinkedIdentity, Provenance};
+use crate::{Caller, Kid};
+
+fn new_key(kid: &str) -> GeneratedKey {
+    generate(SigningAlg::Es256, Kid::parse(kid).unwrap()).unwrap()
+}
+
+fn set_key_state(fixture: &TestRealm, kid: &str, state: KeyState) {
+    let at = (vo(), Kid::parse(kid).unwrap());
+    fixture.commit(|tx| {
+        let mut row = tx.get::<SigningKeys>(&at).unwrap().unwrap().row;
+        row.state = state.stored();
+        tx.put::<SigningKeys>(at.clone(), row).unwrap().unwrap();
+    });
+}
+
+/// A credential that was replaced because it had leaked must not become valid again.
+#[test]
+fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", Some(&hash_password("leaked")));
+    let old_key_token = last.issue_token("robot");
+    let past = fork_restore_point(&last);
+    last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("fresh"), &root())).unwrap();
+    let secret = ClientSecret::from_random(&[2; 64]);
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
+    set_key_state(&last, "es1", KeyState::Published);
+    let key = new_key("es2");
+    last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
+    set_key_state(&last, "es1", KeyState::Retired);
+
+    let all = find_revocations(&past, &last);
+    assert_eq!(
+        count_by_kind(&all),
+        [(RevocationKind::Password, 1), (RevocationKind::ClientSecret, 1), (RevocationKind::SigningKey, 1)]
+    );
+    let new = begin_restore(&past, 1);
+    assert!(new.is_active(&old_key_token) && has_password(&new, ANNA, "leaked"));
+    assert_eq!(repeat_all(&new, &last, &all), 3);
+    assert!(!new.is_active(&old_key_token) && !has_password(&new, ANNA, "leaked") && has_password(&new, ANNA, "fresh"));
+    let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
+    assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok());
+    let signer = new.store.with_view(|view| new.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
+    assert_eq!(signer.kid().as_str(), "es2");
+}
+
+#[test]
+fn keys_added_after_the_restore_point_keep_signing() {
+    let last = setup();
+    let past = fork_restore_point(&last);
+    set_key_state(&last, "es1", KeyState::Published);
+    let key = new_key("es3");
+    last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
+    let token = last.issue_token("robot");
+    let new = begin_restore(&past, 1);
+    let take = || {
+        let taken = |last: &raft_store_core::View<'_>| {
+            Ok(new.store.run(|tx| copy_signing_keys(tx, last, &vo()).map(TxDecision::Commit)).unwrap())
+        };
+        last.store.with_view(taken).unwrap()
+    };
+    assert_eq!((take(), take()), (true, false));
+    assert!(!new.is_active(&token), "it was issued after the point");
+    let signer = new.store.with_view(|view| new.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
+    assert_eq!(signer.kid().as_str(), "es3");
+    assert!(new.is_active(&new.issue_token("robot")));
+}
+
+#[test]
+fn client_authenticates_with_its_latest_credentials() {
+    let last = setup();
+    let old_client_token = last.issue_token("robot");
+    let past = fork_restore_point(&last);
+    last.transact(|tx| client::delete(tx, &vo(), &id("robot"), &root())).unwrap();
+    last.add_client("robot", "openid", ClientPatch::default());
+    let secret = ClientSecret::from_random(&[2; 64]);
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
+    let new = begin_restore(&past, 1);
+    repeat_all(&new, &last, &find_revocations(&past, &last));
+    let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
+    assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok() && !new.is_active(&old_client_token));
+}
+
+#[test]
+fn restore_does_not_make_a_client_public() {
+    let last = setup();
+    let past = fork_restore_point(&last);
+    let change = |patch: ClientPatch| {
+        let realm = last.realm();
+        last.transact(|tx| client::update(tx, &realm, &id("robot"), &patch, &root())).unwrap();
+    };
+    change(ClientPatch { scope: Some("openid profile".into()), ..ClientPatch::default() });
+    assert!(find_revocations(&past, &last).is_empty(), "scopes are data");
+    change(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
+    let new = begin_restore(&past, 1);
+    assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
+    assert!(new.login("robot").is_err() && new.authenticate_client("robot", None, AuthMethod::None).is_err());
+}
+
+#[test]
+fn latest_refresh_token_keeps_working() {
+    let mut flow = FlowFixture::new();
+    let old = flow.issue_refresh_token("web");
+    let untouched = flow.issue_refresh_token("app");
+    let past = fork_restore_point(&flow.fixture);
+    let held = flow.refresh("web", &old).unwrap();
+    flow.fixture.advance_seconds(60);
+    let new = begin_restore(&past, 1);
+    new.advance_seconds(60);
+    let last = std::mem::replace(&mut flow.fixture, new);
+    let taken = past.store.with_view(|past| {
+        let steps = last.store.with_view(|last| {
+            let (mut families, mut taken) = (UsedFamilyScanner::new(past, last), 0);
+            while let Some(step) = families.next_step()? {
+                let take = |tx: &mut Tx<'_>| copy_refresh_families(tx, last, &step).map(TxDecision::Commit);
+                taken += flow.fixture.store.run(take).unwrap();
+            }
+            Ok(taken)
+        });
+        Ok(steps.unwrap())
+    });
+    assert_eq!(taken, Ok(1), "the other was not used");
+    assert!(flow.refresh("web", &held).is_ok() && flow.refresh("app", &untouched).is_ok());
+    assert!(flow.refresh("web", &old).is_err());
+}
+
+#[test]
+fn credentials_changed_by_an_excluded_author_are_not_copied() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", Some(&hash_password("leaked")));
+    let past = fork_restore_point(&last);
+    let secrets = [2, 3].map(|byte| ClientSecret::from_random(&[byte; 64]));
+    for (caller, password, secret) in [(root(), "fresh", &secrets[0]), (sync_operator(), "planted", &secrets[1])] {
+        last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password(password), &caller)).unwrap();
+        last.transact(|tx| {
+            client::rotate_secret(tx, &vo(), &id("robot"), secret, RevocationScope::SecretOnly, &caller)
+        })
+        .unwrap();
+    }
+    let mut withdrawals = find_revocations(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+
+    let listed: Vec<String> =
+        plan_restore(&past, &last, withdrawals.clone()).reverted.into_iter().map(|item| item.change).collect();
+    assert_eq!(
+        listed,
+        [
+            "a left-out author may have set the password, so it is removed",
+            "client robot: a left-out author may have set its credentials, so they are removed"
+        ]
+    );
+    let new = restore(&past, &last, withdrawals);
+    assert!(!["leaked", "fresh", "planted"].iter().any(|password| has_password(&new, ANNA, password)));
+    for secret in [SECRET, secrets[0].reveal(), secrets[1].reveal()] {
+        assert!(new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic).is_err());
+    }
+}
+
+#[test]
+fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_client() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", Some(&hash_password("old")));
+    let past = fork_restore_point(&last);
+    let (hash, lifetime) = (TokenHash::digest(b"link"), std::time::Duration::from_secs(60));
+    last.transact(|tx| {
+        one_time_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync_operator())
+    })
+    .unwrap();
+    last.transact(|tx| {
+        one_time_link::redeem(tx, &vo(), &hash, &hash_password("planted"), &Caller::anonymous(None, "r2"))
+    })
+    .unwrap();
+    let secret = ClientSecret::from_random(&[2; 64]);
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
+    last.transact(|tx| client::delete(tx, &vo(), &id("robot"), &sync_operator())).unwrap();
+    // The recreated client has the secret `SECRET`.
+    last.add_client("robot", "openid", ClientPatch::default());
+
+    let mut withdrawals = find_revocations(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+    let new = restore(&past, &last, withdrawals);
+    assert!(!has_password(&new, ANNA, "planted"));
+    assert!(new.authenticate_client("robot", Some(SECRET), AuthMethod::ClientSecretBasic).is_err());
+}
+
+#[test]
+fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", Some(&hash_password("old")));
+    let past = fork_restore_point(&last);
+    let (issuer, subject) = ("https://idp.example".to_owned(), "intruder".to_owned());
+    let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
+    last.transact(|tx| user::link_identity(tx, &vo(), ANNA, &account, Provenance::Administrator, &sync_operator()))
+        .unwrap();
+    last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("planted"), &root())).unwrap();
+
+    let mut withdrawals = find_revocations(&past, &last);
+    assert!(has_password(&restore(&past, &last, withdrawals.clone()), ANNA, "planted"));
+    withdrawals.without_author("sync").unwrap();
+    assert!(!has_password(&restore(&past, &last, withdrawals), ANNA, "planted"));
+}

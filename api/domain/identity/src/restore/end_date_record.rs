@@ -1,0 +1,102 @@
+//! The table of held end dates of accounts and memberships, and its audit events.
+
+use raft_store_core::{
+    AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
+};
+use serde_json::{Value, json};
+
+use crate::access::{Caller, WriteAccess};
+use crate::ids::{GroupId, RealmId, UserId};
+use crate::tables;
+use crate::users::group::ROOT;
+
+/// An end date that is held after a restore, and does not apply until an operator decides.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct HeldEndDate {
+    /// The held end date, cluster time in ms.
+    #[prost(uint64, tag = "1")]
+    pub end_ms: u64,
+    /// When the date was held, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub held_ms: u64,
+    /// An extension from after the restore point, which applies meanwhile; zero if there is none. Release 0.3 ignores
+    /// this field, so it is set only at cluster level 4 or higher.
+    #[prost(uint64, tag = "3")]
+    pub extended_ms: u64,
+    /// The end date that the membership last inherited from a parent group; zero if there is none. It is set at every
+    /// cluster level: release 0.3 ignores it and treats an inherited end date as a renewal, as it would without this
+    /// field.
+    #[prost(uint64, tag = "4")]
+    pub inherited_ms: u64,
+}
+
+impl HeldEndDate {
+    /// Returns whether the held date still applies to a membership that now ends at `ends_ms`, that is, whether this
+    /// end date is not a renewal.
+    pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
+        [0, self.extended_ms, self.inherited_ms].contains(&ends_ms)
+    }
+}
+
+/// Held end dates by realm, user and group. The group is [`ROOT`] for the end date of the account itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HeldEndDates;
+
+impl Table for HeldEndDates {
+    type Key = (RealmId, UserId, GroupId);
+    type Row = HeldEndDate;
+    type Indexes = ();
+    type Sets = (HeldDatesOfUser,);
+    const ID: TableId = tables::HELD_END_DATES;
+    const NAME: &'static str = "held end dates";
+    const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
+}
+
+/// A user's held end dates, under one guard.
+#[derive(Clone, Copy, Debug)]
+pub struct HeldDatesOfUser;
+
+impl RecordSet for HeldDatesOfUser {
+    type Table = HeldEndDates;
+    type Prefix = (RealmId, UserId);
+    const ID: SetId = tables::HELD_DATES_OF_USER;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndDate) -> Vec<(RealmId, UserId)> {
+        vec![(realm.clone(), *user)]
+    }
+}
+
+/// Removes at most `limit` held dates of a user who is being deleted, and returns the number removed.
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    if tx.level() < HeldDatesOfUser::SINCE {
+        return Ok(0);
+    }
+    let held_dates = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
+    for held in held_dates.iter().take(limit) {
+        tx.delete::<HeldEndDates>(&held.key)?;
+    }
+    Ok(held_dates.len().min(limit))
+}
+
+pub(super) fn record(
+    tx: &mut Tx<'_>,
+    event_name: &str,
+    (realm, user, group): &(RealmId, UserId, GroupId),
+    end_ms: u64,
+    caller: &Caller,
+) -> Result<(), AbortError> {
+    let group = if *group == ROOT { Value::Null } else { group.to_string().into() };
+    let changes = json!({ "end_ms": end_ms, "group": group });
+    WriteAccess::from_verified_secret(realm, caller).record_event(tx, event_name, &user.to_string(), changes)
+}
+
+/// Deletes a held date and records an audit event. The caller must have been authorized.
+pub(crate) fn delete_held_date(
+    tx: &mut Tx<'_>,
+    held: &StoredRecord<HeldEndDates>,
+    caller: &Caller,
+) -> Result<(), AbortError> {
+    record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
+    tx.delete::<HeldEndDates>(&held.key).map(drop)
+}

@@ -1,0 +1,155 @@
+//! End dates that are held after a restore until an operator decides on them.
+//!
+//! An account's or membership's end date after the restore point may have been extended by the changes that were lost.
+//! If it applied, users would lose their access on an outdated date. It is therefore moved to a list, from which an
+//! operator applies or drops it. Roles have their own list ([`HeldRoleEnds`]).
+//!
+//! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if
+//! they were extended after the restore point, and the extension applies meanwhile.
+
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
+
+use super::end_date_record::{HeldEndDates, delete_held_date, record};
+use super::role_end_dates::HeldRoleEnds;
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::ids::{GroupId, RealmId, UserId};
+use crate::users::group::{self, Membership, MembershipError, MembershipPeriod, Memberships, ROOT};
+use crate::users::user::{self, Provenance, UserStatusError};
+use crate::{TxResult, reject};
+
+/// An error from applying or dropping a held end date. The date stays on the list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum HeldEndDateError {
+    /// The date is not on the list.
+    #[error("no such end date is held")]
+    NotHeld,
+    /// The account's end date cannot be set.
+    #[error(transparent)]
+    Account(#[from] UserStatusError),
+    /// The membership's end date cannot be set.
+    #[error(transparent)]
+    Membership(#[from] MembershipError),
+}
+
+impl ClassifiedError for HeldEndDateError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        match self {
+            Self::NotHeld => (ErrorClass::NotFound, "not-held"),
+            Self::Account(error) => error.kind(),
+            Self::Membership(error) => error.kind(),
+        }
+    }
+}
+
+/// Applies a held end date. Returns `false` if the account or membership no longer exists, or was given another end
+/// date in the meantime. A date in the past ends the account or membership immediately.
+///
+/// # Errors
+/// Inner error: see [`HeldEndDateError`]. Nothing is written in that case.
+pub fn apply_held_end_date(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId, GroupId),
+    caller: &Caller,
+) -> TxResult<bool, HeldEndDateError> {
+    let (realm, user, group) = (&key.0, key.1, key.2);
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
+    let applied = !held_end_date_status(tx, &held)?.is_superseded;
+    if !applied {
+        record(tx, "held_end_date.drop", key, held.row.end_ms, caller)?;
+    } else if group == ROOT {
+        if let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner() {
+            return reject(error.into());
+        }
+    } else if let Some(membership) = tx.get::<Memberships>(key)?
+        && let Err(error) = end_membership(tx, key, &membership.row, held.row.end_ms, caller)?
+    {
+        return reject(error.into());
+    }
+    tx.delete::<HeldEndDates>(key)?;
+    Ok(TxDecision::Commit(Ok(applied)))
+}
+
+/// The current status of the account, membership or role of a held date.
+#[derive(Clone, Copy, Debug)]
+pub struct HeldEndDateStatus {
+    /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was
+    /// removed.
+    pub current_end_ms: Option<u64>,
+    /// Whether it was removed or given another end date since the restore, so that the held date no longer applies.
+    pub is_superseded: bool,
+}
+
+/// Returns the current status of the account or membership of a held date.
+pub(crate) fn held_end_date_status(
+    read: &impl Read,
+    held: &StoredRecord<HeldEndDates>,
+) -> Result<HeldEndDateStatus, AbortError> {
+    let (realm, user, group) = &held.key;
+    Ok(if *group == ROOT {
+        let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
+        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms != Some(held.row.extended_ms) }
+    } else {
+        let current_end_ms = read.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
+        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms.is_none_or(|end| !held.row.applies_to(end)) }
+    })
+}
+
+fn end_membership(
+    tx: &mut Tx<'_>,
+    (realm, user, group): &(RealmId, UserId, GroupId),
+    row: &Membership,
+    ends_ms: u64,
+    caller: &Caller,
+) -> Result<Result<(), MembershipError>, AbortError> {
+    if ends_ms <= tx.now().0 {
+        return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
+    }
+    // A held date never extends a membership that a parent group's end has limited.
+    if row.ends_ms != 0 && row.ends_ms <= ends_ms {
+        return Ok(Ok(()));
+    }
+    let period = Some(MembershipPeriod { starts_ms: row.starts_ms, ends_ms });
+    Ok(group::add_member(tx, realm, *user, *group, period, Provenance::Administrator, caller)?.into_inner().map(drop))
+}
+
+/// Removes a date from the list permanently. The account or membership keeps its current end date, if any.
+///
+/// # Errors
+/// Inner error: [`HeldEndDateError::NotHeld`].
+pub fn drop_held_end_date(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId, GroupId),
+    caller: &Caller,
+) -> TxResult<(), HeldEndDateError> {
+    access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
+    delete_held_date(tx, &held, caller)?;
+    Ok(TxDecision::Commit(Ok(())))
+}
+
+/// Lists at most `limit` held dates of a realm, or of one user in it, starting after the key `after`.
+///
+/// # Errors
+/// When storage fails.
+pub(crate) fn list_held_end_dates(
+    view: &View<'_>,
+    (realm, user_filter): (&RealmId, Option<UserId>),
+    after: Option<&(RealmId, UserId, GroupId)>,
+    limit: usize,
+) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {
+    match user_filter {
+        Some(user) => view.scan::<HeldEndDates>(&(realm.clone(), user), after, limit),
+        None => view.scan::<HeldEndDates>(realm, after, limit),
+    }
+}
+
+/// Counts the held end dates of all realms, up to `limit`.
+///
+/// # Errors
+/// When storage fails.
+pub fn count_held_end_dates(view: &View<'_>, limit: usize) -> Result<usize, AbortError> {
+    let dates = view.scan::<HeldEndDates>(&(), None, limit)?.len();
+    Ok(dates + view.scan::<HeldRoleEnds>(&(), None, limit - dates)?.len())
+}

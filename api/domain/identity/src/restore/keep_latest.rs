@@ -1,0 +1,111 @@
+//! Records that a restore copies from the last state, because other systems or users already rely on them.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, Table, View};
+
+use super::diff::{for_each_change, realm_of};
+use super::refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
+use super::retention::keep_longer_retention;
+use super::signing_keys::{copy_signing_keys, copy_vo_signers};
+use super::table_lifecycle::RestoreStep;
+use crate::events::subscription::{self, ProvisionedUsers, Subscriptions};
+use crate::ids::RealmId;
+use crate::lifecycle::erasure;
+use crate::realms::realm;
+use crate::users::user;
+
+/// The number of records that one transaction writes. Each uses a few of the mutations that a transaction may hold.
+const BATCH_SIZE: usize = 50;
+
+type StepsResult<'a> = Result<Vec<RestoreStep<'a>>, AbortError>;
+
+fn realm_ids(past: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
+    Ok(realm::list(past)?.into_iter().map(|realm| realm.key).collect())
+}
+
+/// Returns the steps that write these records.
+pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreStep<'static>> {
+    let step = |records: &[(T::Key, T::Row)]| -> RestoreStep<'static> {
+        let records = records.to_vec();
+        Box::new(move |tx| {
+            for (key, row) in &records {
+                tx.put::<T>(key.clone(), row.clone())?.map_err(|_| AbortError::corrupt(T::NAME))?;
+            }
+            Ok(())
+        })
+    };
+    records.chunks(BATCH_SIZE).map(step).collect()
+}
+
+/// Copies the records that were written after the restore point, in the realms that exist at that point.
+pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let (realms, mut records) = (realm_ids(past)?, Vec::new());
+    for_each_change::<T>(past, last, |change| {
+        if realm_of(&change.key.to_bytes()).is_some_and(|realm| realms.contains(&realm)) {
+            records.extend(change.after.map(|row| (change.key, row)));
+        }
+        Ok(())
+    })?;
+    Ok(put_steps::<T>(&records))
+}
+
+/// Copies the list of accounts at each SCIM target, and marks those of users who were created after the restore point.
+pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut ledgers = BTreeSet::new();
+    for target in past.scan::<Subscriptions>(&(), None, usize::MAX)? {
+        // IDs that another server has assigned would identify the wrong accounts at this one.
+        if last.get::<Subscriptions>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
+            ledgers.insert((target.key.0.clone(), subscription::provisioning_key(&target)));
+        }
+    }
+    let mut records = Vec::new();
+    for_each_change::<ProvisionedUsers>(past, last, |change| {
+        let (realm, ledger, id) = &change.key;
+        if let Some(mut row) = change.after.filter(|_| ledgers.contains(&(realm.clone(), ledger.clone()))) {
+            row.lost_in_restore |= user::get(past, realm, *id)?.is_none() && user::get(last, realm, *id)?.is_some();
+            records.push((change.key, row));
+        }
+        Ok(())
+    })?;
+    Ok(put_steps::<ProvisionedUsers>(&records))
+}
+
+/// Returns a [`copy_signing_keys`] step for each realm.
+pub(crate) fn plan_signing_keys<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_signing_keys(tx, last, &realm).map(drop)) };
+    Ok(realm_ids(past)?.into_iter().map(step).collect())
+}
+
+/// Returns a [`copy_vo_signers`] step for each realm.
+pub(crate) fn plan_vo_signers<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_vo_signers(tx, last, &realm)) };
+    Ok(realm_ids(past)?.into_iter().map(step).collect())
+}
+
+/// Returns a [`keep_longer_retention`] step for the cluster's audit chain and for each realm's.
+pub(crate) fn plan_retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let step = |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_longer_retention(tx, last, &chain).map(drop)) };
+    let realms = realm_ids(past)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
+    Ok([AuditChain::Cluster].into_iter().chain(realms).map(step).collect())
+}
+
+/// Returns the [`copy_refresh_families`] steps for the families that were used after the restore point.
+pub(crate) fn plan_refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let (mut families, mut steps) = (UsedFamilyScanner::new(past, last), Vec::<RestoreStep<'a>>::new());
+    while let Some(keys) = families.next_step()? {
+        steps.push(Box::new(move |tx| copy_refresh_families(tx, last, &keys).map(drop)));
+    }
+    Ok(steps)
+}
+
+/// Returns the steps that repeat the erasure of users who were erased after the restore point.
+pub(crate) fn plan_erasures<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
+    let mut steps = Vec::<RestoreStep<'a>>::new();
+    for realm in realm_ids(past)? {
+        for erased in erasure::list_erased_since(past, last, &realm)? {
+            steps.push(Box::new(move |tx| erasure::erase_again(tx, &erased)));
+        }
+    }
+    Ok(steps)
+}

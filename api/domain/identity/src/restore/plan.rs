@@ -1,0 +1,108 @@
+//! The plan of a restore, derived from the declarations in [`tables`](mod@crate::tables).
+
+use raft_store_core::{AbortError, View};
+
+use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
+use super::repeat::repeat_revocation_with;
+use super::restriction::{self, Restriction, StateComparison};
+use super::revocation::Revocations;
+use super::table_lifecycle::{RestoreAction, RestoreStep};
+use crate::realms::realm;
+use crate::tables::LIFECYCLES;
+
+/// Deadlines of one table that a restore holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HeldDeadlines {
+    /// The number of records; `None` if they are not counted.
+    pub count: Option<usize>,
+    /// The effect on the records, and the command that lists them.
+    pub description: &'static str,
+}
+
+/// Everything that a restore changes in the state at the restore point, and the restrictions that it reverts. Creating
+/// a plan writes nothing.
+pub struct RestorePlan {
+    /// The revocations that are repeated.
+    pub revocations: Revocations,
+    /// Changes after the restore point that narrowed access and are not repeated, grouped by table.
+    pub reverted: Vec<Restriction>,
+    /// The deadlines that are held.
+    pub held: Vec<HeldDeadlines>,
+    /// The names of the tables with records that are copied from the last state.
+    pub kept_latest: Vec<&'static str>,
+    /// The names of the tables with records that the restore invalidates.
+    pub invalidated: Vec<&'static str>,
+    hold_steps: Vec<RestoreStep<'static>>,
+}
+
+impl RestorePlan {
+    /// Compares the state at the restore point with the last one. Each must be viewed at its own time.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn new(past: &View<'_>, last: &View<'_>, revocations: Revocations) -> Result<Self, AbortError> {
+        let comparison = StateComparison::new(past, last, &revocations)?;
+        let mut reverted = restriction::list_left_out(&comparison, &revocations)?;
+        reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
+        reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
+        reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
+        let (mut held, mut kept_latest, mut invalidated, mut hold_steps) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for table in LIFECYCLES {
+            reverted.extend(table.restrictions(&comparison)?);
+            for action in table.on_restore() {
+                match action {
+                    RestoreAction::KeepLatest(_) if table.has_records(last, None)? => kept_latest.push(table.name()),
+                    RestoreAction::End if table.has_records(past, None)? => invalidated.push(table.name()),
+                    RestoreAction::HoldOnRead(description) if table.has_records(past, None)? => {
+                        held.push(HeldDeadlines { count: None, description });
+                    }
+                    RestoreAction::Hold(rule) => {
+                        let holds = (rule.plan)(&comparison)?;
+                        held.extend(
+                            (holds.count != 0)
+                                .then_some(HeldDeadlines { count: Some(holds.count), description: rule.description }),
+                        );
+                        reverted.extend(holds.restrictions);
+                        hold_steps.extend(holds.steps);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        drop(comparison);
+        Ok(Self { revocations, reverted, held, kept_latest, invalidated, hold_steps })
+    }
+
+    /// Returns the transactions of the restored cluster, in order. The cluster level must be
+    /// [`ClusterLevel::RELEASE_0_4`](raft_store_core::ClusterLevel::RELEASE_0_4) or higher.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn steps<'a>(
+        &'a self,
+        past: &View<'_>,
+        last: &'a View<'a>,
+        restored: &'a RestoreInfo,
+    ) -> Result<Vec<RestoreStep<'a>>, AbortError> {
+        let mut steps: Vec<RestoreStep<'a>> = vec![Box::new(|tx| begin_incarnation(tx, restored))];
+        for realm in realm::list(past)? {
+            steps.push(Box::new(move |tx| record_in_realm(tx, &realm.key, restored)));
+        }
+        for action in LIFECYCLES.iter().flat_map(|table| table.on_restore()) {
+            if let RestoreAction::KeepLatest(planner) = action {
+                steps.extend(planner(past, last)?);
+            }
+        }
+        for hold in &self.hold_steps {
+            steps.push(Box::new(move |tx| hold(tx)));
+        }
+        // Revocations come last, so that they override any record that was copied or held.
+        for revocation in self.revocations.iter() {
+            let copies_credentials = !self.revocations.distrusted.contains(revocation);
+            steps.push(Box::new(move |tx| repeat_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
+        }
+        steps.extend(restriction::store_steps(restored.incarnation, &self.reverted));
+        Ok(steps)
+    }
+}

@@ -1,0 +1,87 @@
+//! Changes of clients that narrow access.
+
+use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
+use crate::clients::client::{Client, Clients};
+use crate::restore::diff::RowChange;
+use crate::restore::revocation::RevocationTarget;
+use crate::restore::revocation_kind::RevocationKind;
+
+/// Fields that only describe a client, and lists that are compared by their entries. A change of any other field is
+/// reported.
+const NOT_COMPARED: [&str; 6] =
+    ["client_description", "client_uri", "tos_uri", "policy_uri", "redirect_uris", "post_logout_redirect_uris"];
+
+// `woad_settings::client_fields!` below calls this with every entry of its list.
+macro_rules! declare {
+    ($($(#[$($_attribute:tt)+])+ $name:ident: $_type:ty,)*) => {
+        fn changed_fields(before: &Client, after: &Client) -> Vec<(bool, &'static str)> {
+            vec![$((before.$name != after.$name, stringify!($name))),*]
+        }
+    };
+}
+woad_settings::client_fields!(declare);
+
+fn describe_removed<'a>(
+    description: &str,
+    before: impl IntoIterator<Item = &'a str>,
+    after: &[&str],
+) -> (bool, String) {
+    let removed: Vec<&str> = before.into_iter().filter(|entry| !after.contains(entry)).collect();
+    (!removed.is_empty(), format!("{description} removed: {}", removed.join(" ")))
+}
+
+fn redirect_uris(client: &Client) -> Vec<&str> {
+    client.redirect_uris.iter().chain(&client.post_logout_redirect_uris).map(String::as_str).collect()
+}
+
+fn describe_changes(before: &Client, after: &Client) -> Option<String> {
+    let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|entry| !after.contains(entry));
+    let anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
+    let mut fields = changed_fields(before, after);
+    fields.extend([
+        (has_lost(&before.grant_types, &after.grant_types), "grant_types"),
+        (has_lost(&before.response_types, &after.response_types), "response_types"),
+        (before.code_challenge_method != after.code_challenge_method, "code_challenge_method"),
+        (
+            before.token_endpoint_auth_signing_alg != after.token_endpoint_auth_signing_alg,
+            "token_endpoint_auth_signing_alg",
+        ),
+        (
+            before.has_legacy_role_access() && !after.has_legacy_role_access() && after.role_audiences.is_empty(),
+            "role_audiences",
+        ),
+        (before.saml != after.saml, "SAML settings"),
+        (anchor(before) != anchor(after), "trust anchor"),
+    ]);
+    fields.retain(|(differs, name)| *differs && !NOT_COMPARED.contains(name));
+    let names: Vec<&str> = fields.iter().map(|(_, name)| *name).collect();
+    join_applicable([
+        describe_removed(
+            "scopes",
+            before.scope.split_whitespace(),
+            &after.scope.split_whitespace().collect::<Vec<_>>(),
+        ),
+        describe_removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),
+        (!names.is_empty(), format!("changed: {}", names.join(", "))),
+    ])
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
+pub(crate) fn compare_client(states: &StateComparison<'_>, change: &RowChange<Clients>) -> ComparisonResult {
+    let (realm, id) = &change.key;
+    let is_reverted = |kind| !states.is_revoked(kind, realm, &RevocationTarget::Client(id.clone()));
+    let description = match (&change.before, &change.after) {
+        (None, _) => None,
+        (Some(_), None) => is_reverted(RevocationKind::ClientDeletion).then(|| "removed".to_owned()),
+        (Some(before), Some(after)) => {
+            let is_disabled = before.active && !after.active && is_reverted(RevocationKind::ClientSuspension);
+            let settings = describe_changes(before, after);
+            join_applicable([
+                (is_disabled, "disabled"),
+                (before.created_ms != after.created_ms, "replaced by a new client with the same id"),
+                (settings.is_some(), settings.as_deref().unwrap_or_default()),
+            ])
+        }
+    };
+    Ok(description.map(|description| AccessReduction::new(format!("client {id}: {description}"))))
+}

@@ -1,0 +1,54 @@
+//! Groups and roles whose holders lose access, so that joining such a group or receiving such a role is a restriction.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+
+use crate::clients::cedar_policies::{PolicyFiles, PolicySets, PolicyVersions};
+use crate::ids::GroupId;
+use crate::realms::realm::Realms;
+use crate::tokens::scope_policy::{PolicyRule, RealmPolicies};
+
+/// A Cedar file without any of these tokens can only permit more when a user joins a group or receives a role.
+const NEGATIONS: [&str; 5] = ["forbid", "unless", "!", "false", "else"];
+
+/// The denials of one realm at the restore point.
+pub(super) struct Denials {
+    /// Groups that a denying scope policy or the MFA requirement refers to.
+    groups: BTreeSet<GroupId>,
+    /// The Cedar policies in force that contain a negation. This crate does not parse Cedar, so it may report too much.
+    cedar_policies: Vec<String>,
+}
+
+impl Denials {
+    pub(super) fn load(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Self, AbortError> {
+        let with_mfa = realm.row.second_factor_groups().resolve(view, &realm.key)?.0;
+        let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(|group| group.key.1).collect();
+        let denying = view
+            .all::<RealmPolicies>(&realm.key)?
+            .into_iter()
+            .filter(|item| item.row.rule == PolicyRule::Deny.stored());
+        groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
+        let mut cedar = Vec::new();
+        for StoredRecord { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {
+            let version = view.get::<PolicyVersions>(&(realm.clone(), client.clone(), row.version))?;
+            for (name, written) in version.into_iter().flat_map(|version| version.row.files) {
+                if name.ends_with(".cedar") {
+                    let file = view.get::<PolicyFiles>(&(realm.clone(), client.clone(), name, written))?;
+                    cedar.extend(file.map(|file| file.row.text));
+                }
+            }
+        }
+        cedar.retain(|text| NEGATIONS.iter().any(|word| text.contains(word)));
+        Ok(Self { groups, cedar_policies: cedar })
+    }
+
+    pub(super) fn has_group(&self, id: GroupId) -> bool {
+        self.groups.contains(&id)
+    }
+
+    /// Returns whether a Cedar policy that can deny mentions this group or role name.
+    pub(super) fn mentions(&self, name: &str) -> bool {
+        self.cedar_policies.iter().any(|text| text.contains(&format!("\"{name}\"")))
+    }
+}

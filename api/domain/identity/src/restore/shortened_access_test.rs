@@ -1,0 +1,203 @@
+//! Tests that accounts, roles and memberships that were shortened after the restore point stay shortened.
+
+use raft_store_core::{AuditChain, TxDecision};
+
+use super::testing::{
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, load_user, repeat_all, set_account_end, setup,
+};
+use super::*;
+use crate::authentication::session::testing::create_user;
+use crate::events::audit;
+use crate::ids::GroupId;
+use crate::protocols::oauth::authorize::testing::ANNA;
+use crate::testing::{TestRealm, root, vo};
+use crate::users::admin_role::{self, Role, RoleHolder};
+use crate::users::group::{self, NewGroup};
+use crate::users::user::Provenance;
+
+#[test]
+fn only_an_earlier_account_end_date_is_repeated() {
+    const DAY: u64 = 24 * 3_600_000;
+    let at = |days: u64| crate::testing::START.0 + days * DAY;
+    for (at_restore_point, later, expected) in [
+        (Some(30), &[Some(10)][..], Some(10)),
+        (Some(30), &[Some(40)], Some(30)),
+        (Some(30), &[None], Some(30)),
+        (Some(30), &[Some(10), Some(20)], Some(20)),
+        (Some(30), &[Some(10), None], Some(30)),
+        (None, &[Some(10), Some(40), Some(20)], Some(20)),
+    ] {
+        let last = setup();
+        create_user(&last, ANNA, "anna", None);
+        set_account_end(&last, ANNA, at_restore_point.map(at), &root());
+        let past = fork_restore_point(&last);
+        for days in later {
+            set_account_end(&last, ANNA, days.map(at), &root());
+        }
+        let new = begin_restore(&past, 1);
+        repeat_all(&new, &last, &find_revocations(&past, &last));
+        assert_eq!(load_user(&new, ANNA).end_time_ms, expected.map_or(0, at), "{at_restore_point:?} {later:?}");
+    }
+}
+
+/// The term of a role: revoked, granted until a given day, or granted permanently.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RoleTerm {
+    None,
+    Until(u64),
+    Permanent,
+}
+
+#[test]
+fn shortened_role_stays_shortened() {
+    use RoleTerm::{Permanent, Until};
+    let at = |days: u64| crate::testing::START.0 + days * 24 * 3_600_000;
+    let anna = RoleHolder::User(ANNA);
+    let set = |fixture: &TestRealm, term: RoleTerm| {
+        let ends_ms = if let Until(days) = term { Some(at(days)) } else { None };
+        let done = fixture.transact(|tx| match term {
+            RoleTerm::None => admin_role::revoke(tx, &vo(), Role::Auditor, anna, &root()),
+            _ => admin_role::grant(tx, &vo(), Role::Auditor, anna, ends_ms, &root()),
+        });
+        done.unwrap();
+    };
+    let ends = |fixture: &TestRealm| -> Vec<u64> {
+        let held = fixture.store.with_view(|view| admin_role::effective_grants(view, &vo(), ANNA)).unwrap();
+        held.iter().map(|held| held.ends_ms).collect()
+    };
+    let count = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    for (at_restore_point, later, expected) in [
+        (Permanent, &[Until(10)][..], Until(10)),
+        (Until(30), &[Until(10)], Until(10)),
+        (Until(30), &[Until(40)], Until(30)),
+        (Until(30), &[Permanent], Until(30)),
+        (Permanent, &[RoleTerm::None, Until(20)], Until(20)),
+        (Permanent, &[Until(20), RoleTerm::None], RoleTerm::None),
+    ] {
+        let last = setup();
+        create_user(&last, ANNA, "anna", None);
+        set(&last, at_restore_point);
+        let (past, before) = (fork_restore_point(&last), count(&last));
+        for term in later {
+            set(&last, *term);
+        }
+        let expected = match expected {
+            RoleTerm::None => Vec::new(),
+            Until(days) => vec![at(days)],
+            Permanent => vec![0],
+        };
+        let new = begin_restore(&past, 1);
+        repeat_all(&new, &last, &find_revocations(&past, &last));
+        assert_eq!(ends(&new), expected, "{at_restore_point:?} {later:?}");
+        // A later restore of the same state also finds the revocations that this one repeated.
+        let second = begin_restore(&past, 2);
+        repeat_all(&second, &new, &find_revocations(&past, &new));
+        assert_eq!(ends(&second), expected, "{at_restore_point:?} {later:?}, restored twice");
+        for number in before + 1..=count(&last) {
+            last.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
+        }
+        let compared = begin_restore(&past, 1);
+        repeat_all(&compared, &last, &find_revocations(&past, &last));
+        assert_eq!(ends(&compared), expected, "{at_restore_point:?} {later:?}, by comparison");
+    }
+}
+
+#[test]
+fn revoked_application_role_stays_revoked() {
+    use raft_store_core::Read as _;
+
+    use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
+    let at = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("", "staff"));
+    let has = |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    let given =
+        last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
+    given.unwrap().unwrap();
+    let past = fork_restore_point(&last);
+    let withdrawn = last.store.run(|tx| {
+        let changes = serde_json::json!({ "role": "staff" });
+        crate::unchecked::record_event(
+            tx,
+            &crate::unchecked::unchecked_access(&vo(), &root()),
+            "user.withdraw_app_role",
+            &ANNA.to_string(),
+            changes,
+        )?;
+        tx.delete::<RoleAssignments>(&at).map(TxDecision::Commit)
+    });
+    assert!(withdrawn.unwrap());
+    let new = begin_restore(&past, 1);
+    assert!(has(&new));
+    repeat_all(&new, &last, &find_revocations(&past, &last));
+    assert!(!has(&new));
+}
+
+/// A user who is removed from a group loses the group's role. All other memberships are ordinary data and are rolled
+/// back.
+#[test]
+fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
+    const DESK: GroupId = GroupId([7; 16]);
+    let chain = || AuditChain::Realm("vo".to_owned());
+    let count = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    for (has_role, returns) in [(true, false), (true, true), (false, false)] {
+        let last = setup();
+        create_user(&last, ANNA, "anna", None);
+        let new = NewGroup { id: DESK, name: "desk".to_owned(), ..NewGroup::default() };
+        last.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
+        let join = || {
+            let by = Provenance::Administrator;
+            last.transact(|tx| group::add_member(tx, &vo(), ANNA, DESK, None, by, &root())).unwrap();
+            last.transact(|tx| group::add_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
+        };
+        join();
+        if has_role {
+            let desk = RoleHolder::Group(DESK);
+            last.transact(|tx| admin_role::grant(tx, &vo(), Role::UserAdministrator, desk, None, &root())).unwrap();
+        }
+        let (past, before) = (fork_restore_point(&last), count(&last));
+        last.transact(|tx| group::remove_member(tx, &vo(), ANNA, DESK, &root())).unwrap();
+        last.transact(|tx| group::remove_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
+        if returns {
+            join();
+        }
+
+        let expected = [(RevocationKind::Member, has_role && !returns), (RevocationKind::Manager, !returns)];
+        let expected: Vec<_> = expected.into_iter().filter_map(|(kind, is)| is.then_some((kind, 1))).collect();
+        let all = find_revocations(&past, &last);
+        assert_eq!(count_by_kind(&all), expected);
+        let new = begin_restore(&past, 1);
+        assert_eq!(repeat_all(&new, &last, &all), expected.len());
+        let held = new.store.with_view(|view| {
+            let is_in = !group::list_memberships(view, &vo(), ANNA)?.is_empty();
+            Ok((is_in, !group::list_managed_by(view, &vo(), ANNA)?.is_empty()))
+        });
+        assert_eq!(held.unwrap(), (returns || !has_role, returns));
+        assert_eq!(count_by_kind(&find_revocations(&past, &new)), expected, "a later restore knows it, too");
+        for number in before + 1..=count(&last) {
+            last.store.run(|tx| audit::erase_event(tx, &chain(), number, &root())).unwrap();
+        }
+        assert_eq!(count_by_kind(&find_revocations(&past, &last)), expected, "by comparison");
+    }
+}
+
+/// An earlier end date applies even if the one from the restore point is held for an operator.
+#[test]
+fn repeated_end_date_applies_whether_dates_are_held_before_or_after() {
+    const DAY: u64 = 24 * 3_600;
+    let at = |days: u64| crate::testing::START.0 + days * DAY * 1000;
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    set_account_end(&last, ANNA, Some(at(30)), &root());
+    let past = fork_restore_point(&last);
+    set_account_end(&last, ANNA, Some(at(10)), &root());
+    let step = past.store.with_view(|past| EndDateScanner::new(past).next_step()).unwrap().unwrap();
+    for holds_first in [true, false] {
+        let new = begin_restore(&past, 1);
+        let hold = || new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
+        let held = if holds_first { hold() } else { 0 };
+        assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
+        let held = if holds_first { held } else { hold() };
+        assert_eq!((held, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), at(10)));
+    }
+}

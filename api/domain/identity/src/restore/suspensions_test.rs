@@ -1,0 +1,95 @@
+//! Tests restoring a user who is suspended both by their identity source and by an administrator.
+
+use raft_store_core::{Read as _, View};
+
+use super::testing::{find_revocations, fork_restore_point, is_active, plan_restore, restore, setup};
+use super::{RawAuditEvent, Revocations, collect_revocations};
+use crate::authentication::session::testing::create_user;
+use crate::ids::SourceId;
+use crate::protocols::oauth::authorize::testing::ANNA;
+use crate::testing::{TestRealm, root, vo};
+use crate::users::user::{self, SourceLink};
+
+#[derive(Clone, Copy, Debug)]
+enum StatusChange {
+    SourceSuspends,
+    SourceResumes,
+    AdminSuspends,
+    AdminResumes,
+}
+
+use StatusChange::{AdminResumes, AdminSuspends, SourceResumes, SourceSuspends};
+
+fn apply(fixture: &TestRealm, steps: &[StatusChange]) {
+    for step in steps {
+        let caller = match step {
+            SourceSuspends | SourceResumes => root().as_source(&SourceId::parse("hr").unwrap()),
+            AdminSuspends | AdminResumes => root(),
+        };
+        let active = matches!(step, SourceResumes | AdminResumes);
+        fixture.transact(|tx| user::set_status(tx, &vo(), ANNA, active, &caller)).unwrap();
+    }
+}
+
+/// Returns the state at the restore point, and the last state.
+fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, TestRealm) {
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    last.commit(|tx| {
+        let anna = user::get(tx, &vo(), ANNA).unwrap().unwrap();
+        user::managed_fields::set_source_link(
+            tx,
+            &anna,
+            Some(SourceLink { manager: "hr".into(), ..SourceLink::default() }),
+        )
+        .unwrap()
+        .unwrap();
+    });
+    apply(&last, before);
+    let past = fork_restore_point(&last);
+    apply(&last, after);
+    (past, last)
+}
+
+fn find_revocations_without_events(past: &TestRealm, last: &TestRealm) -> Revocations {
+    let pruned =
+        |view: &View<'_>| RawAuditEvent { chain: "vo", body: &[], revision: view.revision(), timestamp: view.now() };
+    past.store
+        .with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned(last)])).unwrap()))
+        .unwrap()
+}
+
+#[test]
+fn the_identity_source_cannot_lift_a_later_suspension_by_an_administrator() {
+    for after in [&[AdminSuspends][..], &[SourceResumes, AdminSuspends]] {
+        let (past, last) = build_states(&[SourceSuspends], after);
+        for revocations in [find_revocations(&past, &last), find_revocations_without_events(&past, &last)] {
+            let restored = restore(&past, &last, revocations);
+            apply(&restored, &[SourceResumes]);
+            assert!(!is_active(&restored, ANNA), "{after:?}");
+            apply(&restored, &[AdminResumes]);
+            assert!(is_active(&restored, ANNA), "{after:?}");
+        }
+    }
+}
+
+#[test]
+fn the_identity_source_can_lift_its_suspension_if_no_other_remains() {
+    for after in [&[][..], &[AdminSuspends, SourceResumes, AdminResumes]] {
+        let (past, last) = build_states(&[SourceSuspends], after);
+        let restored = restore(&past, &last, find_revocations(&past, &last));
+        apply(&restored, &[SourceResumes]);
+        assert!(is_active(&restored, ANNA), "{after:?}");
+    }
+}
+
+#[test]
+fn a_later_suspension_by_the_identity_source_of_a_suspended_user_is_listed() {
+    let (past, last) = build_states(&[AdminSuspends], &[SourceSuspends]);
+    let listed: Vec<_> = plan_restore(&past, &last, find_revocations(&past, &last))
+        .reverted
+        .into_iter()
+        .map(|restriction| restriction.change)
+        .collect();
+    assert_eq!(listed, ["also suspended by the identity source"]);
+}

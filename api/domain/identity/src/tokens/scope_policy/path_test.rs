@@ -1,0 +1,50 @@
+//! Tests that a policy that denies a path cannot be bypassed by another spelling or by a parent directory.
+
+use super::*;
+use crate::testing::{root, vo};
+use crate::tokens::token::testing::TokenFixture;
+
+fn granted_scopes(fixture: &TokenFixture, scopes: &str) -> String {
+    fixture.explain("app", 1, scopes).outcome.unwrap().to_string()
+}
+
+#[test]
+fn a_denial_covers_every_encoding_of_its_path() {
+    let spellings_of_paths: [&[&str]; 3] = [
+        &["/secret", "/s%65cret", "/%73%65%63%72%65%74/"],
+        &["/caf%c3%a9", "/caf%C3%A9", "/c%61f%C3%a9"],
+        &["/a=b%20c", "/a%3Db%20c", "/a%3db%20c"],
+    ];
+    for matching in [MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp] {
+        for spellings in spellings_of_paths {
+            let fixture = TokenFixture::with_default_realm("storage.read:/");
+            let denied = format!("storage.read:{}", spellings[0]);
+            fixture.add_policy(PolicyRule::Deny, matching, UserSelector::AllUsers, Some(&[&denied])).unwrap();
+            for path in spellings {
+                let requested = format!("storage.read:{path} storage.read:/p%75blic");
+                assert_eq!(granted_scopes(&fixture, &requested), "storage.read:/public", "{matching:?} {path}");
+            }
+        }
+    }
+}
+
+#[test]
+fn parent_directories_are_denied_only_with_block_parents() {
+    let requested =
+        "storage.read:/ storage.read:/c%6ds storage.read:/cms/secret/a storage.read:/cms/sec storage.modify:/";
+    let denial = |block_parents| PolicyFields {
+        rule: PolicyRule::Deny,
+        matching: MatchingPolicy::Path,
+        scopes: Some(vec!["storage.read:/cms/secret".into()]),
+        block_parents,
+        ..PolicyFields::permit_all()
+    };
+    for (block_parents, parents) in [(false, "storage.read:/ storage.read:/cms "), (true, "")] {
+        let fixture = TokenFixture::with_default_realm("storage.read:/ storage.modify:/");
+        fixture.transact(|tx| create(tx, &vo(), &denial(block_parents), &root())).unwrap();
+        assert_eq!(granted_scopes(&fixture, requested), format!("{parents}storage.read:/cms/sec storage.modify:/"));
+        assert_eq!(denial(block_parents).leaves_parents_open(), !block_parents);
+    }
+    let permission = PolicyFields { rule: PolicyRule::Permit, ..denial(true) };
+    assert_eq!(permission.validate(), Err(InvalidPolicyError::BlockParentsNotApplicable));
+}

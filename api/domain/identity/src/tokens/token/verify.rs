@@ -1,0 +1,192 @@
+//! Verifies an access token and parses its claims.
+
+use std::fmt;
+
+use raft_store_core::{AbortError, Read, StoredRecord};
+use serde::de::{self, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::{Map, Value};
+
+use super::act::ACT;
+use super::group_limit::GroupLimit;
+use super::jti::Jti;
+use super::pairwise;
+use crate::authentication::session::Amr;
+use crate::clients::client;
+use crate::ids::{ClientId, UserId};
+use crate::realms::realm::Realms;
+use crate::tokens::keys::{KeyCache, MAX_TOKEN_BYTES, TokenVerificationError, parse_kid};
+use crate::tokens::sender_constraint::Confirmation;
+
+const AUTH_TIME: &str = "auth_time";
+const AMR: &str = "amr";
+/// The claims that describe the user's login (RFC 9068 §2.2.1).
+pub(super) const AUTHENTICATION_CLAIMS: [&str; 3] = [AUTH_TIME, "acr", AMR];
+
+/// A claim that is a string, or an array of strings.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(untagged)]
+pub enum OneOrMany {
+    /// One value.
+    One(String),
+    /// Several values.
+    Many(Vec<String>),
+}
+
+impl OneOrMany {
+    /// Returns the values.
+    #[must_use]
+    pub fn values(&self) -> &[String] {
+        match self {
+            Self::One(value) => std::slice::from_ref(value),
+            Self::Many(values) => values,
+        }
+    }
+}
+
+/// An access token's claims. Times must be whole seconds; `null` and repeated claims are rejected.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct AccessClaims {
+    /// The issuer.
+    pub iss: String,
+    /// The subject.
+    pub sub: String,
+    /// The client that the token was issued to.
+    pub client_id: String,
+    /// The issue time.
+    pub iat: u64,
+    /// The expiry time.
+    pub exp: u64,
+    /// The time from which the token is valid.
+    #[serde(default, deserialize_with = "deserialize_non_null")]
+    pub nbf: Option<u64>,
+    /// The token ID.
+    pub jti: String,
+    /// The audience.
+    #[serde(default, deserialize_with = "deserialize_non_null")]
+    pub aud: Option<OneOrMany>,
+    /// The scopes, separated by spaces.
+    #[serde(default, deserialize_with = "deserialize_non_null")]
+    pub scope: Option<String>,
+    /// All other claims.
+    #[serde(flatten, deserialize_with = "deserialize_unique_members")]
+    pub rest: Map<String, Value>,
+}
+
+/// Rejects `null` for an optional claim: if it were read as absent, it would disable the check of that claim.
+fn deserialize_non_null<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(from).map(Some)
+}
+
+/// Reads an object and rejects repeated names, because parsers disagree on which of the two values applies.
+pub(super) fn deserialize_unique_members<'de, D: Deserializer<'de>>(from: D) -> Result<Map<String, Value>, D::Error> {
+    struct Members;
+    impl<'de> Visitor<'de> for Members {
+        type Value = Map<String, Value>;
+
+        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+            f.write_str("claims")
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, mut from: A) -> Result<Self::Value, A::Error> {
+            let mut out = Map::new();
+            while let Some((name, value)) = from.next_entry::<String, Value>()? {
+                if out.insert(name, value).is_some() {
+                    return Err(de::Error::custom("repeated claim"));
+                }
+            }
+            Ok(out)
+        }
+    }
+    from.deserialize_map(Members)
+}
+
+/// A token that this realm signed. [`super::check_active`] checks whether it is still active.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct VerifiedToken {
+    /// The token's claims.
+    pub claims: AccessClaims,
+    /// The parsed token ID.
+    pub jti: Jti,
+    /// The client that the token was issued to.
+    pub client: ClientId,
+    /// The user who is the subject. `None` if the subject is a client; see [`Self::service`].
+    pub user: Option<UserId>,
+    /// The other client that is the subject, if its token was exchanged for this one. `None` if the subject is the
+    /// token's own client or a user.
+    pub service: Option<ClientId>,
+    /// The key or certificate that the token is bound to. The recipient must require proof of it.
+    pub confirmation: Option<Confirmation>,
+}
+
+impl VerifiedToken {
+    /// Returns whether the token has a pairwise subject, which hides the user's real ID from the client.
+    #[must_use]
+    pub fn is_pairwise(&self) -> bool {
+        self.claims.rest.contains_key(pairwise::SECTOR)
+    }
+
+    /// Returns the only groups of the user that the token may include; `None` means all.
+    #[must_use]
+    pub(crate) fn group_limit(&self) -> Option<GroupLimit> {
+        GroupLimit::from_claims(&self.claims)
+    }
+
+    /// Returns when the user authenticated, in ms of cluster time, and by which methods, as far as the token states
+    /// them.
+    pub(crate) fn authentication(&self) -> (Option<u64>, Vec<Amr>) {
+        let auth_time = self.claims.rest.get(AUTH_TIME).and_then(Value::as_u64);
+        let methods = self.claims.string_array(AMR);
+        (auth_time.map(|at| at.saturating_mul(1000)), methods.iter().filter_map(|name| Amr::from_name(name)).collect())
+    }
+}
+
+/// Verifies a token's signature, algorithm, issuer and format. Reads the key's record, so that a retired key verifies
+/// nothing.
+///
+/// # Errors
+/// Inner error: see [`TokenVerificationError`]. Outer error: when storage fails.
+pub fn verify(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    keys: &KeyCache,
+    token: &str,
+) -> Result<Result<VerifiedToken, TokenVerificationError>, AbortError> {
+    let kid = match parse_kid(token, MAX_TOKEN_BYTES) {
+        Ok(kid) => kid,
+        Err(error) => return Ok(Err(error)),
+    };
+    let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else {
+        return Ok(Err(TokenVerificationError::UnknownKey));
+    };
+    let claims = match verifier.verify::<AccessClaims>(token, &realm.row.issuer) {
+        Ok(claims) => claims,
+        Err(error) => return Ok(Err(error)),
+    };
+    // No client has a user's ID, and only an exchanged token has another client as its subject.
+    let service = match ClientId::parse(&claims.sub) {
+        Ok(other) if claims.sub != claims.client_id && claims.rest.contains_key(ACT) => {
+            client::get(read, &realm.key, &other)?.map(|_| other)
+        }
+        _ => None,
+    };
+    let mut token = parse_verified(claims, service);
+    if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
+        *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.rest), *user)?;
+    }
+    Ok(token)
+}
+
+fn parse_verified(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedToken, TokenVerificationError> {
+    let jti = Jti::parse(&claims.jti).map_err(|_| TokenVerificationError::Jti)?;
+    let client = ClientId::parse(&claims.client_id).map_err(|_| TokenVerificationError::Malformed)?;
+    let user = if claims.sub == claims.client_id || service.is_some() {
+        None
+    } else {
+        Some(UserId::parse(&claims.sub).map_err(|_| TokenVerificationError::Malformed)?)
+    };
+    let confirmation = claims.rest.get("cnf").map(Confirmation::deserialize).transpose();
+    let confirmation = confirmation.map_err(|_| TokenVerificationError::Malformed)?;
+    Ok(VerifiedToken { claims, jti, client, user, service, confirmation })
+}

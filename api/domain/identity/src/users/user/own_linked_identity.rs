@@ -1,0 +1,43 @@
+//! Self-service unlinking of accounts at other identity providers.
+
+use raft_store_core::{StoredRecord, Tx};
+
+use super::linked_identity::unlink_identity;
+use super::lookup;
+use super::own_certificate::UnlinkOwnIdentityError;
+use super::parts::LinkedIdentity;
+use super::record::Users;
+use crate::access::Caller;
+use crate::authentication::password;
+use crate::ids::{RealmId, UserId};
+use crate::{TxResult, reject};
+
+/// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
+/// user's identifiers there are unlinked, because a remaining one would bring the others back.
+///
+/// # Errors
+/// Returns [`UnlinkOwnIdentityError`] as the inner error, in which case nothing is written.
+pub fn unlink_own_identity(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: UserId,
+    login: &LinkedIdentity,
+    caller: &Caller,
+) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
+    let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
+    let is_sibling = |item: &&LinkedIdentity| {
+        (item.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == login.issuer
+    };
+    let others = || row.linked.iter().filter(|item| item.identity_key() != login.identity_key());
+    if row.certificates.is_empty()
+        && others().all(|item| is_sibling(&item))
+        && password::load_hash(tx, realm, id)?.is_none()
+    {
+        return reject(UnlinkOwnIdentityError::LastSignInMethod);
+    }
+    // If `login` is not linked to the user, nothing is committed.
+    for sibling in others().filter(is_sibling) {
+        let _ = unlink_identity(tx, realm, id, sibling, caller)?;
+    }
+    Ok(unlink_identity(tx, realm, id, login, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))
+}

@@ -1,0 +1,187 @@
+//! Handlers for a user's external identities: certificates, SSH keys and accounts at other providers. Adding a
+//! certificate or key that the user already has is not an error: it gets the label in the body, and becomes primary if
+//! the body says so.
+
+use axum::Json;
+use raft_store_core::Tx;
+use woad_admin_api::JsonObject;
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, RemoveSshKeyRequest, SshKey, UserFields};
+use woad_http::Problem;
+use woad_identity::transaction_step::{HandlerError, OperationError, TransactionStep};
+use woad_identity::users::user::{
+    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
+    Provenance, SshPublicKey,
+};
+use woad_identity::{DomainError, RealmId, UserId};
+
+use super::conflicts::UniqueValue;
+use super::{PROVENANCE, UserView, change_and_show};
+use crate::call::{AdminCall, ClusterCall};
+use crate::path::UserPath;
+
+/// The prefix that OpenSSH writes before a fingerprint.
+const FINGERPRINT_PREFIX: &str = "SHA256:";
+
+pub(crate) fn parse_certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
+    let from_names = || CertificateIdentity::from_names(&body.subject, &body.issuer);
+    let identity = if body.pem.is_empty() {
+        from_names()
+    } else {
+        CertificateIdentity::from_pem(&body.pem).and_then(|parsed| {
+            let without_names = body.subject.is_empty() && body.issuer.is_empty();
+            // If the body has both names and PEM, they must agree: a difference is the caller's mistake.
+            let matches_pem = |from_names: CertificateIdentity| {
+                (from_names.subject, from_names.issuer) == (parsed.subject.clone(), parsed.issuer.clone())
+            };
+            if without_names || from_names().is_ok_and(matches_pem) {
+                Ok(parsed)
+            } else {
+                Err(CertificateError::InvalidName)
+            }
+        })
+    };
+    let identity = identity.map_err(|error| DomainError::from(LinkIdentityError::from(error)))?;
+    Ok(NewCertificate { identity, label: body.label.clone(), primary: body.primary })
+}
+
+pub(crate) fn parse_ssh_key(body: &SshKey) -> Result<NewSshKey, Problem> {
+    let key = SshPublicKey::parse(&body.value).map_err(|error| DomainError::from(LinkIdentityError::from(error)))?;
+    Ok(NewSshKey { key, label: body.label.clone(), primary: body.primary })
+}
+
+pub(crate) fn to_linked_identity(body: &LinkedAccount) -> LinkedIdentity {
+    let kind = match body.kind {
+        ProviderProtocol::Oidc => LinkedIdentity::OIDC,
+        ProviderProtocol::Saml => LinkedIdentity::SAML,
+    };
+    LinkedIdentity { kind, issuer: body.issuer.clone(), subject: body.subject.clone(), ..LinkedIdentity::default() }
+}
+
+/// The identities that a new user is created with.
+#[derive(Default)]
+pub(super) struct NewIdentities {
+    certificates: Vec<NewCertificate>,
+    ssh_keys: Vec<NewSshKey>,
+    linked_accounts: Vec<LinkedIdentity>,
+}
+
+impl NewIdentities {
+    pub(super) fn parse(fields: &UserFields) -> Result<Self, Problem> {
+        let certificates = fields.certificates.iter().flatten().map(|JsonObject(item)| parse_certificate(item));
+        let ssh_keys = fields.ssh_keys.iter().flatten().map(|JsonObject(item)| parse_ssh_key(item));
+        let linked = fields.linked.iter().flatten().map(|JsonObject(item)| to_linked_identity(item));
+        Ok(Self {
+            certificates: certificates.collect::<Result<_, _>>()?,
+            ssh_keys: ssh_keys.collect::<Result<_, _>>()?,
+            linked_accounts: linked.collect(),
+        })
+    }
+
+    pub(super) fn add(
+        &self,
+        tx: &mut Tx<'_>,
+        call: &ClusterCall,
+        realm: &RealmId,
+        id: UserId,
+        provenance: Provenance,
+    ) -> Result<(), HandlerError<Problem>> {
+        let mut linker = IdentityLinker { tx, call, realm, id, provenance };
+        self.certificates.iter().try_for_each(|new| linker.add_certificate(new))?;
+        self.ssh_keys.iter().try_for_each(|new| linker.add_ssh_key(new))?;
+        self.linked_accounts.iter().try_for_each(|new| linker.link_account(new))
+    }
+}
+
+/// Adds identities to a user.
+struct IdentityLinker<'a, 't, 'v> {
+    tx: &'t mut Tx<'v>,
+    call: &'a ClusterCall,
+    realm: &'a RealmId,
+    id: UserId,
+    provenance: Provenance,
+}
+
+impl IdentityLinker<'_, '_, '_> {
+    fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
+        let added =
+            user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        self.map_conflict(added, new.identity.normalised().identity_key())
+    }
+
+    fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
+        let added =
+            user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        let key = user::SshKey { fingerprint: new.key.fingerprint().to_owned(), ..user::SshKey::default() };
+        self.map_conflict(added, key.identity_key())
+    }
+
+    fn link_account(&mut self, new: &LinkedIdentity) -> Result<(), HandlerError<Problem>> {
+        let added =
+            user::link_identity(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        self.map_conflict(added, new.identity_key())
+    }
+
+    fn map_conflict<T>(
+        &self,
+        added: Result<T, OperationError>,
+        identity: (u8, String, String),
+    ) -> Result<(), HandlerError<Problem>> {
+        let access = self.call.authorize_read(&*self.tx, self.realm)?;
+        added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))
+    }
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/certificates`.
+pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
+    let new = parse_certificate(&call.body)?;
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_certificate(&new)
+    });
+    changed.await
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/certificates/remove`.
+pub(crate) async fn remove_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
+    let known = parse_certificate(&call.body)?;
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::remove_certificate(tx, &realm.key, id, &known.identity, &call.caller).into_result()?)
+    });
+    changed.await
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys`.
+pub(crate) async fn add_ssh_key(call: AdminCall<SshKey, UserPath>) -> Result<Json<UserView>, Problem> {
+    let new = parse_ssh_key(&call.body)?;
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new)
+    });
+    changed.await
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys/remove`.
+pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest, UserPath>) -> Result<Json<UserView>, Problem> {
+    let fingerprint = &call.body.fingerprint;
+    let fingerprint = fingerprint.strip_prefix(FINGERPRINT_PREFIX).unwrap_or(fingerprint);
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::remove_ssh_key(tx, &realm.key, id, fingerprint, &call.caller).into_result()?)
+    });
+    changed.await
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/linked`.
+pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
+    let new = to_linked_identity(&call.body);
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new)
+    });
+    changed.await
+}
+
+/// Handles `POST /v1/realms/{realm}/users/{user}/linked/remove`.
+pub(crate) async fn unlink(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
+    let known = to_linked_identity(&call.body);
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::unlink_identity(tx, &realm.key, id, &known, &call.caller).into_result()?)
+    });
+    changed.await
+}

@@ -1,0 +1,72 @@
+//! The forms in which the browser can bring an authorization request, with anything that must be fetched or written
+//! before it can be evaluated.
+
+use url::form_urlencoded::Serializer;
+use woad_connectors::federation::register_automatically;
+use woad_http::{RawParametersCall, Services};
+use woad_identity::clients::client::FetchedKeys;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::protocols::oauth::authorize::{
+    self, AuthorizationRequest, AuthorizeRequestError, IncomingRequest, ParsedRequest, SignedRequest,
+};
+
+use super::{CONTINUE, InternalError};
+
+pub(super) enum RequestSource {
+    /// Plain parameters from the client.
+    Plain(Box<ParsedRequest>),
+    /// A request object signed by the client, with the keys that the client publishes.
+    Signed(Box<SignedRequest>, Option<FetchedKeys>),
+    /// A request pushed by the client, now bound to this browser.
+    Pushed(Box<AuthorizationRequest>),
+    /// An invalid request from the client.
+    Invalid(AuthorizeRequestError),
+    /// A continuation, returning from one of our pages.
+    Continuation(String),
+}
+
+impl RequestSource {
+    /// Loads the request from the call's parameters. If the browser opens a pushed request and has no request cookie
+    /// yet, `browser_token` is set to the token that it needs as that cookie from now on.
+    pub(super) async fn load(
+        services: &Services,
+        call: &RawParametersCall,
+        browser_token: &mut Option<OpaqueToken>,
+    ) -> Result<Self, InternalError> {
+        // If there is a continuation, all other parameters are ignored.
+        if let Some((_, text)) = call.parameters.iter().find(|(name, _)| name == CONTINUE) {
+            return Ok(Self::Continuation(text.clone()));
+        }
+        let page = &call.page;
+        Ok(match IncomingRequest::parse(&call.parameters) {
+            Ok(IncomingRequest::Plain(parsed)) => Self::Plain(parsed),
+            Ok(IncomingRequest::Signed(signed)) => {
+                register_automatically(services, (&page.context, &page.realm), signed.object.client_id()).await;
+                let fetched = services.fetch_request_object_keys(&page.context, &page.realm, &signed.object).await;
+                Self::Signed(signed, fetched)
+            }
+            Ok(IncomingRequest::Pushed(uri)) => {
+                let browser = match page.pushed_request_binding() {
+                    Some(hash) => hash,
+                    None => browser_token.insert(OpaqueToken::from_random(&services.random()?)).hash(),
+                };
+                let request = page.context.store_request();
+                let opened =
+                    services.store.transact(&request, |tx| authorize::open_pushed(tx, &page.realm.key, &uri, &browser));
+                opened
+                    .await?
+                    .value
+                    .map_or_else(|error| Self::Invalid(error.into()), |pushed| Self::Pushed(Box::new(pushed)))
+            }
+            Err(error) => Self::Invalid(error),
+        })
+    }
+}
+
+/// Returns the parameters as a query string if they refer to a pushed request. A pushed request is only opened with
+/// `GET`, because then the browser sends the cookie [`woad_http::cookie::PUSHED_REQUEST`] even cross-site.
+pub(super) fn pushed_request_query(parameters: &[(String, String)]) -> Option<String> {
+    let relevant = parameters.iter().filter(|(name, _)| name == "client_id" || name == "request_uri");
+    matches!(IncomingRequest::parse(parameters), Ok(IncomingRequest::Pushed(_)))
+        .then(|| Serializer::new(String::new()).extend_pairs(relevant).finish())
+}

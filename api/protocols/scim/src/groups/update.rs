@@ -1,0 +1,58 @@
+//! Steps shared by all operations that change a group.
+
+use raft_store_core::{AbortError, StoredRecord, Tx};
+use woad_identity::access::{Permission, WriteAccess};
+use woad_identity::transaction_step::{HandlerError, TransactionStep};
+use woad_identity::users::group::{self, CreateGroupError, Groups};
+use woad_identity::{Caller, DomainError, GroupId};
+
+use super::fields::GroupFields;
+use super::members::{MemberChange, MembershipWriter};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::etag::Preconditions;
+
+/// Loads the group, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
+pub(super) fn load_for_update<'c>(
+    tx: &Tx<'_>,
+    call: &'c ScimCall,
+    id: GroupId,
+    conditions: &Preconditions,
+) -> Result<(WriteAccess<'c>, StoredRecord<Groups>), HandlerError<ScimApiError>> {
+    let write_access = call.authorize(tx, Permission::ManageGroup(id))?;
+    let access = write_access.read_access(tx);
+    let stored = access.group(id)?.ok_or_else(ScimApiError::not_found)?;
+    conditions.check(|| access.group_revision(&stored))?;
+    Ok((write_access, stored))
+}
+
+/// Returns the caller on whose behalf this group is changed.
+pub(super) fn effective_caller(tx: &Tx<'_>, call: &ScimCall, id: GroupId) -> Result<Caller, AbortError> {
+    call.scim_source(tx)?.map_or_else(|| Ok(call.caller.clone()), |source| source.authorize_group(tx, id).cloned())
+}
+
+/// Sets the parent, the fields and the members, in this order and atomically.
+pub(super) fn write_group(
+    tx: &mut Tx<'_>,
+    call: &ScimCall,
+    (write_access, stored): (WriteAccess<'_>, &StoredRecord<Groups>),
+    fields: &GroupFields,
+    changes: &[MemberChange],
+) -> Result<(), HandlerError<ScimApiError>> {
+    let (realm, id) = (&stored.key.0, stored.key.1);
+    let (source, caller) = (call.scim_source(tx)?, effective_caller(tx, call, id)?);
+    if stored.row.parent() != fields.parent {
+        let parent =
+            source.as_ref().map(|source| source.resolve_parent(tx, fields.parent, &id.0).into_result()).transpose()?;
+        group::set_parent(tx, realm, id, parent.unwrap_or(fields.parent), &caller).into_result()?;
+    }
+    if let Some(Err(invalid)) = source.map(|source| source.validate_group_name(&fields.patch)) {
+        return Err(ScimApiError::from(DomainError::from(CreateGroupError::from(invalid))).into());
+    }
+    group::update(tx, realm, id, &fields.patch, None, &caller).into_result()?;
+    let mut members = MembershipWriter::new(call, write_access, id);
+    for change in changes {
+        members.apply(tx, change)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,94 @@
+//! `POST /requests/groups`: approves or rejects the selected requests.
+
+use axum::response::Response;
+use http::StatusCode;
+use raft_store_core::{PermissionDenial, StoreError, TxDecision};
+use woad_enrolment::group_request::{GroupRequestDecision, GroupRequestNotFoundError, decide};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Form, Services};
+use woad_identity::realms::realm;
+use woad_identity::text::trim;
+use woad_identity::{Caller, RequestId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::expiry_date::parse_end_of_day;
+
+use super::show::{DECIDED, EXPIRY_FIELD, GroupRequestsPageState, PAGE_SIZE, REASON, REQUEST_FIELD_PREFIX, render};
+use woad_ui::error::PageError;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::page;
+use woad_ui::page_request::PageRequest;
+
+/// Parses the decision in a form; `None` if the form has none.
+fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision, FormErrors>> {
+    let submitted = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
+    Some(match form.get("act")? {
+        "approve" => match (submitted(EXPIRY_FIELD).as_str(), parse_end_of_day(&submitted(EXPIRY_FIELD))) {
+            ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
+            (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),
+            (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"))),
+        },
+        "refuse" => match submitted(REASON) {
+            reason if reason.is_empty() => Err(FormErrors::single(REASON, lang.text("group-requests-no-reason"))),
+            reason => Ok(GroupRequestDecision::Reject { reason }),
+        },
+        _ => return None,
+    })
+}
+
+/// Decides one request. If the domain layer rejects the decision, the request is left unchanged, and the next page
+/// reports that.
+async fn decide_one(
+    visit: &PageRequest,
+    id: RequestId,
+    decision: &GroupRequestDecision,
+    caller: &Caller,
+) -> Result<(), PageError> {
+    let (random, request) = (visit.random()?, visit.call.context.store_request());
+    let result = visit.services.store.transact(&request, |tx| {
+        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
+            return Ok(TxDecision::NoWrite(Err(GroupRequestNotFoundError.into())));
+        };
+        Ok(decide(tx, &realm, id, decision, random, caller)?.map(|result| result.map(drop)))
+    });
+    match result.await {
+        Ok(result) => {
+            if let Err(refused) = result.value {
+                tracing::info!(%refused, request = %id, "group membership request could not be decided");
+            }
+            Ok(())
+        }
+        // Only an administrator can decide on a group that has a role.
+        Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(()),
+        Err(error) => Err(visit.store_error(error)),
+    }
+}
+
+/// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
+/// others.
+pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, GroupRequestsPageState::default()).await;
+    }
+    let (visit, form) = (&visitor.page, visitor.form());
+    let selected = form
+        .parameters()
+        .iter()
+        .filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
+    let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
+    let bad_request = GroupRequestsPageState { status: StatusCode::BAD_REQUEST, ..GroupRequestsPageState::default() };
+    if selected.is_empty() {
+        let error = Some(visit.lang.text("requests-none-chosen"));
+        return render(&visitor, GroupRequestsPageState { error, ..bad_request }).await;
+    }
+    let decision = match parse_decision(visit.lang, form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))? {
+        Ok(decision) => decision,
+        Err(errors) => return render(&visitor, GroupRequestsPageState { errors, ..bad_request }).await,
+    };
+    for id in &selected {
+        decide_one(visit, *id, &decision, &visitor.caller).await?;
+    }
+    let ids: Vec<String> = selected.iter().map(ToString::to_string).collect();
+    Ok(page::see_other(&format!("/requests/groups?{DECIDED}={}", ids.join("."))))
+}

@@ -1,0 +1,155 @@
+//! `/login/passkey`: signing in with only a passkey. It has its own page, so that the password page needs no script.
+
+use askama::Template;
+use axum::response::Response;
+use http::StatusCode;
+use http::header::SET_COOKIE;
+use raft_store_core::{Freshness, Read};
+use woad_http::metrics::SignInOutcome;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
+use woad_identity::authentication::factor::{self, RelyingParty};
+use woad_identity::authentication::signin::{self, PasskeySignInError, SignInProgress};
+use woad_identity::events::rejection::RejectionKind;
+use woad_identity::opaque_token::OpaqueToken;
+use woad_identity::tokens::credential_holder::PresentedCredential;
+use woad_identity::users::access_blocker::AccessBlocker;
+
+use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
+use super::pending_sign_in::reload_realm;
+use crate::error::PageError;
+use crate::identity_source::confirm_user;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
+use crate::{language, login, page};
+
+#[derive(Template)]
+#[template(path = "passkey.html")]
+struct PasskeyLoginPage {
+    shell: PageLayout,
+    error: Option<String>,
+    csrf: String,
+    options: String,
+    continuation: Option<String>,
+    /// The URL of the password sign-in page.
+    login: String,
+}
+
+/// Returns whether users of this realm can have passkeys.
+pub(crate) fn is_available(visit: &PageRequest, read: &impl Read) -> bool {
+    factor::is_available(read) && RelyingParty::from_realm(&visit.call.realm.row).is_some()
+}
+
+/// Opens the return target from the query or the form.
+async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarget>, PageError> {
+    let (is_offered, return_target) = visit
+        .view(Freshness::Local, |view| {
+            let text = visit.call.form.get("continue").or_else(|| visit.call.query.get("continue"));
+            Ok((
+                is_available(visit, view),
+                text.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?,
+            ))
+        })
+        .await?;
+    match return_target {
+        _ if !is_offered => Err(visit.fail(PageErrorKind::NotFound)),
+        Some(None) => Err(visit.fail(PageErrorKind::Stale)),
+        Some(Some(return_target)) => {
+            visit.set_language(return_target.ui_locales());
+            Ok(Some(return_target))
+        }
+        None => Ok(None),
+    }
+}
+
+async fn render(
+    visit: &PageRequest,
+    return_target: Option<&ReturnTarget>,
+    (status, error): (StatusCode, Option<String>),
+) -> Result<Response, PageError> {
+    let (browser, cookie) = if let Some(browser) = visit.call.csrf_binding() {
+        (browser, None)
+    } else {
+        let token = OpaqueToken::from_random(&visit.random()?);
+        (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
+    };
+    let options = match PasskeyOffer::prepare(
+        visit,
+        PasskeyCeremony { browser_token: &browser, existing: &[], registering_user: None },
+        return_target,
+    )
+    .await?
+    {
+        PasskeyOffer::Available(options) => options,
+        PasskeyOffer::OtherHost(login) => return Ok(page::see_other(&login)),
+        PasskeyOffer::None => return Err(visit.fail(PageErrorKind::NotFound)),
+    };
+    let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
+    let template = PasskeyLoginPage {
+        error,
+        csrf: visit.bind_csrf_to(&browser).await?.token,
+        options,
+        continuation: return_target.map(|return_target| return_target.continuation().to_owned()),
+        login: return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
+        shell: PageLayout { failed: status.is_client_error(), ..shell },
+    };
+    let redirects_to_client =
+        return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
+    let mut response = page::render_with_script(status, &template, redirects_to_client);
+    if let Some(cookie) = cookie {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    Ok(response)
+}
+
+/// Handles `GET /login/passkey`. On another of the realm's host names it redirects to the issuer's sign-in page, not to
+/// this page there: behind a proxy that rewrites `Host`, that would loop forever.
+pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+    if let Some(switched) = language::handle_switch(&call) {
+        return Ok(switched);
+    }
+    let mut visit = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut visit).await?;
+    render(&visit, return_target.as_ref(), (StatusCode::OK, None)).await
+}
+
+/// Handles `POST /login/passkey`.
+pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let mut visit = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut visit).await?;
+    let return_target = return_target.as_ref();
+    let has_valid_csrf = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
+    let Some(browser) = visit.call.csrf_binding().filter(|_| has_valid_csrf) else {
+        return render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
+    };
+    let assertion = passkey_form::parse_assertion(&visit.call.form);
+    let (token, session) = login::new_session(&visit, Vec::new(), return_target.map(ReturnTarget::continuation))?;
+    let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
+    let sign_in = visit.transact(|tx| {
+        let realm = reload_realm(&visit, tx)?;
+        signin::with_passkey(tx, &realm, (&assertion, &browser), &session, device, &caller)
+    });
+    let is_listed = confirm_user(&visit, PresentedCredential::Passkey(&assertion)).await?;
+    let outcome =
+        if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
+    match outcome {
+        Ok(progress) => {
+            visit.services.metrics.record_sign_in(match progress {
+                SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
+                SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
+            });
+            Ok(login::redirect_after_login(&visit, &token, &progress, return_target, str::to_owned))
+        }
+        Err(reason) => {
+            tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");
+            visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
+            login::record_rejection(&visit, RejectionKind::SignIn, None);
+            let key = match reason {
+                PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
+                PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",
+            };
+            render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text(key)))).await
+        }
+    }
+}

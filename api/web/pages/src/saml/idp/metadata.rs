@@ -1,0 +1,55 @@
+//! The identity provider's metadata and signing key, and the error page for a rejected message.
+
+use axum::response::{IntoResponse as _, Response};
+use http::header::CONTENT_TYPE;
+use raft_store_core::{ClusterLevel, Freshness, Read as _};
+use tokio::sync::Mutex;
+use woad_http::Services;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::protocols::saml_idp::{self, LocalIdp, SamlKeyPairs, SamlRequestError};
+
+use crate::error::PageError;
+use crate::layout;
+use crate::page_request::PageRequest;
+
+/// Serialises key generation: anyone can request the metadata of a realm without a key, and generating one takes a
+/// second of CPU time.
+static KEY_GENERATION_LOCK: Mutex<()> = Mutex::const_new(());
+
+/// Returns the realm as a SAML identity provider, generating its key on first use.
+pub(super) async fn load_identity_provider(visit: &PageRequest) -> Result<LocalIdp, PageError> {
+    let realm = &visit.call.realm;
+    if let Some(identity_provider) = visit.view(Freshness::Local, |view| saml_idp::load_provider(view, realm)).await? {
+        return Ok(identity_provider);
+    }
+    let guard = KEY_GENERATION_LOCK.lock().await;
+    let lookup = visit.view(Freshness::Linearizable, |view| {
+        Ok((saml_idp::load_provider(view, realm)?.is_some(), view.level(), view.now()))
+    });
+    let (has_key, level, now) = lookup.await?;
+    if !has_key && level >= ClusterLevel::RELEASE_0_3 {
+        let name = realm.key.to_string();
+        // The lock is held until the computation finishes, even if the request is dropped.
+        let generated =
+            tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
+        let Ok((Ok(pem), _alone)) = generated else { return Err(visit.fail(PageErrorKind::Unavailable)) };
+        visit.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
+    }
+    visit
+        .view(Freshness::Linearizable, |view| saml_idp::load_provider(view, realm))
+        .await?
+        .ok_or_else(|| visit.fail(PageErrorKind::NotFound))
+}
+
+/// Handles `GET /saml/idp/metadata`.
+pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let document = load_identity_provider(&visit).await?.render_metadata(&layout::organisation_name(&visit.call.realm));
+    Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
+}
+
+pub(super) async fn reject(visit: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
+    tracing::info!(reason = %reason, "request from a SAML application rejected");
+    let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
+    crate::saml::page::render_rejection(visit, "saml-application-rejected", &reason.to_string(), is_malformed).await
+}

@@ -1,0 +1,27 @@
+//! `woadctl config drift`: reports the manual changes that differ from the files.
+
+use serde_json::json;
+use woad_admin_api::configuration::{PlanAction, PlanStep};
+
+use super::view::render_step;
+use crate::commands::OperatorContext;
+use crate::error::CliError;
+
+/// Prints the steps of a plan that are drift, and fails if there are any.
+pub(super) fn report(operator: &OperatorContext, mut steps: Vec<PlanStep>) -> Result<(), CliError> {
+    steps.retain(is_drift);
+    operator.output.print(&json!({ "steps": steps }), |_| render_drift(&steps))?;
+    if steps.is_empty() { Ok(()) } else { Err(CliError::Findings(steps.len())) }
+}
+
+fn is_drift(step: &PlanStep) -> bool {
+    step.by_hand || !step.compared.is_empty() || (step.action == PlanAction::Delete && !step.applied)
+}
+
+fn render_drift(steps: &[PlanStep]) -> String {
+    // Only `plan` finds out whether another step removes the cause of a rejection.
+    let describe = |item: &PlanStep| {
+        render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() })
+    };
+    if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
+}

@@ -1,0 +1,215 @@
+//! Limits the number of concurrent requests per server and per purpose.
+
+use std::collections::HashMap;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use woad_admission::SourceAddress;
+
+/// The number of connections for webhooks, and separately for event subscriptions, on a node that has no file
+/// descriptors to spare.
+pub const MIN_DELIVERY_CONNECTIONS: usize = 32;
+
+/// Limits on the concurrent requests of one purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ConcurrencyLimits {
+    /// The total number of connections.
+    pub connections: usize,
+    /// Connections to one IP address.
+    pub per_server: usize,
+    /// Connections for one realm, if the request specifies a realm.
+    pub per_realm: usize,
+    /// Pending DNS lookups. Each occupies a thread, and one realm may use half of them.
+    pub dns_lookups: usize,
+}
+
+impl ConcurrencyLimits {
+    /// The limits for fetching client keys. A client whose server never responds must not use up the connections that
+    /// others need.
+    pub const CLIENT_KEYS: Self = Self { connections: 8, per_server: 2, per_realm: 8, dns_lookups: 64 };
+}
+
+/// The purpose of a request. Each purpose has its own slots, so servers that are slow for one kind of request do not
+/// delay any other kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum RequestPurpose {
+    /// Fetching the keys that clients publish.
+    ClientKeys,
+    /// Sending events to other systems.
+    Webhooks,
+    /// Calling the providers where users sign in, and the services that return their groups.
+    IdentitySources,
+    /// Downloading federation metadata, which is large.
+    Metadata,
+    /// Sending a realm's events and users to the subscriptions that administrators have set up.
+    Subscriptions,
+}
+
+impl RequestPurpose {
+    /// Returns the limits on a node that can afford `deliveries` connections for each kind of delivery.
+    #[must_use]
+    pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
+        let (connections, per_server, per_realm, lookups) = match self {
+            Self::ClientKeys => return ConcurrencyLimits::CLIENT_KEYS,
+            Self::Metadata => (8, 2, 8, 8),
+            // Administrators configure these servers, and every sign-in may depend on one of them.
+            Self::IdentitySources => (32, 16, 32, 64),
+            // The jobs limit each destination. Many destinations share an IP address, and must not wait for each other.
+            Self::Webhooks => (deliveries, deliveries, deliveries, 128),
+            Self::Subscriptions => (deliveries, deliveries, deliveries / 2, 64),
+        };
+        ConcurrencyLimits { connections, per_server, per_realm, dns_lookups: lookups }
+    }
+
+    /// Returns how long a request may take, from the DNS lookup to the last byte.
+    #[must_use]
+    pub const fn timeout(self) -> Duration {
+        match self {
+            // A caller is waiting for the response.
+            Self::ClientKeys | Self::IdentitySources => Duration::from_secs(5),
+            // The time that the Standard Webhooks specification gives receivers.
+            Self::Webhooks | Self::Subscriptions => Duration::from_secs(15),
+            // Enough for a hundred megabytes over a slow link.
+            Self::Metadata => Duration::from_secs(300),
+        }
+    }
+}
+
+/// The origin of a request, which determines the slots that it uses.
+#[derive(Clone, Copy, Debug)]
+pub struct Requester<'a> {
+    /// The purpose of the request.
+    pub purpose: RequestPurpose,
+    /// The realm that sends the request, if it is subject to a per-realm limit.
+    pub realm: Option<&'a str>,
+}
+
+impl From<RequestPurpose> for Requester<'_> {
+    fn from(purpose: RequestPurpose) -> Self {
+        Self { purpose, realm: None }
+    }
+}
+
+/// The permits of one request. They are released on drop.
+pub(crate) type RequestSlot = Vec<OwnedSemaphorePermit>;
+
+/// A resource that only a limited number of requests may use at a time.
+#[derive(PartialEq, Eq, Hash)]
+enum LimitedResource {
+    Lookups,
+    RealmLookups(String),
+    Connections,
+    RealmConnections(String),
+    /// Servers are identified by IP address, because host names are free to create.
+    Server(SourceAddress),
+}
+
+/// The semaphores that limit concurrent requests, by purpose and resource.
+pub(crate) struct SlotPool {
+    pub(crate) delivery_connections: usize,
+    in_use: Mutex<HashMap<(RequestPurpose, LimitedResource), Arc<Semaphore>>>,
+}
+
+impl SlotPool {
+    pub(crate) fn new(deliveries: usize) -> Self {
+        Self { delivery_connections: deliveries, in_use: Mutex::default() }
+    }
+
+    /// Waits for a slot in which to resolve a name.
+    pub(crate) async fn acquire_lookup(&self, requester: Requester<'_>) -> io::Result<RequestSlot> {
+        let realm_resource = requester.realm.map(str::to_owned).map(LimitedResource::RealmLookups);
+        self.acquire(requester.purpose, realm_resource.into_iter().chain([LimitedResource::Lookups])).await
+    }
+
+    /// Waits for a slot in which to connect to the server at these addresses.
+    pub(crate) async fn acquire_connection(
+        &self,
+        requester: Requester<'_>,
+        addresses: &[SocketAddr],
+    ) -> io::Result<RequestSlot> {
+        let realm_resource = requester.realm.map(str::to_owned).map(LimitedResource::RealmConnections);
+        let server = addresses.first().map_or(SourceAddress::Local, |address| SourceAddress::from_ip(address.ip()));
+        self.acquire(
+            requester.purpose,
+            realm_resource.into_iter().chain([LimitedResource::Server(server), LimitedResource::Connections]),
+        )
+        .await
+    }
+
+    /// Acquires a permit for each resource. The shared resource comes last, so that a request waiting for its realm or
+    /// server holds nothing that others need.
+    async fn acquire(
+        &self,
+        purpose: RequestPurpose,
+        resources: impl Iterator<Item = LimitedResource>,
+    ) -> io::Result<RequestSlot> {
+        let mut slot = RequestSlot::new();
+        for resource in resources {
+            // The semaphores are never closed while the process runs.
+            slot.push(self.semaphore(purpose, resource).acquire_owned().await.map_err(io::Error::other)?);
+        }
+        Ok(slot)
+    }
+
+    fn semaphore(&self, purpose: RequestPurpose, resource: LimitedResource) -> Arc<Semaphore> {
+        let limits = purpose.limits(self.delivery_connections);
+        let limit = match resource {
+            LimitedResource::Lookups => limits.dns_lookups,
+            LimitedResource::Connections => limits.connections,
+            LimitedResource::RealmLookups(_) => limits.dns_lookups / 2,
+            LimitedResource::RealmConnections(_) => limits.per_realm,
+            LimitedResource::Server(_) => limits.per_server,
+        };
+        let mut in_use = self.in_use.lock().unwrap_or_else(PoisonError::into_inner);
+        // Drop unused semaphores. Every request that waits for a slot or has one holds a reference.
+        in_use.retain(|_, slots| Arc::strong_count(slots) > 1);
+        Arc::clone(in_use.entry((purpose, resource)).or_insert_with(|| Arc::new(Semaphore::new(limit))))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::timeout;
+
+    use super::*;
+
+    /// Acquires slots until none is left.
+    async fn acquire_all<S>(take: impl AsyncFn() -> io::Result<S>) -> Vec<S> {
+        let mut taken = Vec::new();
+        while let Ok(slot) = timeout(Duration::from_secs(1), take()).await {
+            taken.push(slot.unwrap());
+        }
+        taken
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn deliveries_to_one_ip_address_do_not_wait_for_each_other() {
+        let (slots, server) = (SlotPool::new(100), [SocketAddr::from(([127, 0, 0, 1], 443))]);
+        for (purpose, limit) in
+            [(RequestPurpose::Webhooks, 100), (RequestPurpose::Subscriptions, 100), (RequestPurpose::ClientKeys, 2)]
+        {
+            assert_eq!(
+                acquire_all(async || slots.acquire_connection(purpose.into(), &server).await).await.len(),
+                limit
+            );
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_realm_leaves_slots_to_other_realms_and_to_sign_ins() {
+        let (slots, mut hanging) = (SlotPool::new(32), Vec::new());
+        for realm in ["cms", "atlas"] {
+            let requester = |purpose| Requester { purpose, realm: Some(realm) };
+            hanging.push(acquire_all(async || slots.acquire_lookup(requester(RequestPurpose::Webhooks)).await).await);
+            hanging.push(
+                acquire_all(async || slots.acquire_connection(requester(RequestPurpose::Subscriptions), &[]).await)
+                    .await,
+            );
+        }
+        hanging.push(acquire_all(async || slots.acquire_lookup(RequestPurpose::IdentitySources.into()).await).await);
+        assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [64, 16, 64, 16, 64]);
+    }
+}
