@@ -119,7 +119,7 @@ mutants: ## check that the simulation and the fault lab catch each deliberate bu
 	@$(STEP) 'mutants' $(SH) 'exec python3 scripts/mutants.py "$$CARGO_TARGET_DIR/mutants" $(ARGS)'
 
 .PHONY: bench-quick
-bench-quick: bench-build ## run the short benchmarks beside etcd and oidc-provider; ARGS='--only durable' selects some
+bench-quick: bench-build ## run the short benchmarks against etcd and oidc-provider; ARGS='--only durable' selects some
 	@$(SH) 'WOAD_PEERS="$$(scripts/peers.sh)" exec "$$CARGO_TARGET_DIR/release/woad-benches" quick $(ARGS)'
 
 .PHONY: bench
@@ -131,7 +131,7 @@ bench: bench-quick ## run all benchmarks (over an hour) and write the results to
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(USERS)'
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions'
-	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" saml-idps'
 	@python3 scripts/performance.py tables
 
 .PHONY: bench-lists
@@ -150,9 +150,11 @@ bench-directory: bench-build ## compare synchronising 50,000 users from slapd wi
 bench-decisions: bench-build ## compare policy decisions with introspection, and measure tokens during a dry run; USERS=10000 sets the size
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions $(USERS)'
 
-.PHONY: bench-institutes
-bench-institutes: bench-build ## compare searches among 10,000 SAML identity providers with searches among 100
-	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'
+# bench-institutes is the former name.
+.PHONY: bench-saml-idps bench-institutes
+bench-institutes: bench-saml-idps
+bench-saml-idps: bench-build ## compare searches among 10,000 SAML identity providers with searches among 100
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" saml-idps'
 
 .PHONY: bench-backup
 bench-backup: bench-build ## compare backup and restore of 10⁶ users with tar, zstd and age; USERS=100000 sets the size

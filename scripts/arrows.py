@@ -261,6 +261,16 @@ class Tests(unittest.TestCase):
                 Path(source, "lib.rs").write_text("fn f() {\n    tx.put::<Users>(key, row)?;\n}\n", encoding="utf-8")
                 self.assertEqual(len(list(check_tables(Path(root)))), faults, crate)
 
+    def test_modules_that_skip_permission_checks_exist_under_the_names_that_are_searched_for(self):
+        domain = Path(__file__).resolve().parent.parent / "api/domain"
+        for crate, module in [("identity", "unchecked"), ("authorization", "find")]:
+            self.assertIn(f"pub mod {module};", (domain / crate / "src/lib.rs").read_text(encoding="utf-8"))
+            with tempfile.TemporaryDirectory() as root:
+                source = Path(root, "api/protocols/scim/src")
+                source.mkdir(parents=True)
+                Path(source, "lib.rs").write_text(f"use woad_{crate}::{module};\n", encoding="utf-8")
+                self.assertEqual(len(list(check_tables(Path(root)))), 1, module)
+
     def test_a_crate_without_a_rule_fails(self):
         self.assertEqual(self.faults("woad-other", "serde", **{"woad-other": "other"}), 1)
 

@@ -35,8 +35,8 @@ APART = 0.15
 
 
 def spaced(number: float) -> str:
-    """Thousands set apart."""
-    return f"{number:,.0f}".replace(",", " ")
+    """With a comma between thousands."""
+    return f"{number:,.0f}"
 
 
 def figure(row: Row) -> str:
@@ -66,15 +66,15 @@ def line(cells: list[str]) -> str:
 def table(run: Run) -> str:
     """What the run was, and its rows."""
     out = [*run["heading"].splitlines()]
-    out[-1] += f"; {run['foreign_share'] * 100:.1f} % of the machine went elsewhere."
+    out[-1] += f"; other work used {run['foreign_share'] * 100:.1f}% of the CPU time."
     if not run["valid"]:
-        out.append("**The machine was busy with other work: these figures say nothing.**")
-    out += ["", line(["what", "median", "lowest–highest", "p50", "p99", "limit", "beside"]), "|" + "---|" * 7]
+        out.append("**The machine was busy with other work: these results are invalid.**")
+    out += ["", line(["Benchmark", "Median", "Range", "p50", "p99", "Bottleneck", "Comparison"]), "|" + "---|" * 7]
     out += [
         line([row["what"], figure(row), spread(row), row["p50"], row["p99"], row["limit"], beside(row)])
         for row in run["rows"]
     ]
-    return "\n".join(out) + "\n"
+    return re.sub(r"(?<![\w.])\d{4,}", lambda digits: spaced(int(digits[0])), "\n".join(out)) + "\n"
 
 
 def rate(row: Row) -> str:
@@ -87,7 +87,7 @@ def seconds(row: Row) -> str:
 
 
 def worst_seconds(row: Row) -> str:
-    worst = re.findall(r"worst of \d+ (\d+) ms", row["beside"])[0]
+    worst = re.findall(r"worst of \d+ runs: (\d+) ms", row["beside"])[0]
     return f"{int(worst) / 1000:.2f} s"
 
 
@@ -102,30 +102,30 @@ def times(peer: str) -> Callable[[Row], str]:
 
 QUICK, LARGE = "performance.json", "performance-large.json"
 ES256, RS256 = (f"tokens, {name}, one node on one core, 32 connections" for name in ("ES256", "RS256"))
-STORE = "store: transactions of 750 bytes, {} in flight, follower of three"
+STORE = "store: transactions of 750 bytes, {} in flight, one follower"
 # Where a figure comes from: the file, what its row is called, and how it is written.
 FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
     "tokens ES256": (QUICK, ES256, rate),
     "tokens RS256": (QUICK, RS256, rate),
-    "sign-ins": (QUICK, "sign-in, 8 in flight, follower of three, 2 threads for passwords", rate),
-    "without writes": (QUICK, "the leader is killed: longest time without an acknowledged write", worst_seconds),
+    "sign-ins": (QUICK, "sign-in, 8 in flight, one follower, 2 password threads", rate),
+    "write outage": (QUICK, "leader killed: write outage", worst_seconds),
     "empty node": (QUICK, "memory of an empty node (RSS)", figure),
-    "start": (QUICK, "start of a node, process to /readyz 200", seconds),
-    "start with a million": (
+    "startup": (QUICK, "startup of an empty node, until ready", seconds),
+    "startup with a million users": (
         LARGE,
-        "start of a follower with 1000000 users to /readyz 200, while the others take writes",
+        "startup of a follower with 1000000 users, until ready, during writes",
         seconds,
     ),
-    "ES256 beside oidc-provider": (QUICK, ES256, times("oidc-provider")),
-    "RS256 beside oidc-provider": (QUICK, RS256, times("oidc-provider")),
-    "beside voms-server": (
+    "ES256 vs oidc-provider": (QUICK, ES256, times("oidc-provider")),
+    "RS256 vs oidc-provider": (QUICK, RS256, times("oidc-provider")),
+    "VOMS vs voms-server": (
         QUICK,
         "VOMS attribute certificates, mutual TLS, one node on one core, 4 clients",
         times("Debian's voms-server"),
     ),
-    "beside etcd, one": (QUICK, STORE.format(1), times("etcd")),
-    "beside etcd, many": (QUICK, STORE.format(64), times("etcd")),
-    "revocations beside etcd": (QUICK, "durable transactions, 64 in flight, follower of three", times("etcd")),
+    "single writes vs etcd": (QUICK, STORE.format(1), times("etcd")),
+    "concurrent writes vs etcd": (QUICK, STORE.format(64), times("etcd")),
+    "revocations vs etcd": (QUICK, "durable transactions, 64 in flight, one follower", times("etcd")),
 }
 
 
@@ -182,7 +182,7 @@ class Test(unittest.TestCase):
                 "p50": "1 ms",
                 "p99": "2 ms",
                 "limit": "cpu",
-                "beside": "fdatasync p50 1 µs; etcd 617 /s (p99 1 ms), ratio 2.00; worst 5 ms",
+                "beside": "fdatasync p50 1 µs; etcd 617 /s (p99 1 ms), ratio 2.00; worst 5000 ms",
                 "peers": [{"peer": "etcd", "per_second": 617.0, "ratio": 2.0}],
             },
             {
@@ -202,15 +202,15 @@ class Test(unittest.TestCase):
         page = "above\n<!-- table: x.json -->\nold\n<!-- end -->\nbelow\n"
         once = written(page, lambda _: self.RUN)
         self.assertIn(
-            "| a \\| b | 1 234/s | 1 000–2 000 | 1 ms | 2 ms | cpu | etcd 617/s: **2.00**; worst 5 ms |", once
+            "| a \\| b | 1,234/s | 1,000–2,000 | 1 ms | 2 ms | cpu | etcd 617/s: **2.00**; worst 5,000 ms |", once
         )
         self.assertIn("| memory of an empty node (RSS) | 57 MiB |  |  |  |  |  |", once)
         self.assertTrue(once.startswith("above\n") and once.endswith("<!-- end -->\nbelow\n") and "old" not in once)
         self.assertEqual(written(once, lambda _: self.RUN), once)
 
     def test_a_figure_is_the_same_on_each_page(self) -> None:
-        page = "<!-- figure: empty node -->55 MiB<!-- --> and <!-- figure: start -->0.1 s<!-- -->"
-        new = "<!-- figure: empty node -->57 MiB<!-- --> and <!-- figure: start -->0.1 s<!-- -->"
+        page = "<!-- figure: empty node -->55 MiB<!-- --> and <!-- figure: startup -->0.1 s<!-- -->"
+        new = "<!-- figure: empty node -->57 MiB<!-- --> and <!-- figure: startup -->0.1 s<!-- -->"
         self.assertEqual(written(page, lambda _: self.RUN), new)
 
     def test_the_pages_have_the_figures_of_the_files(self) -> None:
@@ -237,7 +237,7 @@ def main(words: list[str]) -> int:
         case ["compare", first, second]:
             lines, far = compare(load(first), load(second))
             print("\n".join(lines))
-            print(f"{far} of {len(lines)} ratios lie more than {APART * 100:.0f} % apart")
+            print(f"{far} of {len(lines)} ratios differ by more than {APART * 100:.0f}%")
             return 1 if far else 0
         case _:
             print(__doc__, file=sys.stderr)

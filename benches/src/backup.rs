@@ -57,7 +57,7 @@ impl PairedRuns {
     fn build_row(&self, name: String) -> anyhow::Result<ResultRow> {
         let ours = self.woad.median()?;
         let row =
-            ResultRow::new(name, ours.per_second, "people/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
+            ResultRow::new(name, ours.per_second, "users/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
         Ok(match self.baseline.median() {
             Ok(theirs) => {
                 row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.woad.median_ratio(&self.baseline)?)
@@ -74,11 +74,11 @@ async fn save_new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
         node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect_status(202)?.json()?;
     let bundle = response.get("recovery_bundle").context("no recovery bundle")?;
     std::fs::write(to, bundle.to_string())?;
-    let ended = async || {
+    let is_finished = async || {
         let status = node.status().await.ok()?;
         status.get("rotations").and_then(Value::as_array).filter(|in_progress| in_progress.is_empty()).map(drop)
     };
-    eventually("the cluster key is replaced", ROTATION_TIMEOUT, ended).await.map(drop)
+    eventually("the cluster key is replaced", ROTATION_TIMEOUT, is_finished).await.map(drop)
 }
 
 /// Runs all backup benchmarks with this many users on one node.
@@ -134,19 +134,19 @@ fn measure_backups(
         let checkpoint = backup_dir::latest_checkpoint(node)?;
         runs.add(backup.elapsed, archive.map(|archive| archive.pack(&checkpoint)).transpose()?);
         let mib = |bytes: u64| bytes >> 20;
-        sizes = format!("{} MiB sealed, of {} MiB of state", mib(backup.encrypted_bytes), mib(backup.plain_bytes));
+        sizes = format!("{} MiB encrypted, from {} MiB of state", mib(backup.encrypted_bytes), mib(backup.plain_bytes));
         if let Some(archive) = archive {
             copies.add(archive.copy(&checkpoint)?, None);
-            sizes = format!("{sizes}; the archive {} MiB", mib(archive.size()?));
+            sizes = format!("{sizes}; tar archive {} MiB", mib(archive.size()?));
         }
     }
-    report.add(runs.build_row(format!("backup of {count} people into a folder, one node"))?.with_note(sizes));
+    report.add(runs.build_row(format!("backup of {count} users to a directory, one node"))?.with_note(sizes));
     if archive.is_some() {
-        report.add(copies.build_row("the limit: cp and sync of that checkpoint".to_owned())?);
+        report.add(copies.build_row("disk limit: cp and sync of the same checkpoint".to_owned())?);
     }
     let (before, peak) = memory;
-    let row = ResultRow::new("memory of the node (RSS) during a backup, at most", peak, "MiB");
-    report.add(row.with_comparison(&format!("before it {before:.0} MiB, ratio {:.2}", peak / before)));
+    let row = ResultRow::new("peak memory of the node (RSS) during a backup", peak, "MiB");
+    report.add(row.with_comparison(&format!("before the backup {before:.0} MiB, ratio {:.2}", peak / before)));
     Ok(())
 }
 
@@ -162,6 +162,6 @@ async fn measure_restores(
         let elapsed = restore(cluster, backup_dir).await?;
         runs.add(elapsed, archive.map(Archive::unpack).transpose()?);
     }
-    report.add(runs.build_row(format!("restore of {count} people from a folder, until the node can start"))?);
+    report.add(runs.build_row(format!("restore of {count} users from a directory, until the node can start"))?);
     Ok(())
 }

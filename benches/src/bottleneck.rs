@@ -52,10 +52,10 @@ impl WaitCause {
 
     const fn label(self) -> &'static str {
         match self {
-            Self::PreviousRequest => "one at a time",
+            Self::PreviousRequest => "single request",
             Self::Flush => "flushes",
             Self::RoundTrips => "round trips",
-            Self::PasswordPool => "the password pool",
+            Self::PasswordPool => "password hashing",
             Self::OtherNodes => "other nodes",
         }
     }
@@ -88,11 +88,11 @@ impl CpuUsage {
         let Self { machine, generator: load } = self;
         let percent = machine.min(1.0) * 100.0;
         if machine >= SATURATION {
-            format!("processors {percent:.0} %")
+            format!("CPU {percent:.0}%")
         } else if load >= SATURATION {
-            format!("load's thread {:.0} %", load.min(1.0) * 100.0)
+            format!("load generator {:.0}%", load.min(1.0) * 100.0)
         } else {
-            format!("{}; cpu {percent:.0} %", wait_cause.label())
+            format!("{}; CPU {percent:.0}%", wait_cause.label())
         }
     }
 }
@@ -100,9 +100,9 @@ impl CpuUsage {
 /// Describes the bottleneck of a server that is pinned to its own CPU and used this percentage of it.
 pub(crate) fn describe_pinned(percent: f64) -> String {
     if percent >= SATURATION * 100.0 {
-        format!("server's core {percent:.0} %")
+        format!("server core {percent:.0}%")
     } else {
-        format!("load; core {percent:.0} %")
+        format!("load generator; server core {percent:.0}%")
     }
 }
 
@@ -113,9 +113,9 @@ mod tests {
     #[test]
     fn bottleneck_is_the_saturated_resource_or_the_wait_cause() {
         let limit = |machine, load| CpuUsage { machine, generator: load }.bottleneck(WaitCause::Flush);
-        assert_eq!(limit(0.97, 0.95), "processors 97 %");
-        assert_eq!(limit(0.6, 0.95), "load's thread 95 %");
-        assert_eq!(limit(0.3, 0.1), "flushes; cpu 30 %");
-        assert_eq!(describe_pinned(99.0), "server's core 99 %");
+        assert_eq!(limit(0.97, 0.95), "CPU 97%");
+        assert_eq!(limit(0.6, 0.95), "load generator 95%");
+        assert_eq!(limit(0.3, 0.1), "flushes; CPU 30%");
+        assert_eq!(describe_pinned(99.0), "server core 99%");
     }
 }

@@ -52,7 +52,7 @@ pub(crate) async fn run(
         runs.add(measure::run_once(cluster, &target, IN_FLIGHT, &workload).await?);
     }
     report.add(ResultRow::from_durable_runs(
-        format!("codes redeemed, {IN_FLIGHT} in flight, follower of three"),
+        format!("authorization code redemption, {IN_FLIGHT} in flight, one follower"),
         &runs,
         flush,
         None,

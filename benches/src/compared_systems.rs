@@ -18,11 +18,12 @@ const START_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Finds a program or script installed by `scripts/peers.sh`, in the directory that `WOAD_PEERS` names.
 pub(crate) fn find(name: &str) -> Option<PathBuf> {
-    let found = std::env::var_os("WOAD_PEERS").map(|dir| PathBuf::from(dir).join(name)).filter(|path| path.exists());
-    if found.is_none() {
+    let installed_path =
+        std::env::var_os("WOAD_PEERS").map(|dir| PathBuf::from(dir).join(name)).filter(|path| path.exists());
+    if installed_path.is_none() {
         print_progress(&format!("{name} is not in WOAD_PEERS: comparisons with it are skipped (see scripts/peers.sh)"));
     }
-    found
+    installed_path
 }
 
 /// Builds a peer's command with a clean environment, so that the benchmark's own variables do not configure the peer.
@@ -42,5 +43,7 @@ pub(crate) fn start(command: &mut Command, log: &Path) -> anyhow::Result<Child> 
 
 /// Waits until the address accepts connections.
 pub(crate) async fn wait_until_listening(address: SocketAddr) -> anyhow::Result<()> {
-    eventually("a peer listens", START_TIMEOUT, async || TcpStream::connect(address).await.ok()).await.map(drop)
+    eventually("the baseline server is listening", START_TIMEOUT, async || TcpStream::connect(address).await.ok())
+        .await
+        .map(drop)
 }

@@ -70,14 +70,11 @@ pub(crate) async fn run(
         runs.add(measure(cluster, plan).await?);
     }
     let delay = plan.flush_delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
-    let name = format!(
-        "durable transactions, {} in flight, follower of three{delay}{}",
-        plan.in_flight,
-        cluster.protocol_suffix()
-    );
+    let name =
+        format!("durable transactions, {} in flight, one follower{delay}{}", plan.in_flight, cluster.protocol_suffix());
     let mut row = ResultRow::from_durable_runs(name, &runs, flush, plan.flush_delay)?;
     if etcd.is_some() {
-        row = row.with_peer("etcd, puts to its leader", &puts, &runs.rates())?;
+        row = row.with_peer("etcd puts at the leader", &puts, &runs.rates())?;
     }
     report.add(row);
     Ok(())

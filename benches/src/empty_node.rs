@@ -28,8 +28,8 @@ pub(crate) async fn run(node: &mut Node, report: &mut Report) -> anyhow::Result<
     tokio::time::sleep(SETTLE_TIME).await;
     report.add(ResultRow::new("memory of an empty node (RSS)", memory_mib(node.process_id()?, "VmRSS")?, "MiB"));
     let slowest = starts.iter().copied().fold(0.0, f64::max);
-    let row = ResultRow::new("start of a node, process to /readyz 200", median(starts, |each| *each)?, "ms")
-        .with_bottleneck(format!("own work {:.0} ms of cpu", median(cpu_times, |each| *each)?));
+    let row = ResultRow::new("startup of an empty node, until ready", median(starts, |each| *each)?, "ms")
+        .with_bottleneck(format!("{:.0} ms of CPU time", median(cpu_times, |each| *each)?));
     report.add(row.with_note(format!("slowest of {STARTS}: {slowest:.0} ms; an empty single-node cluster")));
     Ok(())
 }

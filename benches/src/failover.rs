@@ -121,12 +121,12 @@ fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> 
     let median_value = runs.get(runs.len() / 2);
     let limit = median_value.map(|observations| observations.bottleneck.borrow().clone()).unwrap_or_default();
     let median_value = median_value.map(ClientObservations::longest_gap).unwrap_or_default();
-    ResultRow::new(format!("{name}: longest time without an acknowledged write"), median_value.as_secs_f64() * 1e3, "ms")
+    ResultRow::new(format!("{name}: write outage"), median_value.as_secs_f64() * 1e3, "ms")
         .with_bottleneck(limit)
-        .with_comparison(&format!("worst of {REPETITIONS} {:.0} ms{extra}", worst.as_secs_f64() * 1e3))
+        .with_comparison(&format!("worst of {REPETITIONS} runs: {:.0} ms{extra}", worst.as_secs_f64() * 1e3))
         .with_note(format!(
-            "of {token_requests} token requests {token_once} failed once and {token_twice} twice; of the writes {write_once} once and \
-             {write_twice} twice"
+            "of {token_requests} token requests, {token_once} failed once and {token_twice} twice; of the writes, \
+             {write_once} failed once and {write_twice} twice"
         ))
 }
 
@@ -148,7 +148,7 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
         cluster.leader_mut()?.start(None)?;
         cluster.settle().await?;
     }
-    report.add(build_gap_row("the leader is killed", runs, ""));
+    report.add(build_gap_row("leader killed", runs, ""));
 
     let (mut runs, mut durations) = (Vec::new(), Vec::new());
     for _ in 0..REPETITIONS {
@@ -168,8 +168,8 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     }
     durations.sort_unstable();
     let median_value = durations.get(durations.len() / 2).copied().unwrap_or_default();
-    let extra = format!("; handed over in {:.0} ms", median_value.as_secs_f64() * 1e3);
-    report.add(build_gap_row("planned change of leaders", runs, &extra));
+    let extra = format!("; leadership transferred in {:.0} ms", median_value.as_secs_f64() * 1e3);
+    report.add(build_gap_row("planned leader change", runs, &extra));
 
     let mut runs = Vec::new();
     for _ in 0..REPETITIONS {
@@ -191,6 +191,6 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
         runs.push(observations);
         cluster.settle().await?;
     }
-    report.add(build_gap_row("both followers are restarted, one after the other, at the leader", runs, ""));
+    report.add(build_gap_row("rolling restart of both followers, clients at the leader", runs, ""));
     Ok(())
 }

@@ -12,7 +12,7 @@ pub(crate) async fn run(cluster: &BenchCluster, report: &mut Report) -> anyhow::
     let requests = [token_request()];
     let workload = |duration| RepeatWorkload::new(&requests, duration, "access_token");
     let runs = measure::run_series(cluster, &cluster.target(follower)?, READERS, workload, RUN_DURATIONS).await?;
-    let name = format!("tokens, ES256, at a follower of three, {READERS} connections");
+    let name = format!("tokens, ES256, one follower, {READERS} connections");
     report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())
 }

@@ -78,12 +78,9 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
 
         let cluster = BenchCluster::start(dir).await?;
         let (rate, slowdown) = import_users(&cluster, count).await?;
-        let row = ResultRow::new(
-            format!("woadctl import file: {count} people without passwords, follower of three"),
-            rate,
-            "/s",
-        );
-        let peer = format!("the same by SCIM, {IN_FLIGHT} in flight");
+        let row =
+            ResultRow::new(format!("woadctl import file: {count} users without passwords, one follower"), rate, "/s");
+        let peer = format!("SCIM, {IN_FLIGHT} in flight");
         let note = format!("the last tenth took {slowdown:.2} times as long as the first");
         report.add(row.with_peer_rate(&peer, by_scim, rate / by_scim).with_note(note));
         cluster.processes.stop().await

@@ -43,10 +43,10 @@ pub(crate) async fn run(
         }
         runs.add(measure::run_once(cluster, &target, READERS, &workload(run_duration)).await?);
     }
-    let name = format!("introspection of a {token_kind} token, linearizable, follower of three, {READERS} clients");
+    let name = format!("introspection of a {token_kind}, linearizable, one follower, {READERS} clients");
     let mut row = ResultRow::from_runs(format!("{name}{}", cluster.protocol_suffix()), &runs, WaitCause::RoundTrips)?;
     if etcd.is_some() {
-        row = row.with_peer("etcd, linearizable gets at a follower", &gets, &runs.rates())?;
+        row = row.with_peer("etcd linearizable gets at a follower", &gets, &runs.rates())?;
     }
     report.add(row);
     Ok(())

@@ -39,7 +39,7 @@ async fn run_sync(cluster: &BenchCluster, count: usize) -> anyhow::Result<SyncRu
         let source = leader.admin.get_json(&path).await.ok()?;
         source.pointer("/sync/last").filter(|_| source.pointer("/sync/answered") == requested.get("run")).cloned()
     };
-    let (report, _) = eventually("the directory is read", SYNC_TIMEOUT, ended).await?;
+    let (report, _) = eventually("the sync has finished", SYNC_TIMEOUT, ended).await?;
     ensure!(report.get("read").and_then(Value::as_u64) == Some(count as u64), "{report}");
     Ok(SyncRun {
         per_second: f64::from(u32::try_from(count)?) / start.elapsed().as_secs_f64(),
@@ -79,26 +79,22 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
                 "{} log entries; leader memory {:.0} MiB before, {:.0} at peak",
                 run.log_entries, run.memory_mib.0, run.memory_mib.1
             );
-            ResultRow::new(
-                format!("directory: {count} people from slapd, {name}, leader of three"),
-                run.per_second,
-                "/s",
-            )
-            .with_note(note)
+            ResultRow::new(format!("LDAP sync of {count} users from slapd at the leader: {name}"), run.per_second, "/s")
+                .with_note(note)
         };
         let first = run_sync(&cluster, count).await?;
-        let peer = format!("as many by SCIM, {IN_FLIGHT} in flight ({scim_mib:.0} MiB at most)");
-        report.add(row("made", &first).with_peer_rate(&peer, by_scim, first.per_second / by_scim));
+        let peer = format!("SCIM, {IN_FLIGHT} in flight (peak memory {scim_mib:.0} MiB)");
+        report.add(row("first sync", &first).with_peer_rate(&peer, by_scim, first.per_second / by_scim));
         let change = json!({ "settings": { "group_filter": "(objectClass=groupOfNames)" } }).to_string();
         cluster
             .admin()?
             .send("PATCH", &format!("{sources_path}/lab"), "application/json", change.into())
             .await?
             .expect_status(200)?;
-        report.add(row(&format!("each joins one of {GROUPS} groups"), &run_sync(&cluster, count).await?));
+        report.add(row(&format!("each user joins one of {GROUPS} groups"), &run_sync(&cluster, count).await?));
         let unchanged = run_sync(&cluster, count).await?;
         ensure!(unchanged.report.get("changed").and_then(Value::as_u64) == Some(0), "{}", unchanged.report);
-        report.add(row("nothing changed", &unchanged));
+        report.add(row("no changes", &unchanged));
         cluster.processes.stop().await
     })
 }

@@ -104,19 +104,20 @@ async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report)
             large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
         load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, warm_up, small.needle)).await?;
         load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, warm_up, large.needle)).await?;
-        let (mut theirs, mut ours, meter) = (RunSeries::default(), RunSeries::default(), CpuMeter::start());
+        let (mut small_runs, mut large_runs, meter) = (RunSeries::default(), RunSeries::default(), CpuMeter::start());
         for _ in 0..RUNS {
-            theirs.add(
+            small_runs.add(
                 load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, run, small.needle)).await?,
             );
-            ours.add(
+            large_runs.add(
                 load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, run, large.needle)).await?,
             );
         }
         let limit = meter.stop().bottleneck(WaitCause::RoundTrips);
-        let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &ours)?
+        let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &large_runs)?
             .with_bottleneck(limit);
-        let row = row.with_peer_latency(&format!("with {} users", few.provisioner.created()), &theirs, &ours)?;
+        let row =
+            row.with_peer_latency(&format!("with {} users", few.provisioner.created()), &small_runs, &large_runs)?;
         report.add(row.with_comparison(&format!("{} KiB", bytes.div_ceil(1024))));
     }
     Ok(())
@@ -152,25 +153,25 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         let (target, start) = (many.target()?, Instant::now());
         create_users(&target, &many.provisioner, count).await?;
         report.add(creation_rate_row(
-            format!("{count} users made by SCIM at one node"),
+            format!("{count} users created through SCIM at one node"),
             count.saturating_sub(BASELINE_USERS),
             start,
         )?);
         let start = Instant::now();
         many.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
-        let name = format!("{} groups of {MEMBERS_PER_GROUP} made, their members", count / MEMBERS_PER_GROUP);
+        let name = format!("memberships in {} new groups of {MEMBERS_PER_GROUP}", count / MEMBERS_PER_GROUP);
         report.add(creation_rate_row(name, count.saturating_sub(BASELINE_USERS), start)?);
         wait_until_idle(&many.cluster).await?;
         measure(&few, &many, report).await?;
         report.add(ResultRow::new(
-            format!("memory (RSS) with {count} users, after these lists"),
+            format!("memory (RSS) with {count} users, after the list requests"),
             many.memory()?,
             "MiB",
         ));
         let until_complete = time_until_lists_complete(&mut many.cluster, &many.provisioner).await?;
-        let name = format!("start of a node with {count} users until its lists are whole");
+        let name = format!("startup of a node with {count} users, until its lists are complete");
         report.add(ResultRow::new(name, until_complete.as_secs_f64() * 1e3, "ms"));
-        report.add(ResultRow::new(format!("memory (RSS) with {count} users, then"), many.memory()?, "MiB"));
+        report.add(ResultRow::new(format!("memory (RSS) with {count} users, after startup"), many.memory()?, "MiB"));
         few.cluster.processes.stop().await?;
         many.cluster.processes.stop().await
     })

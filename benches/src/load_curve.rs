@@ -25,7 +25,7 @@ const TRANSACTIONS: [(usize, usize); 6] = [(1, 600), (4, 2000), (16, 4000), (64,
 /// Adds the panel to the report, and one row per curve with its bottleneck at the highest load.
 fn add_panel(panel: ChartPanel, bottlenecks: &[String], report: &mut Report) {
     for (curve, bottleneck) in panel.curves.iter().zip(bottlenecks) {
-        let name = format!("{}, {}: most under rising load", panel.title, curve.server);
+        let name = format!("{}, {}: peak throughput", panel.title, curve.server);
         report.add(
             ResultRow::new(name, curve.peak_rate(), "/s")
                 .with_bottleneck(bottleneck.clone())
@@ -86,7 +86,7 @@ pub(crate) async fn measure_transactions(
     }
     let mut curves = vec![LoadCurve { server: "Woad at a follower".to_owned(), points: ours }];
     if !theirs.is_empty() {
-        curves.push(LoadCurve { server: "etcd, puts to its leader".to_owned(), points: theirs });
+        curves.push(LoadCurve { server: "etcd puts at the leader".to_owned(), points: theirs });
     }
     let title = "Durable transactions, three nodes".to_owned();
     add_panel(ChartPanel { title, unit: "transactions", curves }, &[our_bottleneck, their_bottleneck], report);

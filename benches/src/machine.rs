@@ -81,8 +81,10 @@ pub(crate) fn cpu_time(pid: u32) -> Duration {
 /// Reads a memory field of `/proc/PID/status`, in MiB.
 pub(crate) fn memory_mib(pid: u32, line: &str) -> anyhow::Result<f64> {
     let text = read_to_string(format!("/proc/{pid}/status"))?;
-    let found = text.lines().find_map(|value| value.strip_prefix(line)?.strip_prefix(':'));
-    let kib: f64 = found.and_then(|rest| rest.split_whitespace().next()?.parse().ok()).context("no such line")?;
+    let field_value = text.lines().find_map(|value| value.strip_prefix(line)?.strip_prefix(':'));
+    let kib: f64 = field_value
+        .and_then(|rest| rest.split_whitespace().next()?.parse().ok())
+        .context("cannot read the memory usage")?;
     Ok(kib / 1024.0)
 }
 
@@ -125,13 +127,13 @@ impl MachineMonitor {
 
     /// Returns the observed load. Call it only after every child process has been waited for.
     pub(crate) fn stop(&self) -> MachineLoad {
-        let ours = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
+        let benchmark_time = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
         let total = total_busy_time()
             .zip(self.busy_at_start)
             .map(|(now, before)| now.saturating_sub(before))
             .unwrap_or_default();
         let cpus = u32::try_from(total_cpus()).unwrap_or(1);
-        let share = total.saturating_sub(ours).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
+        let share = total.saturating_sub(benchmark_time).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
         MachineLoad {
             load_before: self.load_before,
             load_after: load_average(),

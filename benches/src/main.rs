@@ -79,7 +79,7 @@ const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n   
     tokens\n  lists [N]\n      every kind of list over N users (default: a million) on one node\n  import \
     [N]\n      `woadctl import file` with N users (default: 100,000), compared with SCIM\n  decisions [N]\n      \
     policy decisions compared with introspection, and a dry run over N users (default: 100,000)\n  \
-    institutes\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
+    saml-idps\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
     sync of N users (default: 50,000) from slapd, compared with SCIM\n  backup [N]\n      backup and restore of N \
     users (default: a million), compared with tar, zstd and age\n  signer ES256|RS256 PORT\n      a bare token \
     signer, the lower bound for a token's cost (started by quick)\n  voms-signer PORT\n      the same for attribute \
@@ -105,7 +105,8 @@ fn main() -> ExitCode {
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => policy_decisions::run(100_000),
         ["decisions", count] => count.parse().context("invalid number of users").and_then(policy_decisions::run),
-        ["institutes"] => saml_idp_search::run(),
+        // `institutes` is the former name.
+        ["saml-idps" | "institutes"] => saml_idp_search::run(),
         ["directory"] => ldap_sync::run(50_000),
         ["directory", count] => count.parse().context("invalid number of users").and_then(ldap_sync::run),
         ["backup"] => backup::run(1_000_000),

@@ -51,7 +51,7 @@ pub(crate) struct CpuShares {
 impl std::fmt::Display for CpuShares {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { leader, followers: [first, second], generator: load } = self;
-        write!(f, "leader {leader}; followers {first}, and {second}; load {load}")
+        write!(f, "leader {leader}; followers {first}, and {second}; load generator {load}")
     }
 }
 

@@ -67,9 +67,9 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
         let requests: Vec<RequestSpec> = users.iter().enumerate().map(request).collect();
         // The first request compiles the policies.
         evaluator.send_once(&requests[0]).await?;
-        let (mut ours, mut theirs) = (RunSeries::default(), RunSeries::default());
+        let (mut decision_runs, mut introspection_runs) = (RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
-            theirs.add(
+            introspection_runs.add(
                 load::run(
                     &introspector,
                     READERS,
@@ -77,20 +77,20 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
                 )
                 .await?,
             );
-            ours.add(
+            decision_runs.add(
                 load::run(&evaluator, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, "\"decision\":true"))
                     .await?,
             );
         }
         let row = ResultRow::from_series(
-            format!("decisions among {count} policies, follower of three, {READERS} clients"),
-            &ours,
+            format!("decisions with {count} policies, one follower, {READERS} clients"),
+            &decision_runs,
         )?;
-        report.add(row.with_peer("introspections at the same node", &theirs, &ours)?);
-        results.push(ours);
+        report.add(row.with_peer("introspection at the same node", &introspection_runs, &decision_runs)?);
+        results.push(decision_runs);
     }
-    report.add(ResultRow::from_series("decisions among 10000 policies", &results[1])?.with_peer_latency(
-        "among 10",
+    report.add(ResultRow::from_series("decisions with 10000 policies", &results[1])?.with_peer_latency(
+        "with 10 policies",
         &results[0],
         &results[1],
     )?);
@@ -143,12 +143,12 @@ async fn measure_dry_run(cluster: &BenchCluster, members: &[String], report: &mu
     }
     let p99 = |rates: &RunSeries| anyhow::Ok(rates.median()?.p99.as_secs_f64() * 1e3);
     let row = ResultRow::new(
-        format!("tokens, {CLIENTS} clients with pauses, during a dry run at the same follower: p99"),
+        format!("tokens during a dry run, {CLIENTS} paced clients, one follower: p99"),
         p99(&loaded)?,
         "ms",
     );
-    let note = format!("it lists exactly the {} members in {:.1} s", members.len(), elapsed.as_secs_f64());
-    let without = format!("without it {:.1} ms, ratio {:.2}", p99(&baseline)?, p99(&loaded)? / p99(&baseline)?);
+    let note = format!("the dry run listed exactly the {} members in {:.1} s", members.len(), elapsed.as_secs_f64());
+    let without = format!("without a dry run {:.1} ms, ratio {:.2}", p99(&baseline)?, p99(&loaded)? / p99(&baseline)?);
     report.add(row.with_comparison(&without).with_note(note));
     Ok(())
 }

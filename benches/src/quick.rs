@@ -35,7 +35,7 @@ const MORE_FAMILIES: usize = 10_000;
 const REFRESHES: [usize; 2] = [1, 64];
 /// The number of concurrent creates, and the total per run.
 const CREATES: [(usize, usize); 2] = [(1, 300), (32, 1700)];
-/// The numbers of concurrent sign-ins: a single user, and more than the password pool hashes at once.
+/// The numbers of concurrent sign-ins: a single user, and more than the password pool hashes in parallel.
 const SIGN_INS: [usize; 2] = [1, 8];
 /// The groups that a user's token lists.
 const GROUPS: [&str; 5] = ["collaboration", "detectors", "tracker", "calibration", "shifts"];
@@ -132,7 +132,7 @@ async fn run_three_nodes(
     if suites.contains(Suite::SignIn) {
         sign_in_burst::run(&cluster, &users, report).await?;
     }
-    add_memory_row(&cluster, "after all this", report)?;
+    add_memory_row(&cluster, "after the benchmarks", report)?;
     if suites.contains(Suite::Failover) {
         Box::pin(failover::run(&mut cluster, report)).await?;
     }
@@ -155,7 +155,7 @@ async fn compare_with_etcd(
     let mut etcd = KvCluster::start_etcd(&dir.join("three"), ProcessWrapper::default(), None).await?;
     if suites.contains(Suite::Introspection) {
         let token = introspection::issue_client_token(cluster).await?;
-        introspection::run(cluster, etcd.as_ref(), &token, "client's", report).await?;
+        introspection::run(cluster, etcd.as_ref(), &token, "client token", report).await?;
     }
     for plan in durable_writes::PLANS {
         if suites.contains(Suite::Durable) {
@@ -183,7 +183,7 @@ async fn measure_user_introspection(
     let (Some(user), Some(browser)) = (users.first(), browsers.first_mut()) else { return Ok(()) };
     join_groups(admin, realm, user, &GROUPS).await?;
     let token = harness::obtain_tokens(&application, browser).await?.access_token;
-    let token_kind = format!("user's ({} groups)", GROUPS.len());
+    let token_kind = format!("user token ({} groups)", GROUPS.len());
     introspection::run(cluster, None, &token, &token_kind, report).await?;
     userinfo::run(cluster, &token, &token_kind, report).await
 }

@@ -30,9 +30,9 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
     let writes = revocation_workload(cluster, WRITES).await?;
     let (finished, meter) = (Cell::new(false), CpuMeter::start());
     let writing = async {
-        let done = load::run(&writer, WRITERS, &writes).await;
+        let result = load::run(&writer, WRITERS, &writes).await;
         finished.set(true);
-        done
+        result
     };
     let is_finished = || finished.get();
     let until = UntilWorkload::new(&request, &is_finished);
@@ -40,7 +40,8 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
     let (written, loaded, usage) = (written?, loaded?, meter.stop());
 
     let name = format!(
-        "introspection, {CLIENTS} clients with pauses, while {WRITERS} revocations are in flight, the same follower, flush + {}: p99",
+        "introspection during {WRITERS} concurrent revocations, {CLIENTS} paced clients, one follower, \
+         flush + {}: p99",
         format_duration(delay)
     );
     let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms")
@@ -48,7 +49,7 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
         .with_bottleneck(usage.bottleneck(WaitCause::RoundTrips));
     report.add(
         row.with_comparison(&format!(
-            "without them p50 {} p99 {}",
+            "without that load: p50 {}, p99 {}",
             format_duration(baseline.p50),
             format_duration(baseline.p99)
         ))

@@ -105,7 +105,7 @@ pub(crate) async fn measure_rotation(
     let RotationPlan { in_flight, flush_delay: delay, flush } = plan;
     let runs = measure(cluster, families, in_flight, RefreshMode::Rotate).await?;
     let added = delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
-    let name = format!("refresh with rotation, {in_flight} in flight, both followers of three{added}");
+    let name = format!("refresh with rotation, {in_flight} in flight, both followers{added}");
     let rate = runs.median()?.rate.per_second;
     let row = ResultRow::from_durable_runs(format!("{name}, {} families", families.count()), &runs, flush, delay)?;
     report.add(match baseline {
@@ -125,7 +125,7 @@ pub(crate) async fn measure_without_rotation(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let runs = measure(cluster, families, in_flight, RefreshMode::Reuse).await?;
-    let name = format!("refresh of a kept token (no write), {in_flight} in flight, both followers of three");
+    let name = format!("refresh without rotation (no write), {in_flight} in flight, both followers");
     report.add(ResultRow::from_runs(name, &runs, WaitCause::for_reads(in_flight))?);
     Ok(())
 }

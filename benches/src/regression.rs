@@ -139,7 +139,7 @@ async fn compare_revocations(release: EarlierRelease<'_>, dir: &Path, report: &m
                 etcd_runs.add(etcd.run(workload, plan.in_flight).await?);
             }
         }
-        let name = format!("durable transactions, {} in flight, follower of three", plan.in_flight);
+        let name = format!("durable transactions, {} in flight, one follower", plan.in_flight);
         let row = ResultRow::from_series(name, &current)?.with_earlier_release(release.name, &before, &current)?;
         report.add(if etcd.is_some() { row.with_peer("etcd", &etcd_runs, &current)? } else { row });
     }

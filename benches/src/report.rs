@@ -32,7 +32,7 @@ impl CpuShare {
 
 impl fmt::Display for CpuShare {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:.0} % of a core, {:.0} µs each", self.percent, self.micros_per_request)
+        write!(f, "{:.0}% of a core, {:.0} µs per request", self.percent, self.micros_per_request)
     }
 }
 
@@ -115,10 +115,11 @@ impl ResultRow {
         delay: Option<Duration>,
     ) -> anyhow::Result<Self> {
         let added = delay.map(|delay| format!(" + {}", format_duration(delay))).unwrap_or_default();
-        let beside = format!("fdatasync p50 {} p99 {}{added}", format_duration(flush.p50), format_duration(flush.p99));
+        let comparison =
+            format!("fdatasync p50 {} p99 {}{added}", format_duration(flush.p50), format_duration(flush.p99));
         let run = runs.median()?;
         let row = Self::from_runs(name, runs, WaitCause::for_writes(run.in_flight))?;
-        Ok(row.with_comparison(&beside).with_note(run.apply.to_string()))
+        Ok(row.with_comparison(&comparison).with_note(run.apply.to_string()))
     }
 
     /// Sets the resource that limited the result.
@@ -175,7 +176,7 @@ impl ResultRow {
     ) -> anyhow::Result<Self> {
         let (p50, ratio) = (theirs.median()?.p50, ours.median_latency_ratio(theirs)?);
         self.peers.push(json!({"peer": label, "p50_us": p50.as_micros(), "times": ratio}));
-        Ok(self.with_comparison(&format!("{label} p50 {}: here {ratio:.2} times that", format_duration(p50))))
+        Ok(self.with_comparison(&format!("{label} p50 {}, latency ratio {ratio:.2}", format_duration(p50))))
     }
 
     pub(crate) fn with_comparison(mut self, text: &str) -> Self {
@@ -242,27 +243,21 @@ impl Report {
             self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default()
         };
         let (name, figure, limit) =
-            (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(5));
+            (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(10));
         let mut out = io::stdout().lock();
         writeln!(out, "\n{heading}\n")?;
         writeln!(
             out,
-            "{:name$}  {:>figure$}  {:>13}  {:>8}  {:>8}  {:limit$}  beside",
-            "what", "median", "spread", "p50", "p99", "limit"
+            "{:name$}  {:>figure$}  {:>13}  {:>8}  {:>8}  {:limit$}  comparison",
+            "benchmark", "median", "range", "p50", "p99", "bottleneck"
         )?;
         for row in &self.rows {
             let ResultRow {
-                name: label,
-                formatted_value: median,
-                p50,
-                p99,
-                bottleneck: bottleneck_text,
-                comparison: beside,
-                ..
+                name: label, formatted_value: median, p50, p99, bottleneck: limit_text, comparison, ..
             } = row;
             let range = spread(row);
             let line = format!(
-                "{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {bottleneck_text:limit$}  {beside}"
+                "{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {limit_text:limit$}  {comparison}"
             );
             writeln!(out, "{}", line.trim_end())?;
             for note in &row.notes {
@@ -278,7 +273,7 @@ impl Report {
         let share = foreign_share * 100.0;
         writeln!(
             out,
-            "\nload average {load_before:.2} before, {load_after:.2} after; other work used {share:.1} % of \
+            "\nload average {load_before:.2} before, {load_after:.2} after; other work used {share:.1}% of \
              the machine (kernel and disk included): {verdict}"
         )
     }

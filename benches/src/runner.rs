@@ -18,12 +18,17 @@ pub(crate) fn run(
         let dir = tempfile::tempdir()?;
         let mut report = Report::default();
         let flush = flush_latency::measure_flush(dir.path())?;
-        print_progress(&format!("fdatasync of 512 B appends: p50 {}, p99 {}", format_duration(flush.p50), format_duration(flush.p99)));
+        print_progress(&format!(
+            "fdatasync of 512 B appends: p50 {}, p99 {}",
+            format_duration(flush.p50),
+            format_duration(flush.p99)
+        ));
         benchmark(dir.path(), flush, &mut report).await?;
         let flush_after = flush_latency::measure_flush(dir.path())?;
         let heading = format!(
-            "{}; {:.0} s; medians of {RUNS} runs; HTTP/1.1 over loopback, without TLS unless a row says so, peers with mutual TLS; servers and load \
-             share the machine\nfdatasync of 512 B appends: p50 {}, p99 {}; at the end p50 {}, p99 {}",
+            "{}; duration {:.0} s; medians of {RUNS} runs; three nodes and plain HTTP/1.1 over loopback unless \
+             stated; mutual TLS between nodes; servers and load generator on one machine\n\
+             fdatasync of 512 B appends: p50 {}, p99 {}; at the end p50 {}, p99 {}",
             machine::description(),
             started.elapsed().as_secs_f64(),
             format_duration(flush.p50),

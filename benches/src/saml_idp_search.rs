@@ -74,8 +74,8 @@ pub(crate) fn run() -> anyhow::Result<()> {
                 }
             }
             let [few, many] = &series;
-            let name = format!("institutes: a search among 10,000 that finds {matches}, one client");
-            report.add(ResultRow::from_series(name, many)?.with_peer_latency("among 100", few, many)?);
+            let name = format!("search among 10,000 SAML IdPs, one client, matching {matches}");
+            report.add(ResultRow::from_series(name, many)?.with_peer_latency("among 100 IdPs", few, many)?);
         }
         cluster.processes.stop().await
     })

@@ -113,7 +113,7 @@ pub(crate) async fn measure_creates(
         runs.add(measure::run_once(cluster, &target, in_flight, &provisioner.create_workload(count)).await?);
     }
     report.add(ResultRow::from_durable_runs(
-        format!("SCIM: user made, {in_flight} in flight, follower of three"),
+        format!("SCIM: create user, {in_flight} in flight, one follower"),
         &runs,
         flush,
         None,
@@ -126,8 +126,8 @@ pub(crate) async fn requests_by_id(target: &LoadTarget, lookups: &[RequestSpec])
     let mut gets = Vec::new();
     for lookup in lookups {
         let response = target.send(0, lookup).await?;
-        let found: Value = serde_json::from_slice(response.body())?;
-        let id = found.pointer("/Resources/0/id").and_then(Value::as_str).context("no user has that name")?;
+        let list_response: Value = serde_json::from_slice(response.body())?;
+        let id = list_response.pointer("/Resources/0/id").and_then(Value::as_str).context("no user has that name")?;
         gets.push(RequestSpec::get(format!("{USERS_PATH}/{id}")));
     }
     Ok(gets)
@@ -154,15 +154,15 @@ pub(crate) async fn measure_reads(
     let gets = requests_by_id(&target, &lookups).await?;
     let page = |paging: &str| vec![RequestSpec::get(list_path(paging))];
     let rows = [
-        ("get by id".to_owned(), "\"userName\":", gets, READERS),
+        ("get user by ID".to_owned(), "\"userName\":", gets, READERS),
         ("`userName eq`".to_owned(), "\"totalResults\":1", lookups, READERS),
         (format!("page of {PAGE_SIZE} by cursor"), "\"nextCursor\":", page("cursor="), READERS),
-        (format!("page of {PAGE_SIZE} with their total"), "\"totalResults\":", page(""), COUNTING_CLIENTS),
+        (format!("page of {PAGE_SIZE} with total count"), "\"totalResults\":", page(""), COUNTING_CLIENTS),
     ];
     for (name, needle, requests, clients) in rows {
         let workload = |duration| RepeatWorkload::new(&requests, duration, needle);
         let runs = measure::run_series(cluster, &target, clients, workload, RUN_DURATIONS).await?;
-        let name = format!("SCIM: {name}, {clients} clients, follower of three, {users} users loaded");
+        let name = format!("SCIM: {name}, {clients} clients, one follower, {users} users loaded");
         report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     }
     Ok(())

@@ -100,11 +100,11 @@ pub(crate) async fn run(
     let run = runs.median()?;
     let (hash, threads) = (measure_hash_time()?, POOL_THREADS.min(in_flight));
     let max_rate = f64::from(u32::try_from(threads).context("threads")?) / hash.as_secs_f64();
-    let name = format!("sign-in, {in_flight} in flight, follower of three, {POOL_THREADS} threads for passwords");
+    let name = format!("sign-in, {in_flight} in flight, one follower, {POOL_THREADS} password threads");
     report.add(
         ResultRow::from_runs(name, &runs, WaitCause::PasswordPool)?
             .with_peer_rate(
-                &format!("argon2id alone, {} each, {threads} at once", format_duration(hash)),
+                &format!("argon2id only ({} per hash, {threads} in parallel)", format_duration(hash)),
                 max_rate,
                 run.rate.per_second / max_rate,
             )

@@ -1,5 +1,5 @@
 //! The effect of a burst of sign-ins on other requests: light, steady introspection at a follower, both alone and while
-//! 200 users submit their passwords there at once.
+//! 200 users submit their passwords there simultaneously.
 
 use std::cell::Cell;
 use std::thread;
@@ -19,7 +19,7 @@ use crate::load::{self, LoadTarget, RequestSpec, Workload};
 use crate::report::{Report, ResultRow, format_duration};
 use crate::sign_in::fill_login_forms;
 
-/// The number of users who sign in at once.
+/// The number of users who sign in simultaneously.
 const BURST_SIZE: usize = 200;
 /// The number of introspection clients, and the pause between two requests of each: far below the node's capacity.
 pub(crate) const CLIENTS: usize = 8;
@@ -112,15 +112,14 @@ pub(crate) async fn run(cluster: &BenchCluster, users: &[TestUser], report: &mut
     let usage = meter.stop();
     let (elapsed, rejected) = signing_in.join().map_err(|_| anyhow!("the sign-in thread panicked"))??;
 
-    let name = format!(
-        "introspection, {CLIENTS} clients with pauses, while {BURST_SIZE} people sign in, the same follower: p99"
-    );
+    let name =
+        format!("introspection during {BURST_SIZE} concurrent sign-ins, {CLIENTS} paced clients, one follower: p99");
     let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms")
         .with_percentiles(&loaded)
         .with_bottleneck(usage.bottleneck(WaitCause::PasswordPool));
     report.add(
         row.with_comparison(&format!(
-            "without them p50 {} p99 {}",
+            "without that load: p50 {}, p99 {}",
             format_duration(baseline.p50),
             format_duration(baseline.p99)
         ))

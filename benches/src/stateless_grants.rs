@@ -114,8 +114,8 @@ enum GrantScenario {
 impl GrantScenario {
     const fn name(self) -> &'static str {
         match self {
-            Self::Polls => "polls of devices that wait",
-            Self::Exchanges => "exchanges of a token, ES256",
+            Self::Polls => "device polling",
+            Self::Exchanges => "token exchange, ES256",
         }
     }
 }
@@ -160,7 +160,7 @@ pub(crate) async fn run(node: &Node, dir: &Path, cpu: Option<usize>, report: &mu
         if cpu.is_some() {
             row = row.with_bottleneck(bottleneck::describe_pinned(median_run.server.percent));
         }
-        row = row.with_note(format!("node {}; load {}", median_run.server, median_run.generator));
+        row = row.with_note(format!("node {}; load generator {}", median_run.server, median_run.generator));
         if theirs.is_some() {
             row = row.with_peer("oidc-provider", &PinnedRun::to_series(&peer_runs), &rates)?;
             row = row.with_note(format!("oidc-provider {}", PinnedRun::median(peer_runs)?.server));

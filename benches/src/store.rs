@@ -22,12 +22,12 @@ const READ_DURATION: Duration = Duration::from_millis(1_100);
 
 /// Returns the name of the row for writes.
 pub(crate) fn write_row_name(in_flight: usize) -> String {
-    format!("store: transactions of {VALUE_BYTES} bytes, {in_flight} in flight, follower of three")
+    format!("store: transactions of {VALUE_BYTES} bytes, {in_flight} in flight, one follower")
 }
 
 /// Returns the name of the row for reads.
 pub(crate) fn read_row_name() -> String {
-    format!("store: linearizable reads of a record, {READERS} clients, follower of three")
+    format!("store: linearizable reads of a record, {READERS} clients, one follower")
 }
 
 fn current_binary() -> anyhow::Result<PathBuf> {
@@ -86,7 +86,7 @@ async fn measure_writes(
         let cost = format!("fdatasync p50 {} p99 {}", format_duration(flush.p50), format_duration(flush.p99));
         let mut row = our_runs.build_row(name)?.with_comparison(&format!("{cost}{suffix}"));
         if etcd.is_some() {
-            row = our_runs.with_peer(row, "etcd, puts to its leader", &theirs)?;
+            row = our_runs.with_peer(row, "etcd puts at the leader", &theirs)?;
         }
         report.add(row);
     }
@@ -107,9 +107,9 @@ async fn measure_reads(ours: &KvCluster, etcd: Option<&KvCluster>, report: &mut 
         }
     }
     let mut row =
-        linearizable.build_row(read_row_name())?.with_peer("own local reads", &local.rates, &linearizable.rates)?;
+        linearizable.build_row(read_row_name())?.with_peer("local reads", &local.rates, &linearizable.rates)?;
     if etcd.is_some() {
-        row = linearizable.with_peer(row, "etcd, linearizable gets at a follower", &theirs)?;
+        row = linearizable.with_peer(row, "etcd linearizable gets at a follower", &theirs)?;
     }
     report.add(row);
     Ok(())
@@ -158,7 +158,7 @@ pub(crate) async fn run_with_builtin_delay(
         None,
         &SLOW_PLANS,
         flush,
-        &format!(", sleeps {} after a flush", format_duration(delay)),
+        &format!(", flush + {} (built-in sleep)", format_duration(delay)),
         report,
     )
     .await?;

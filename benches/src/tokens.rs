@@ -60,7 +60,7 @@ impl<'a> TokenIssuer<'a> {
         let row = ResultRow::from_series(format!("tokens, {alg}, {placement}, {READERS} connections"), &self.rates())?;
         let run = PinnedRun::median(self.runs)?;
         let row = if pinned { row.with_bottleneck(bottleneck::describe_pinned(run.server.percent)) } else { row };
-        Ok(row.with_note(format!("{TOKEN_RUNS} runs; node {}; load {}", run.server, run.generator)))
+        Ok(row.with_note(format!("{TOKEN_RUNS} runs; node {}; load generator {}", run.server, run.generator)))
     }
 }
 

@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let requests = [RequestSpec::get("/userinfo".to_owned())];
     let workload = |duration| RepeatWorkload::new(&requests, duration, "\"sub\":");
     let runs = measure::run_series(cluster, &target, READERS, workload, RUN_DURATIONS).await?;
-    let name = format!("userinfo by a {token_kind} token, linearizable, follower of three, {READERS} clients");
+    let name = format!("userinfo with a {token_kind}, linearizable, one follower, {READERS} clients");
     report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())
 }

@@ -162,12 +162,12 @@ impl ChainVerifier {
     pub(crate) fn verify_record(&mut self, record: &ChainRecord) -> Result<(), ChainError> {
         let invalid_record = |reason| ChainError::InvalidRecord { number: record.number, index: record.index, reason };
         if record.number != self.count + 1 {
-            return Err(invalid_record("it is out of sequence: records are missing, duplicated or reordered"));
+            return Err(invalid_record("the record is out of sequence: records are missing, duplicated or reordered"));
         }
-        let body_digest = parse_digest(&record.body_digest).ok_or_else(|| invalid_record("its digest is malformed"))?;
+        let body_digest = parse_digest(&record.body_digest).ok_or_else(|| invalid_record("the digest is malformed"))?;
         match &record.body {
             Some(body) if digest(&SHA256, body.as_bytes()).as_ref() != body_digest => {
-                return Err(invalid_record("its body was altered"));
+                return Err(invalid_record("the body was altered"));
             }
             Some(_) => {}
             None => self.erased += 1,
@@ -181,7 +181,7 @@ impl ChainVerifier {
         head.update(event.finish().as_ref());
         let head = head.finish();
         if HEXLOWER.encode(head.as_ref()) != record.head {
-            return Err(invalid_record("its head does not match: the record was altered or replaced"));
+            return Err(invalid_record("the head does not match: the record was altered or replaced"));
         }
         if self.checkpoint_heads.get(&record.number).is_some_and(|expected| *expected != record.head) {
             return Err(invalid_record(
@@ -317,10 +317,10 @@ mod tests {
             ("moved", |records| records.swap(1, 2), 30),
             ("doubled", |records| records.insert(2, records[1].clone()), 20),
         ];
-        for (what, change, index) in changes {
+        for (description, change, index) in changes {
             let mut chain = TestChain::with_records(5);
             change(&mut chain.records);
-            assert_eq!(chain.broken_index(), index, "{what}");
+            assert_eq!(chain.broken_index(), index, "{description}");
         }
     }
 
@@ -361,13 +361,13 @@ mod tests {
         let base = chain.records[1].head.clone();
         chain.records.drain(..2);
         (chain.anchors.base_count, chain.anchors.base_head) = (2, base.clone());
-        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "nobody");
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "the base has no checkpoint");
         chain.anchors.base_checkpoint = Some(chain.checkpoint(2, &base));
         assert_eq!(chain.verify().unwrap().verified, 3);
         chain.anchors.base_checkpoint = Some(chain.checkpoint(1, &base));
-        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "of another place");
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "the checkpoint has the wrong count");
         let forged = TestChain::with_records(0).checkpoint(2, &base);
         chain.anchors.base_checkpoint = Some(forged);
-        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "by another key");
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "the checkpoint has the wrong signer");
     }
 }

@@ -36,7 +36,7 @@ pub(crate) enum CliError {
     #[error("not confirmed; nothing was done")]
     NotConfirmed,
     /// This version cannot parse the node's response. The response is never quoted, because it may hold a secret.
-    #[error("the node's response can't be parsed; does the node run the same version as this woadctl ({})?", env!("CARGO_PKG_VERSION"))]
+    #[error("the node's response cannot be parsed; does the node run the same version as this woadctl ({})?", env!("CARGO_PKG_VERSION"))]
     InvalidResponse,
     /// A file operation failed.
     #[error("{}: {}", path.display(), describe_io_error(source))]
@@ -61,10 +61,10 @@ pub(crate) enum CliError {
         reason: String,
     },
     /// The node responded but cannot process the request now. Nothing was changed.
-    #[error("not possible now: {0}")]
+    #[error("temporarily unavailable: {0}")]
     Unavailable(String),
     /// The request was sent, but no response arrived.
-    #[error("it is not known whether it happened: {0}")]
+    #[error("the outcome of the request is unknown: {0}")]
     OutcomeUnknown(String),
     /// The cluster cannot accept writes.
     #[error("the cluster has no quorum")]
@@ -105,6 +105,14 @@ impl CliError {
                 Self::Rejected { status, kind, detail: message, subject: RequestSubject::default() }
             }
             other => other,
+        }
+    }
+
+    /// Replaces the API field `field` at the start of a rejection with the command-line option that sets it.
+    pub(crate) fn with_option_name(self, field: &str, option: &str) -> Self {
+        match self.reason().strip_prefix(field) {
+            Some(rest) => self.with_message(format!("{option}{rest}")),
+            None => self,
         }
     }
 

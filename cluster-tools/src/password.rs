@@ -47,7 +47,7 @@ pub(crate) fn from_terminal(prompt: &str) -> Result<Zeroizing<String>, CliError>
     if *first == *second {
         Ok(first)
     } else {
-        Err(CliError::Usage("the passwords differ; nothing was done".to_owned()))
+        Err(CliError::Usage("the passwords do not match; nothing was changed".to_owned()))
     }
 }
 

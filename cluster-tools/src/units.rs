@@ -45,6 +45,13 @@ fn format_offset(now: i64, then: i64) -> Option<String> {
     Some(if seconds > 0 { format!("in {text}") } else { text })
 }
 
+/// Formats a count with its noun, which must have a regular plural: `1 user`, `2 users`.
+pub(crate) fn pluralise(count: impl std::fmt::Display, noun: &str) -> String {
+    let count = count.to_string();
+    let suffix = if count == "1" { "" } else { "s" };
+    format!("{count} {noun}{suffix}")
+}
+
 /// Formats a size in binary units, such as `75.8 GiB`.
 pub(crate) fn format_bytes(count: u64) -> String {
     let units = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];

@@ -66,9 +66,9 @@ fn unreachable_node_and_missing_response_have_different_exit_codes() {
 
     let node = FakeNode::without_response();
     let output = run(node.socket(), "cluster status");
-    assert_eq!(exit_code(&output), 3, "a read that got no answer did nothing: {}", stderr_of(&output));
+    assert_eq!(exit_code(&output), 3, "a read without a response has no effect: {}", stderr_of(&output));
     let output = run(node.socket(), "cluster transfer");
-    assert_eq!(exit_code(&output), 4, "a change that got no answer may have happened: {}", stderr_of(&output));
+    assert_eq!(exit_code(&output), 4, "a change without a response may have been applied: {}", stderr_of(&output));
     let output = run(node.socket(), "realm create vo --issuer https://a.example --idempotency-key abc");
     assert_eq!(exit_code(&output), 4);
     assert!(stderr_of(&output).contains("--idempotency-key abc"), "{}", stderr_of(&output));
@@ -134,8 +134,9 @@ fn json_output_is_the_nodes_response() {
 #[test]
 fn a_client_is_found_by_its_name() {
     let missing = PROBLEM.replace("KIND", "no-such-client");
-    let all = r#"{"clients":[{"client_id":"c1","client_name":"Data portal"},{"client_id":"c2","client_name":"Job"}]}"#;
-    let node = FakeNode::with_responses(&[(404, &missing), (200, all), (200, r#"{"client_id":"c2"}"#)]);
+    let client_list =
+        r#"{"clients":[{"client_id":"c1","client_name":"Data portal"},{"client_id":"c2","client_name":"Job"}]}"#;
+    let node = FakeNode::with_responses(&[(404, &missing), (200, client_list), (200, r#"{"client_id":"c2"}"#)]);
     let output = run(node.socket(), "client suspend vo job");
     assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
     assert_eq!(
@@ -276,7 +277,7 @@ fn remote_access_requires_an_operator_token() {
     let status = |command: &mut Command| command.args(["--url", &url, "cluster", "status"]).output().unwrap();
     let output = status(&mut command());
     assert_eq!(exit_code(&output), 2, "{}", stderr_of(&output));
-    assert!(!listener_thread.is_finished(), "nobody is asked without a token");
+    assert!(!listener_thread.is_finished(), "no request is sent without a token");
     let output = status(command().env("WOAD_OPERATOR_TOKEN", "0123456789abcdef0123456789abcdef"));
     assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
     assert!(listener_thread.join().unwrap());
@@ -300,7 +301,7 @@ fn a_demo_whose_nodes_do_not_run_fails_and_leaves_nothing() {
             .env("TMPDIR", &temporary)
             .output()
             .unwrap();
-        assert_eq!(fs::read_dir(&temporary).unwrap().count(), 0, "the folder is gone");
+        assert_eq!(fs::read_dir(&temporary).unwrap().count(), 0, "the temporary directory is removed");
         output
     };
     let output = demo(&dir.path().join("none"));

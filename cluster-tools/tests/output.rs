@@ -97,23 +97,24 @@ fn user_list_fetches_only_what_is_shown() {
 
 #[test]
 fn events_and_policies_show_user_and_group_names() {
-    let event = |number: u64, what: &str, object: &str, changes: Value| {
-        let event = json!({"what": what, "actor": {"kind": "user", "id": ALICE}, "object": object, "changes": changes});
+    let event = |number: u64, event_name: &str, object: &str, changes: Value| {
+        let event =
+            json!({"what": event_name, "actor": {"kind": "user", "id": ALICE}, "object": object, "changes": changes});
         json!({"number": number, "at_ms": 60_000, "event": event})
     };
     let events = json!({"events": [event(1, "group.add_member", ATLAS, json!({"user": ALICE}))]});
-    let named = r#"{"user_name":"alice","full_name":"atlas/production"}"#;
-    let node = FakeNode::with_responses(&[(200, &events.to_string()), (200, named), (200, named)]);
+    let names_response = r#"{"user_name":"alice","full_name":"atlas/production"}"#;
+    let node = FakeNode::with_responses(&[(200, &events.to_string()), (200, names_response), (200, names_response)]);
     let table = stdout_of(&run(&node, "audit list --realm vo --from 1"));
     assert_eq!(
         table,
         "NUMBER  TIME                       ACTOR       EVENT             TARGET\n\
          1       1970-01-01 00:01:00+00:00  user alice  group.add_member  atlas/production: alice\n"
     );
-    assert_eq!(node.requests().len(), 3, "each is asked for once");
+    assert_eq!(node.requests().len(), 3, "each name is requested only once");
 
     let policies = json!({"scope_policies": [{"id": 2, "rule": "DENY", "matching": "EQ", "group": ATLAS}]});
-    let node = FakeNode::with_responses(&[(200, &policies.to_string()), (200, named)]);
+    let node = FakeNode::with_responses(&[(200, &policies.to_string()), (200, names_response)]);
     let table = stdout_of(&run(&node, "policy list vo"));
     assert!(table.contains("2   DENY  group atlas/production  all "), "{table}");
 }

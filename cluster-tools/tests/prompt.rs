@@ -93,7 +93,7 @@ fn mismatched_passwords_are_rejected() {
     terminal.type_in("s3cret horse\n");
     terminal.read_until(": ");
     terminal.type_in("s3cret house\n");
-    terminal.read_until("nothing was done\r\n");
+    terminal.read_until("nothing was changed\r\n");
     assert_eq!(terminal.child.wait().unwrap().code(), Some(2));
     assert!(node.requests().is_empty());
 }
@@ -106,7 +106,7 @@ fn set_password_without_response_has_unknown_outcome() {
         terminal.read_until(": ");
         terminal.type_in("s3cret horse\n");
     }
-    let output = terminal.read_until("it is not known whether it happened");
+    let output = terminal.read_until("the outcome of the request is unknown");
     assert!(!output.contains("s3cret"), "{output}");
     assert_eq!(terminal.child.wait().unwrap().code(), Some(4));
 }

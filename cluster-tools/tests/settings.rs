@@ -62,7 +62,7 @@ fn several_values_are_one_change() {
 #[test]
 fn change_without_response_has_unknown_outcome() {
     let (code, text) = exit_code_and_stderr(&run(&FakeNode::without_response(), &["set", "backup.keep=7"]));
-    assert!(code == 4 && text.contains("not known whether it happened"), "{text}");
+    assert!(code == 4 && text.contains("outcome of the request is unknown"), "{text}");
 }
 
 #[test]
@@ -76,10 +76,10 @@ fn unsetting_the_backup_schedule_needs_confirmation_and_is_conditional() {
     stdout_of(&run(&node, &["unset", "backup.keep", "backup.every"]));
     assert_eq!(node.bodies()[4], r#"{"backup":{"keep":null,"every_seconds":null}}"#);
 
-    let error = r#"{"type":"urn:woad:problem:changed","detail":"Somebody changed the settings meanwhile"}"#;
+    let error = r#"{"type":"urn:woad:problem:changed","detail":"The settings were changed concurrently"}"#;
     let node = FakeNode::with_responses(&[(200, &settings_response(3, Some(7)).to_string()), (412, error)]);
     let (code, text) = exit_code_and_stderr(&run(&node, &["unset", "backup", "--yes"]));
-    assert_eq!((code, text.as_str()), (1, "woadctl: somebody changed the settings meanwhile\n"));
+    assert_eq!((code, text.as_str()), (1, "woadctl: the settings were changed concurrently\n"));
 }
 
 #[test]
@@ -107,8 +107,8 @@ fn settings_history_is_listed_and_rolled_back() {
     assert!(code == 2 && text.contains("Version 2 has no backup schedule"), "{text}");
     let node = FakeNode::with_responses(&[(200, &history), (200, &settings_response(5, Some(7)).to_string())]);
     assert!(stdout_of(&run(&node, &["rollback", "3"])).starts_with("version 5, "));
-    let place = "/v1/cluster/settings";
-    assert_eq!(node.requests(), [format!("GET {place}/history"), format!("POST {place}/roll-back")]);
+    let path = "/v1/cluster/settings";
+    assert_eq!(node.requests(), [format!("GET {path}/history"), format!("POST {path}/roll-back")]);
     assert_eq!(node.bodies()[1], r#"{"version":3}"#);
 }
 
@@ -119,6 +119,6 @@ fn empty_settings_show_how_to_set_the_first_one() {
     let node = FakeNode::with_response(200, &empty.to_string());
     assert!(stdout_of(&run(&node, &["show"])).contains("woadctl settings set backup.to="));
     assert!(stdout_of(&run(&node, &["unset", "backup.keep"])).contains("woadctl settings set backup.to="));
-    assert_eq!(node.requests().len(), 2, "there was nothing to unset");
+    assert_eq!(node.requests().len(), 2, "unsetting an absent setting sends no update");
     assert_eq!(serde_json::from_str::<Value>(&stdout_of(&run(&node, &["show", "-o", "json"]))).unwrap(), empty);
 }

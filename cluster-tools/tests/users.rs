@@ -174,21 +174,21 @@ fn request_bodies_match_the_options() {
 
 #[test]
 fn held_end_dates_are_listed_applied_and_dropped() {
-    let held = json!({
+    let held_dates = json!({
         "held": [
             {"user": ID, "user_name": "alice", "end_ms": 1_801_396_800_000_u64, "held_ms": 1},
             {"user": ID, "user_name": "alice", "group": ID, "group_name": "atlas", "end_ms": 1, "held_ms": 1},
             {"user": ID, "end_ms": 1, "held_ms": 1},
         ]
     });
-    let node = FakeNode::with_response(200, &held.to_string());
+    let node = FakeNode::with_response(200, &held_dates.to_string());
     let listed = stdout_of(&run(node.socket(), "user held-end-dates vo --user alice"));
     assert!(node.requests()[0].starts_with("GET /v1/realms/vo/held-end-dates?user=alice"), "{:?}", node.requests());
     for printed in ["alice", "account", "member of atlas", ID] {
         assert!(listed.contains(printed), "{printed}: {listed}");
     }
-    let kept = json!({ "user": ID, "user_name": "alice", "end_ms": 1, "held_ms": 1, "why": "the reason" });
-    let settled = json!({ "applied": 2, "dropped": 1, "kept": [kept] });
+    let kept_date = json!({ "user": ID, "user_name": "alice", "end_ms": 1, "held_ms": 1, "why": "the reason" });
+    let settled = json!({ "applied": 2, "dropped": 1, "kept": [kept_date] });
     let node = FakeNode::with_response(200, &settled.to_string());
     let unasked = run(node.socket(), "user held-end-dates vo --apply");
     assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
@@ -236,7 +236,8 @@ fn policy_update_changes_only_the_specified_fields() {
         "id": 2, "description": "d", "rule": "DENY", "matching": "PATH", "group": "g-id", "scopes": ["a:/"],
         "created_ms": 1, "modified_ms": 2, "revision": 7
     });
-    let all = json!({"description": "d", "rule": "DENY", "matching": "PATH", "group": "g-id", "scopes": ["a:/"]});
+    let all_fields =
+        json!({"description": "d", "rule": "DENY", "matching": "PATH", "group": "g-id", "scopes": ["a:/"]});
     for (options, changed) in [
         ("--rule permit", json!({"rule": "PERMIT"})),
         ("--scope b --scope c --matching eq", json!({"scopes": ["b", "c"], "matching": "EQ"})),
@@ -248,7 +249,7 @@ fn policy_update_changes_only_the_specified_fields() {
         let output = run(node.socket(), &format!("policy update vo 2 {options}"));
         assert_eq!(exit_code(&output), 0, "{options}: {}", stderr_of(&output));
         assert_eq!(node.requests(), ["GET /v1/realms/vo/scope-policies/2", "PUT /v1/realms/vo/scope-policies/2"]);
-        let mut expected = all.clone();
+        let mut expected = all_fields.clone();
         for (name, value) in changed.as_object().unwrap() {
             match value {
                 Value::Null => drop(expected.as_object_mut().unwrap().remove(name)),
@@ -319,7 +320,7 @@ fn surplus_argument_is_explained() {
 #[test]
 fn import_stops_immediately_if_every_line_would_be_rejected() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("people.jsonl");
+    let file = dir.path().join("users.jsonl");
     fs::write(&file, "{\"kind\":\"user\",\"user_name\":\"a\"}\n".repeat(1000)).unwrap();
     for (status, kind, message) in [
         (404, "no-such-realm", "woadctl: there is no realm vo; "),
@@ -419,7 +420,7 @@ fn an_explanation_is_a_table_of_scopes() {
 #[test]
 fn import_creates_groups_before_memberships_and_reports_errors_by_line() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("people.jsonl");
+    let file = dir.path().join("users.jsonl");
     let lines = [
         r#"{"kind":"membership","user":"alice","group":"a/b","ends":"2027-01-31T12:00:00Z"}"#,
         r#"{"kind":"user","user_name":"alice","password":"s3cret"}"#,
@@ -478,7 +479,7 @@ fn import_creates_groups_before_memberships_and_reports_errors_by_line() {
 #[test]
 fn import_reports_an_erased_user_in_one_line_without_the_name() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("people.jsonl");
+    let file = dir.path().join("users.jsonl");
     let lines = [
         r#"{"kind":"user","user_name":"mvogt","id":"6f1d2c3b-0a9e-4d57-8c11-000000000001","password":"s3cret"}"#,
         r#"{"kind":"membership","user":"MVogt","group":"a"}"#,
@@ -499,8 +500,8 @@ fn import_reports_an_erased_user_in_one_line_without_the_name() {
 #[test]
 fn erase_waits_for_completion_and_reports_what_was_removed() {
     let in_progress = r#"{"id":"x1","erased_ms":1,"done_ms":null,"removed":[]}"#;
-    let done = r#"{"id":"x1","erased_ms":1,"done_ms":2,"removed":[{"what":"sessions","count":3}]}"#;
-    let node = FakeNode::with_responses(&[(200, in_progress), (200, in_progress), (200, done)]);
+    let completed = r#"{"id":"x1","erased_ms":1,"done_ms":2,"removed":[{"what":"sessions","count":3}]}"#;
+    let node = FakeNode::with_responses(&[(200, in_progress), (200, in_progress), (200, completed)]);
     let output = run(node.socket(), "user erase vo alice --yes");
     assert_eq!((exit_code(&output), &*stdout_of(&output)), (0, "erased: 3 sessions\n"), "{}", stderr_of(&output));
     let requests = "GET /v1/realms/vo/erasures/x1";
@@ -511,7 +512,7 @@ fn erase_waits_for_completion_and_reports_what_was_removed() {
 #[test]
 fn import_retries_until_the_outcome_is_known() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("people.jsonl");
+    let file = dir.path().join("users.jsonl");
     fs::write(&file, r#"{"kind":"user","user_name":"alice"}"#).unwrap();
     let unknown = PROBLEM.replace("KIND", "outcome-unknown");
     let unavailable = PROBLEM.replace("KIND", "unavailable");
@@ -522,7 +523,7 @@ fn import_retries_until_the_outcome_is_known() {
     assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
     assert_eq!(node.requests().len(), 4);
 
-    // If the node can't be reached at all, the import stops immediately.
+    // If the node cannot be reached at all, the import stops immediately.
     let output = run(&dir.path().join("none"), &format!("import --realm vo --file {}", file.display()));
     assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
     assert!(stderr_of(&output).contains("resumes from there"), "{}", stderr_of(&output));
@@ -531,7 +532,7 @@ fn import_retries_until_the_outcome_is_known() {
 #[test]
 fn an_export_is_private_and_can_be_imported() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("people.jsonl");
+    let file = dir.path().join("users.jsonl");
     let unavailable = PROBLEM.replace("KIND", "unavailable");
     let node = FakeNode::with_responses(&[
         (200, r#"{"groups":[{"id":"2","full_name":"a/b","leaf":"b"},{"id":"1","full_name":"a","leaf":"a"}]}"#),

@@ -85,15 +85,15 @@ fn signer_files_are_sent_and_pending_certificate_shows_its_lsc_file() {
         fs::write(&path, format!("{name}\r\n")).unwrap();
         path.to_str().unwrap().to_owned()
     });
-    let place = ["--host", "v.example", "--port", "15000"];
+    let address_args = ["--host", "v.example", "--port", "15000"];
     let files = ["--certificate", &certificate, "--key", &key];
-    stdout_of(&run(&node, &[&["voms", "create", "vo", "cms"][..], &place, &files].concat()));
+    stdout_of(&run(&node, &[&["voms", "create", "vo", "cms"][..], &address_args, &files].concat()));
     let sent: Value = serde_json::from_str(&node.bodies()[0]).unwrap();
     let expected = json!({
         "name": "cms", "host": "v.example", "port": 15000, "settings": {}, "certificate": "c.pem\r\n", "key": "k.pem\r\n",
     });
     assert_eq!(sent, expected);
-    let alone = run(&node, &[&["voms", "create", "vo", "cms"][..], &place, &files[..2]].concat());
+    let alone = run(&node, &[&["voms", "create", "vo", "cms"][..], &address_args, &files[..2]].concat());
     assert_eq!(alone.status.code(), Some(2), "a certificate without its key");
 
     let printed = stdout_of(&run(&node, &["voms", "import-certificate", "vo", "cms", "--certificate", &certificate]));

@@ -21,9 +21,9 @@ pub const CONFIG: u8 = 78;
 #[must_use]
 pub fn code_for(error: &anyhow::Error) -> ExitCode {
     let code = error.chain().find_map(|cause| {
-        let fault = cause.downcast_ref().and_then(code_for_fatal_error);
+        let fatal_code = cause.downcast_ref().and_then(code_for_fatal_error);
         let data_dir = || cause.downcast_ref::<UnwritableDirError>().map(|_| CONFIG);
-        fault.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir)
+        fatal_code.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir)
     });
     code.map_or(ExitCode::FAILURE, ExitCode::from)
 }
@@ -42,8 +42,8 @@ pub fn format_error(error: &anyhow::Error) -> String {
     })
 }
 
-const fn code_for_fatal_error(fault: &FatalError) -> Option<u8> {
-    match fault {
+const fn code_for_fatal_error(error: &FatalError) -> Option<u8> {
+    match error {
         FatalError::Damaged(_) | FatalError::Behind(_) => Some(REJOIN),
         FatalError::Disk(_) => Some(DISK),
         FatalError::Apply(_) => Some(SOFTWARE),

@@ -89,8 +89,8 @@ mod tests {
         callers.record(&RejectedPeer { kind: OTHER_CLUSTER, ip: None, count: 1 });
         assert!(callers.findings().is_empty() && callers.to_json().is_none());
         callers.record(&RejectedPeer { kind: OTHER_CLUSTER, ip: from(7), count: 3 });
-        let found = callers.findings();
-        assert!(found.len() == 1 && found[0].message.contains("192.0.2.7"), "{found:?}");
+        let findings = callers.findings();
+        assert!(findings.len() == 1 && findings[0].message.contains("192.0.2.7"), "{findings:?}");
         assert_eq!(callers.to_json().as_deref(), Some(r#"["192.0.2.7"]"#));
     }
 }

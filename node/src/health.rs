@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn each_failed_check_makes_the_node_unready_and_is_named() {
         type BreakHealth = fn(&mut NodeHealth);
-        let faults: [(&str, BreakHealth); 14] = [
+        let cases: [(&str, BreakHealth); 14] = [
             ("member", |health| health.initialised = false),
             ("recovered", |health| health.recovered = false),
             ("leader", |health| health.leader = None),
@@ -141,9 +141,9 @@ mod tests {
             ("space", |health| health.disk = DiskSpace::Exhausted),
             ("data", |health| health.fatal_error = Some("it is behind".to_owned())),
         ];
-        for (name, fault) in faults {
+        for (name, break_health) in cases {
             let mut health = healthy();
-            fault(&mut health);
+            break_health(&mut health);
             let observed = HealthAssessment::new(NodePhase::Running, Some(&health));
             assert!(!observed.is_ready(), "{name}");
             let failed: Vec<_> = observed.checks.iter().filter(|check| !check.ok).map(|check| check.name).collect();

@@ -57,9 +57,9 @@ fn print_survivor(survivor: &SurvivorReport, keep_tokens: bool, out: &mut impl W
     writeln!(out, "applied         {}", survivor.applied)?;
     for voter in &survivor.other_voters {
         let reply = match voter.applied {
-            Some((term, index)) => format!("answers; applied term {term}, index {index}"),
-            None if voter.reachable => "answers".to_owned(),
-            None => "no answer".to_owned(),
+            Some((term, index)) => format!("reachable; applied term {term}, index {index}"),
+            None if voter.reachable => "reachable".to_owned(),
+            None => "no response".to_owned(),
         };
         writeln!(out, "other voter     node {} at {}: {reply}", voter.node, voter.address)?;
     }

@@ -1,5 +1,5 @@
-//! Records the operations that this node has rejected in the audit chains, as one event per chain and interval
-//! (store.md 24).
+//! Records the operations that this node has rejected in the audit chains, as one event per chain and interval,
+//! so that a flood of rejections cannot fill the Raft log.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,7 +40,8 @@ impl RejectionMetrics {
     pub fn new() -> prometheus::Result<Self> {
         let events = Opts::new(
             "woad_refusals_total",
-            "Rejected operations: noted for the audit chains, recorded in them, or dropped for lack of room.",
+            "Rejected operations, by `fate`: `noted`, buffered for the audit log; `recorded`, written to it; \
+             `dropped`, discarded because the buffer was full.",
         );
         let events = IntCounterVec::new(events, &["fate"])?;
         for fate in ["noted", "recorded", "dropped"] {
@@ -154,7 +155,9 @@ impl RejectionRecorder {
                     rejections.drop_batch(&chain, &batch);
                 }
                 Err(error) => {
-                    tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(), "rejected operations were not recorded yet");
+                    tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(),
+                        "failed to record rejected operations"
+                    );
                     break;
                 }
             }
@@ -208,19 +211,23 @@ mod tests {
             noted += u64::from(TIMES);
             tokio::time::sleep(Duration::from_millis(20)).await;
             let intervals = since.elapsed().as_millis() / INTERVAL.as_millis();
-            assert!(u128::from(metrics.batches.get()) <= intervals + 1, "Raft carries one entry an interval");
+            assert!(u128::from(metrics.batches.get()) <= intervals + 1, "at most one batch is written per interval");
         }
         recording.finish().await;
-        assert_eq!(metrics.events.with_label_values(&["recorded"]).get(), noted, "none is lost");
+        assert_eq!(metrics.events.with_label_values(&["recorded"]).get(), noted, "every rejection is recorded");
         let request = StoreRequest::new("test");
         let events = services.store.view(&request, Freshness::Local, |view| view.audit_events("vo", 1, 100));
         let events = events.await.unwrap().value;
         assert_eq!(events.len() as u64, metrics.batches.get());
         let bodies: Vec<serde_json::Value> =
             events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect();
-        let of = |field: &str| bodies.iter().map(|body| body["changes"][field].clone()).collect::<Vec<_>>();
-        assert_eq!(of("number"), (1..=bodies.len()).map(serde_json::Value::from).collect::<Vec<_>>(), "no gap");
-        assert_eq!(of("last").iter().filter(|is_last| **is_last == true).count(), 1);
-        assert_eq!(of("last").last().unwrap(), &true);
+        let values_of = |field: &str| bodies.iter().map(|body| body["changes"][field].clone()).collect::<Vec<_>>();
+        assert_eq!(
+            values_of("number"),
+            (1..=bodies.len()).map(serde_json::Value::from).collect::<Vec<_>>(),
+            "batches are numbered without gaps"
+        );
+        assert_eq!(values_of("last").iter().filter(|is_last| **is_last == true).count(), 1);
+        assert_eq!(values_of("last").last().unwrap(), &true);
     }
 }

@@ -93,8 +93,8 @@ async fn wait_for_role(member: &dyn ClusterMember) -> RejoinedRole {
     loop {
         let status = member.control().status();
         match status.members.iter().find(|candidate| candidate.id == status.node) {
-            Some(own) if own.voter => return RejoinedRole::Voter,
-            Some(own) if own.read_replica => return RejoinedRole::ReadReplica,
+            Some(this_node) if this_node.voter => return RejoinedRole::Voter,
+            Some(this_node) if this_node.read_replica => return RejoinedRole::ReadReplica,
             _ => tokio::time::sleep(POLL_INTERVAL).await,
         }
     }

@@ -67,9 +67,9 @@ mod tests {
             http.record_response(route, &Method::GET, StatusCode::from_u16(status).unwrap(), took);
         }
         let figures = collect_stats(&metrics);
-        let of = |name: &str| figures.get(name).copied().unwrap_or_default();
-        assert!((of("woad_http_requests_total 200") - 2.0).abs() < 1e-9, "{figures:?}");
-        assert!((of("woad_http_request_seconds 0.001") - 0.0).abs() < 1e-9, "{figures:?}");
-        assert!((of("woad_http_request_seconds inf") - 3.0).abs() < 1e-9, "{figures:?}");
+        let stat = |name: &str| figures.get(name).copied().unwrap_or_default();
+        assert!((stat("woad_http_requests_total 200") - 2.0).abs() < 1e-9, "{figures:?}");
+        assert!((stat("woad_http_request_seconds 0.001") - 0.0).abs() < 1e-9, "{figures:?}");
+        assert!((stat("woad_http_request_seconds inf") - 3.0).abs() < 1e-9, "{figures:?}");
     }
 }

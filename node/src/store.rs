@@ -128,7 +128,7 @@ pub trait ClusterMember: Send + Sync {
     fn wait_for_failure(&self) -> BoxFuture<'_, raft_store::FatalError> {
         Box::pin(std::future::pending())
     }
-    /// Stops the store gracefully (store.md 18). It must not be used afterwards.
+    /// Stops the store gracefully (docs/internals/store.md, rule 18). It must not be used afterwards.
     fn shutdown(&self) -> BoxFuture<'_, ()>;
 }
 

@@ -241,7 +241,7 @@ fn unusable_configuration_is_detected_before_startup() {
         (&[("https.certificate", "'{}/text'")], "https.certificate: contains no PEM certificate"),
         (&[("https.key", "'{}/cert.pem'")], "https.key: "),
         (&[("https.key", "'{}/text'")], "https.key: contains no PEM private key"),
-        (&[("https.key", "'{}/other.pem'")], "https.key: is not the key of the certificate"),
+        (&[("https.key", "'{}/other.pem'")], "https.key: does not match the certificate"),
         (&[("https.key", "'{}/wide.pem'")], "mode 0644 is wider than 0640"),
         (&[("https.plain", "true")], "https.plain: is set together with a certificate"),
         (&[("peer.listen", "'127.0.0.1:0'")], "peer.listen: 127.0.0.1:0 has no port"),
@@ -282,8 +282,8 @@ fn unusable_configuration_is_detected_before_startup() {
     ];
     for (lines, expected) in bad {
         let config = load_config(Some(&fixture.write_config(lines)), &[]).unwrap();
-        let found = errors(&config);
-        assert!(found.iter().any(|error| error.contains(expected)), "{lines:?}: {found:?}");
+        let config_errors = errors(&config);
+        assert!(config_errors.iter().any(|error| error.contains(expected)), "{lines:?}: {config_errors:?}");
     }
     for lines in [
         &[("https.key", "'{}/group.pem'")][..],
@@ -325,10 +325,10 @@ fn fifo_instead_of_a_file_is_rejected_without_blocking() {
     let pipe = fixture.path("pipe");
     assert!(std::process::Command::new("mkfifo").arg(&pipe).status().unwrap().success());
     let config = load_config(Some(&fixture.write_config(&[("https.certificate", "'{}/pipe'")])), &[]).unwrap();
-    let (done, checked) = std::sync::mpsc::channel();
-    std::thread::spawn(move || done.send(errors(&config)));
-    let found = checked.recv_timeout(std::time::Duration::from_secs(10)).unwrap();
-    assert!(found.iter().any(|error| error.contains("is not a regular file")), "{found:?}");
+    let (result_sender, result_receiver) = std::sync::mpsc::channel();
+    std::thread::spawn(move || result_sender.send(errors(&config)));
+    let config_errors = result_receiver.recv_timeout(std::time::Duration::from_secs(10)).unwrap();
+    assert!(config_errors.iter().any(|error| error.contains("is not a regular file")), "{config_errors:?}");
 }
 
 /// Generates text that resembles a configuration: known and unknown sections and keys, and values of every type.

@@ -71,7 +71,7 @@ impl TestNode {
                 _ => tokio::time::sleep(Duration::from_millis(25)).await,
             }
         }
-        panic!("{path} never answered {status}: {:?}", request_over_socket(&self.socket(), "GET", path).await);
+        panic!("{path} never returned {status}: {:?}", request_over_socket(&self.socket(), "GET", path).await);
     }
 
     async fn stop(self) -> Duration {
@@ -124,7 +124,10 @@ async fn node_without_data_serves_only_operations_until_its_cluster_is_created()
     let waiting = node.wait_for_status("/readyz", 503).await;
     assert!(waiting.body.contains("\"phase\":\"uninitialised\""), "{}", waiting.body);
     assert_eq!(node.wait_for_status("/livez", 200).await.status, 200);
-    assert!(request_over_tcp(node.https(), "/livez").await.is_none(), "https is closed before there is a cluster");
+    assert!(
+        request_over_tcp(node.https(), "/livez").await.is_none(),
+        "the HTTPS listener must stay closed until there is a cluster"
+    );
 
     let response = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
     assert_eq!(response.status, 201, "{response:?}");

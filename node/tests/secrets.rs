@@ -20,7 +20,7 @@ use woad::runtime::{NodeControls, run};
 use woad::store::DataDirState;
 use woad::store::memory::MemoryOpener;
 
-const OPERATOR_TOKEN: &str = "operator-token-that-nobody-may-see-0123456789";
+const OPERATOR_TOKEN: &str = "operator-token-that-must-stay-secret-0123456789";
 const FORM: &str = "content-type: application/x-www-form-urlencoded\r\n";
 
 #[derive(Clone, Default)]

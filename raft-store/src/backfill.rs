@@ -66,7 +66,7 @@ impl BackfillTask {
                     TxDecision::Commit(filled)
                 })
             });
-            match step.await.map(|done| done.value) {
+            match step.await.map(|committed| committed.value) {
                 Ok(BackfillProgress::Advanced) => tokio::time::sleep(STEP_PAUSE).await,
                 Ok(BackfillProgress::Complete) => {
                     tracing::info!(target: LOG_TARGET, name = index.name, "an index backfill has completed");

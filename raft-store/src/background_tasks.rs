@@ -49,7 +49,7 @@ const SWEEP_PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::f
 const COMPACTION_INTERVAL: Duration = Duration::from_millis(500);
 /// Bytes of log after which a snapshot is built while the disk is nearly full.
 const LOW_DISK_SNAPSHOT_BYTES: u64 = 8 * 1024 * 1024;
-/// Interval between updates of the synced log position in the sentinel (store.md 15).
+/// Interval between updates of the synced log position in the sentinel (docs/internals/store.md, rule 15).
 const SENTINEL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between checks of free disk space.
 const DISK_CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -356,7 +356,7 @@ impl BackgroundTasks {
     }
 
     /// Builds a snapshot when the log size or time threshold is reached, and purges log entries that followers no
-    /// longer need (store.md 17).
+    /// longer need (docs/internals/store.md, rule 17).
     async fn compact(&self, mut ticks: tokio::time::Interval) {
         let mut marks: VecDeque<(Instant, u64, u64)> = VecDeque::new();
         let mut snapshot_bytes = 0;

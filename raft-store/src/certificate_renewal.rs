@@ -1,4 +1,4 @@
-//! A node renews its own peer certificate, using its own copy of the CA (store.md 22).
+//! A node renews its own peer certificate, using its own copy of the CA (docs/internals/store.md, rule 22).
 //!
 //! At startup it does so before it listens or calls any peer, so that a node, or a whole cluster, that was down for
 //! longer than the certificate lifetime recovers without help. While running it checks once a second, so that renewal
@@ -24,7 +24,7 @@ const WARNING_THRESHOLDS_MS: [u64; 4] = [30 * DAY_MS, 14 * DAY_MS, 3 * DAY_MS, 0
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RenewalError {
     /// The state has no trusted CA yet, or it cannot be read.
-    #[error("the CA in this node's state is not one that it trusts")]
+    #[error("this node does not trust the CA in its own state")]
     NoTrustedCa,
     /// The CA's key is sealed, and this node has no cluster key or the wrong one.
     #[error("this node is sealed: it cannot decrypt the CA's key")]
@@ -81,7 +81,7 @@ impl CertificateRenewer {
         };
         // A replica that is catching up passes through CAs that are no longer trusted.
         let trusted = self.files.load_cas().map_err(|error| renewal_error(&error))?;
-        if !trusted.iter().any(|known| CaPin::from_certificate(known) == Some(cluster_ca.pin())) {
+        if !trusted.iter().any(|trusted_ca| CaPin::from_certificate(trusted_ca) == Some(cluster_ca.pin())) {
             return Err(RenewalError::NoTrustedCa);
         }
         let key = NodeKey::generate().map_err(|error| renewal_error(&error))?;

@@ -1,4 +1,4 @@
-//! The cluster clock, as one node reads it (store.md 10).
+//! The cluster clock, as one node reads it (docs/internals/store.md, rule 10).
 
 use std::time::Duration;
 
@@ -187,7 +187,7 @@ mod tests {
         // The leader is not asked for an hour.
         let evaluated_at = clock.sample();
         advance(3_600_000);
-        assert!(!clock.was_corrected_since(evaluated_at), "time that passes is no correction");
+        assert!(!clock.was_corrected_since(evaluated_at), "elapsed time is not a correction");
         clock.sync_to_leader(Timestamp(5_000), clock.sample());
         assert_eq!(clock.now(), Timestamp(5_000));
         assert!(clock.was_corrected_since(evaluated_at));
@@ -200,11 +200,19 @@ mod tests {
         clock.sync_to_leader(Timestamp(60_000), clock.sample());
         advance(10);
         clock.sync_to_leader(Timestamp(5_000), clock.sample());
-        assert_eq!((clock.now(), clock.floor()), (Timestamp(60_000), Timestamp(60_000)), "held where it was");
+        assert_eq!(
+            (clock.now(), clock.floor()),
+            (Timestamp(60_000), Timestamp(60_000)),
+            "the clock must not move backwards"
+        );
         clock.reset(Timestamp(40_000));
         assert_eq!((clock.now(), clock.floor()), (Timestamp(40_000), Timestamp(40_000)));
         clock.reset(Timestamp(1_000));
-        assert_eq!((clock.now(), clock.floor()), (Timestamp(5_000), Timestamp(5_000)), "an entry has that stamp");
+        assert_eq!(
+            (clock.now(), clock.floor()),
+            (Timestamp(5_000), Timestamp(5_000)),
+            "the clock must not fall below an applied entry's timestamp"
+        );
     }
 
     #[test]
@@ -219,7 +227,7 @@ mod tests {
         assert!(!clock.was_corrected_since(requested_at));
         advance(1);
         clock.sync_to_leader(Timestamp(5_990), clock.sample());
-        assert_eq!(clock.now(), Timestamp(6_001), "that is no time that goes on");
+        assert_eq!(clock.now(), Timestamp(6_001), "a leader time slightly behind must not set the clock back");
         assert!(clock.was_corrected_since(requested_at));
     }
 
@@ -230,7 +238,7 @@ mod tests {
         let requested_at = clock.sample();
         advance(20_000);
         clock.sync_to_leader(Timestamp(5_000), requested_at);
-        assert_eq!(clock.now(), Timestamp(25_000), "the leader's time may have gone on as long");
+        assert_eq!(clock.now(), Timestamp(25_000), "the leader's time may have advanced during the request");
         assert!(!clock.was_corrected_since(requested_at));
     }
 

@@ -100,7 +100,7 @@ fn message_with_a_missing_field_is_malformed() {
     assert!(stored_membership_from_proto(proto::StoredMembership { log_id: None, membership: None }).is_err());
     let voters = proto::VoterSet { voters: vec![1] };
     let nodeless = proto::Membership { configs: vec![voters], nodes: Vec::new() };
-    assert!(membership_from_proto(nodeless).is_err(), "a voter that is no node");
+    assert!(membership_from_proto(nodeless).is_err(), "a voter must be in the list of nodes");
 }
 
 #[test]

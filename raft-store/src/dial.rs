@@ -1,4 +1,4 @@
-//! Traits for outgoing and incoming peer connections (store.md 16), which the simulator replaces.
+//! Traits for outgoing and incoming peer connections (docs/internals/store.md, rule 16), which the simulator replaces.
 
 use std::io;
 

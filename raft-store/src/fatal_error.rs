@@ -76,26 +76,26 @@ impl FatalErrorSink {
     }
 
     /// Reports a fatal error. The first one takes the node out of service; later ones are its consequences.
-    pub(crate) fn report(&self, fault: FatalError) {
+    pub(crate) fn report(&self, fatal_error: FatalError) {
         let is_first = self.first.send_if_modified(|first| {
             let is_first = first.is_none();
             if is_first {
-                *first = Some(fault.clone());
+                *first = Some(fatal_error.clone());
             }
             is_first
         });
         if !is_first {
             return;
         }
-        tracing::error!(target: LOG_TARGET, %fault, "this node has stopped serving requests");
+        tracing::error!(target: LOG_TARGET, fault = %fatal_error, "this node has stopped serving requests");
         let persisted = self.persisted.clone();
-        let Some(sentinel) = self.sentinel.get().filter(|_| fault.requires_rejoin()).cloned() else {
+        let Some(sentinel) = self.sentinel.get().filter(|_| fatal_error.requires_rejoin()).cloned() else {
             persisted.send_replace(true);
             return;
         };
         // Uses a dedicated thread, because the disk may hang and the caller can be on any thread.
         let spawned = std::thread::Builder::new().name("fault".to_owned()).spawn(move || {
-            if let Err(error) = sentinel.record_fatal_error(&fault.to_string()) {
+            if let Err(error) = sentinel.record_fatal_error(&fatal_error.to_string()) {
                 tracing::error!(target: LOG_TARGET, %error, "failed to record the fatal error in the sentinel");
             }
             persisted.send_replace(true);
@@ -113,9 +113,9 @@ impl FatalErrorSink {
     /// Reports corruption found in a checkpoint, which shares its files with the database. Other errors affect only the
     /// transfer.
     pub(crate) fn report_checkpoint_error(&self, error: &impl Display) {
-        let fault = FatalError::from_storage_error(error);
-        if matches!(fault, FatalError::Damaged(_)) {
-            self.report(fault);
+        let fatal_error = FatalError::from_storage_error(error);
+        if matches!(fatal_error, FatalError::Damaged(_)) {
+            self.report(fatal_error);
         }
     }
 

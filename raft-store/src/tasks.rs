@@ -1,4 +1,4 @@
-//! Tasks that must end before a node closes its database and stops its runtime (store.md 18).
+//! Tasks that must end before a node closes its database and stops its runtime (docs/internals/store.md, rule 18).
 //!
 //! A runtime that shuts down does not stop a task that is inside `block_in_place`. The task keeps the database open,
 //! may write files after the data directory is unlocked, and panics at its next timer. All code that can reach

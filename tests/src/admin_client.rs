@@ -72,7 +72,7 @@ impl AdminClient {
         let time_limit = if has_password { self.timeout.max(PASSWORD_TIMEOUT) } else { self.timeout };
         tokio::time::timeout(time_limit, self.round_trip(method, path, content_type, body))
             .await
-            .with_context(|| format!("no answer in {time_limit:?}: {method} {path}"))?
+            .with_context(|| format!("no response within {time_limit:?}: {method} {path}"))?
             .with_context(|| format!("{method} {path} at {}", self.socket.display()))
     }
 

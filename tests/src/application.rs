@@ -172,8 +172,12 @@ impl TestApplication {
     /// # Errors
     /// When the redirect goes elsewhere, or has the wrong `state` or no code.
     pub fn extract_code(&self, page: &BrowserPage) -> Result<String> {
-        ensure!(page.redirect_url()?.starts_with(&self.redirect_uri), "sent to {}", page.redirect_url()?);
-        ensure!(page.parameter("state") == "s t&ate", "another state: {}", page.redirect_url()?);
+        ensure!(
+            page.redirect_url()?.starts_with(&self.redirect_uri),
+            "unexpected redirect to {}",
+            page.redirect_url()?
+        );
+        ensure!(page.parameter("state") == "s t&ate", "the state differs: {}", page.redirect_url()?);
         Some(page.parameter("code")).filter(|code| !code.is_empty()).with_context(|| format!("no code: {page:?}"))
     }
 

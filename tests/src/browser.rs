@@ -38,7 +38,7 @@ impl BrowserPage {
     pub fn response(&self) -> Result<&HttpResponse> {
         match self {
             Self::Rendered { response, .. } => Ok(response),
-            Self::ExternalRedirect(url) => bail!("sent to {url}"),
+            Self::ExternalRedirect(url) => bail!("expected a page, but was redirected to {url}"),
         }
     }
 
@@ -49,7 +49,9 @@ impl BrowserPage {
     pub fn redirect_url(&self) -> Result<&str> {
         match self {
             Self::ExternalRedirect(url) => Ok(url),
-            Self::Rendered { path, response } => bail!("shown instead: {path}: {} {}", response.status, response.body),
+            Self::Rendered { path, response } => {
+                bail!("expected a redirect, but got the page {path}: {} {}", response.status, response.body)
+            }
         }
     }
 
@@ -67,7 +69,7 @@ impl BrowserPage {
     /// # Errors
     /// When the page has no such form.
     pub fn form(&self, input: &str) -> Result<HtmlForm> {
-        let Self::Rendered { path, response } = self else { bail!("sent away: {self:?}") };
+        let Self::Rendered { path, response } = self else { bail!("expected a form, but was redirected: {self:?}") };
         let mut form = parse_forms(&response.body)
             .into_iter()
             .find(|form| form.has_field(input))
@@ -181,7 +183,11 @@ impl<T: BrowserTransport> Browser<T> {
             if !matches!(response.status, 301 | 302 | 303 | 307 | 308) {
                 return Ok(BrowserPage::Rendered { path, response });
             }
-            ensure!(response.status == 303 || form.is_none(), "a form is answered by {}", response.status);
+            ensure!(
+                response.status == 303 || form.is_none(),
+                "a form submission was redirected with {} instead of 303",
+                response.status
+            );
             let location = response.header("location").to_owned();
             path = match location.strip_prefix(&self.issuer) {
                 Some(rest) if rest.is_empty() || rest.starts_with(['/', '?']) => {

@@ -50,7 +50,7 @@ impl TestCa {
     /// Issues a certificate for these names and writes `server.pem` and `server.key` to a directory.
     ///
     /// # Errors
-    /// When the files can't be generated or written.
+    /// When the files cannot be generated or written.
     pub fn issue(&self, names: &[&str], dir: &Path) -> Result<()> {
         self.issue_until(names, dir, None)
     }
@@ -58,7 +58,7 @@ impl TestCa {
     /// Like [`Self::issue`], but if `year` is given, the certificate expires on 1 January of that year.
     ///
     /// # Errors
-    /// When the files can't be generated or written.
+    /// When the files cannot be generated or written.
     pub fn issue_until(&self, names: &[&str], dir: &Path, year: Option<i32>) -> Result<()> {
         self.write_certificate(names, dir, |params| {
             if let Some(year) = year {
@@ -70,7 +70,7 @@ impl TestCa {
     /// Like [`Self::issue`], but the certificate expires after `lifetime`.
     ///
     /// # Errors
-    /// When the files can't be generated or written.
+    /// When the files cannot be generated or written.
     pub fn issue_for(&self, names: &[&str], dir: &Path, lifetime: Duration) -> Result<()> {
         let not_after = SystemTime::now().duration_since(UNIX_EPOCH)? + lifetime;
         self.write_certificate(names, dir, |params| params.not_after = rcgen::date_time_ymd(1970, 1, 1) + not_after)

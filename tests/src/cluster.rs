@@ -187,7 +187,7 @@ impl Cluster {
     /// Prepares a single-node cluster without starting the node.
     ///
     /// # Errors
-    /// When its directory can't be created.
+    /// When its directory cannot be created.
     pub async fn prepare_single_node(spec: NodeSpec) -> Result<Self> {
         let permit = Some(cluster_lock::acquire().await?);
         Self::prepare(vec![spec], TempDir::with_prefix("woad-")?, permit)
@@ -224,7 +224,7 @@ impl Cluster {
         let response =
             self.node(index)?.admin.post("/v1/cluster/join-tokens", &json!({})).await?.expect_status(201)?.json()?;
         let token = response.get("token").and_then(Value::as_str).context("no token")?;
-        let secret = token.split('.').nth(2).context("a join token has a secret")?;
+        let secret = token.split('.').nth(2).context("the join token has no secret")?;
         self.register_secret(secret);
         Ok(token.to_owned())
     }
@@ -232,7 +232,7 @@ impl Cluster {
     /// Prepares an additional spare node and returns its index.
     ///
     /// # Errors
-    /// When its directory can't be created.
+    /// When its directory cannot be created.
     pub fn add_node(&mut self, spec: NodeSpec) -> Result<usize> {
         let index = self.nodes.len();
         self.nodes.push(Node::prepare(self.dir.path(), index, &self.ca, spec)?);
@@ -245,7 +245,7 @@ impl Cluster {
     /// When the node does not become a voter.
     pub async fn join(&mut self, index: usize) -> Result<()> {
         let first = self.nodes.iter_mut().position(|node| node.is_running().unwrap_or_default());
-        let token = self.create_join_token(first.context("no node runs")?).await?;
+        let token = self.create_join_token(first.context("no node is running")?).await?;
         self.node_mut(index)?.start(Some(&token))?;
         self.node_mut(index)?.wait_until_ready().await?;
         let id = self.node(index)?.status_number("node").await?;
@@ -387,7 +387,7 @@ impl Cluster {
             let is_internal_error =
                 |line: &&str| line.starts_with("woad_http_requests_total") && line.contains("code=\"500\"");
             if let Some(line) = metrics.lines().find(is_internal_error) {
-                bail!("node {} answered 500: {line}", index + 1);
+                bail!("node {} returned 500: {line}", index + 1);
             }
         }
         self.assert_logs_clean()?;
@@ -417,7 +417,7 @@ impl Cluster {
             let log = node.log();
             ensure!(!log.contains("panicked at"), "node {} panicked", node.index + 1);
             let leaked = secrets.iter().any(|secret| log.contains(secret.as_str()));
-            ensure!(!leaked, "the log of node {} holds a secret", node.index + 1);
+            ensure!(!leaked, "the log of node {} contains a secret", node.index + 1);
             // Earlier releases had fields with two types, so their output is skipped.
             let runs = log.split(START_MARKER).filter(|run| !run.starts_with(OTHER_PROGRAM_MARKER));
             log_fields::assert_consistent_types(&runs.collect::<String>())?;

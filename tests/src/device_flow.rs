@@ -41,7 +41,7 @@ impl TestApplication {
         ensure!(page.has_input("abort"), "no consent prompt: {page:?}");
         let page = browser.approve_consent(page).await?;
         let allowed = matches!(&page, BrowserPage::Rendered { path, .. } if path == "/device?done=allowed");
-        ensure!(allowed, "not allowed: {page:?}");
+        ensure!(allowed, "the device was not authorized: {page:?}");
         Ok(())
     }
 

@@ -9,7 +9,7 @@ use anyhow::Result;
 /// Returns all files below a directory with their contents, and all subdirectories with empty contents.
 ///
 /// # Errors
-/// When a file or directory can't be read.
+/// When a file or directory cannot be read.
 pub fn read_dir_contents(dir: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
     let mut contents = BTreeMap::new();
     let mut pending = vec![dir.to_owned()];

@@ -25,7 +25,7 @@ impl DocumentServer {
     /// Starts a server without documents, with a certificate from the given CA.
     ///
     /// # Errors
-    /// When the listener can't be bound.
+    /// When the listener cannot be bound.
     pub async fn start(ca: &TestCa) -> Result<Self> {
         let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?);
         let (origin, documents) =

@@ -54,7 +54,7 @@ impl Exim {
     /// Starts Exim at the given address. Returns `None` if it is not installed or the test is not running as root.
     ///
     /// # Errors
-    /// When its directory can't be created, or it does not start.
+    /// When its directory cannot be created, or it does not start.
     pub fn start(address: SocketAddr) -> Result<Option<Self>> {
         if !Path::new(PROGRAM).exists() || !rustix::process::getuid().is_root() {
             return Ok(None);
@@ -76,7 +76,7 @@ impl Exim {
     /// Returns the emails delivered so far.
     ///
     /// # Errors
-    /// When its directory can't be read.
+    /// When its directory cannot be read.
     pub fn delivered_emails(&self) -> Result<Vec<String>> {
         let new_dir: PathBuf = self.dir.path().join("mails/new");
         if !new_dir.exists() {

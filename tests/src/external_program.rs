@@ -35,7 +35,7 @@ pub fn find_node_modules() -> Option<PathBuf> {
 /// Creates a directory for files that a test leaves for later inspection.
 ///
 /// # Errors
-/// When the directory can't be created.
+/// When the directory cannot be created.
 pub fn create_artifacts_dir(name: &str) -> Result<PathBuf> {
     let root =
         std::env::var_os("WOAD_ARTIFACTS").map_or_else(|| std::env::temp_dir().join("woad-artifacts"), PathBuf::from);
@@ -115,7 +115,7 @@ impl ExternalProgram {
     /// Starts a server, which is killed when the returned handle is dropped.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn spawn(mut self) -> Result<tokio::process::Child> {
         Ok(self.command.stdin(Stdio::null()).spawn()?)
     }
@@ -123,7 +123,7 @@ impl ExternalProgram {
     /// Starts the program with piped standard input and output. It is killed when the returned handle is dropped.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn spawn_piped(mut self) -> Result<tokio::process::Child> {
         Ok(self.command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?)
     }

@@ -189,8 +189,8 @@ mod tests {
             ([r#"{"a":"x"}"#, r#"{"a":["x"]}"#], "field .a is a list here, and text there"),
             (["{}", r#"{"level":"INFO","level":"debug"}"#], "field .level is twice in a line here"),
         ] {
-            let found = check(&lines).unwrap_err();
-            assert!(found.contains(message), "{found}");
+            let check_error = check(&lines).unwrap_err();
+            assert!(check_error.contains(message), "{check_error}");
         }
     }
 }

@@ -51,7 +51,7 @@ impl MariaDb {
         command.env("TZ", "Europe/Rome").stdin(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
         let server = Self { _child: command.spawn()?, dir };
         let is_ready = async || server.run_client("mariadb", &["-e", "CREATE DATABASE old"], Stdio::null()).ok();
-        eventually("MariaDB answers", Duration::from_secs(30), is_ready).await?;
+        eventually("MariaDB responds", Duration::from_secs(30), is_ready).await?;
         for file in files {
             server.load_file(file)?;
         }

@@ -75,7 +75,7 @@ impl Node {
     /// Writes the configuration file from the current [`Self::spec`].
     ///
     /// # Errors
-    /// When the file can't be written.
+    /// When the file cannot be written.
     pub fn write_config(&self) -> Result<()> {
         let NodeSpec {
             https, plain_http: plain, peer, advertise, node_settings: node, config_sections: sections, ..
@@ -120,9 +120,9 @@ impl Node {
     /// Starts the process, optionally with a join token, without waiting for it.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn start(&mut self, join_token: Option<&str>) -> Result<()> {
-        ensure!(self.child.is_none(), "node {} runs already", self.index + 1);
+        ensure!(self.child.is_none(), "node {} is already running", self.index + 1);
         let mut log = File::options().create(true).append(true).open(self.log_path())?;
         writeln!(log, "{START_MARKER}{}", if self.spec.program.is_some() { OTHER_PROGRAM_MARKER } else { "" })?;
         let mut command = self.spec.command()?;
@@ -148,7 +148,7 @@ impl Node {
     /// Runs the node's program to completion with additional arguments, such as `recover`, in the node's environment.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn run_command(&self, args: &[&str]) -> Result<std::process::Output> {
         let mut command = self.spec.command()?.into_std();
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
@@ -162,7 +162,7 @@ impl Node {
     /// # Errors
     /// When the process is not running.
     pub fn process_id(&self) -> Result<u32> {
-        self.child.as_ref().and_then(Child::id).context("the node does not run")
+        self.child.as_ref().and_then(Child::id).context("the node is not running")
     }
 
     fn pid(&self) -> Result<Pid> {
@@ -172,7 +172,7 @@ impl Node {
     /// Returns whether the process is running.
     ///
     /// # Errors
-    /// When the process status can't be queried.
+    /// When the process status cannot be queried.
     pub fn is_running(&mut self) -> Result<bool> {
         Ok(match &mut self.child {
             Some(child) => child.try_wait()?.is_none(),
@@ -228,8 +228,8 @@ impl Node {
     /// # Errors
     /// When it does not exit in time.
     pub async fn wait_for_exit(&mut self) -> Result<ExitStatus> {
-        let child = self.child.as_mut().context("the node does not run")?;
-        let status = tokio::time::timeout(STOP_TIMEOUT, child.wait()).await.context("the process does not end")??;
+        let child = self.child.as_mut().context("the node is not running")?;
+        let status = tokio::time::timeout(STOP_TIMEOUT, child.wait()).await.context("the process did not exit")??;
         self.child = None;
         Ok(status)
     }
@@ -246,8 +246,8 @@ impl Node {
             if probe.as_ref().is_ok_and(|response| response.status == 200) {
                 return Ok(start.elapsed());
             }
-            ensure!(self.is_running()?, "the process ended before {condition}");
-            ensure!(start.elapsed() < START_TIMEOUT, "not within {START_TIMEOUT:?}: {condition}: {probe:?}");
+            ensure!(self.is_running()?, "the process exited before {condition}");
+            ensure!(start.elapsed() < START_TIMEOUT, "timed out after {START_TIMEOUT:?}: {condition}: {probe:?}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -258,7 +258,7 @@ impl Node {
     /// When it does not respond within 30 s.
     pub async fn wait_until_listening(&self) -> Result<()> {
         let check = async || self.admin.get("/livez").await.ok().map(drop);
-        eventually("the operations socket answers", START_TIMEOUT, check).await.map(drop)
+        eventually("the operations socket responds", START_TIMEOUT, check).await.map(drop)
     }
 
     /// Returns the cluster status as this node sees it.

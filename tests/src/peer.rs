@@ -36,7 +36,7 @@ impl PeerIdentity {
     /// Loads a member's identity from its data directory.
     ///
     /// # Errors
-    /// When the identity can't be read.
+    /// When the identity cannot be read.
     pub fn from_data_dir(data_dir: &Path) -> Result<Self> {
         let pem = fs::read(data_dir.join("peer").join("peer.pem"))?;
         let chain = CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>()?;

@@ -116,21 +116,22 @@ struct ProxyBackend {
 }
 
 impl PeerProxy {
-    /// Starts listening at `address` for the member whose peer listener is `target` and whose data directory is `own`.
-    /// `member_dirs` are the data directories of all members. Keys are read on demand, because a member has none until
-    /// it joins.
+    /// Starts listening at `address` for the member whose peer listener is `target` and whose data directory is
+    /// `own_data_dir`. `member_dirs` are the data directories of all members. Keys are read on demand, because a member
+    /// has none until it joins.
     ///
     /// # Errors
     /// When the address is in use.
     pub async fn start(
         address: SocketAddr,
         target: SocketAddr,
-        own: PathBuf,
+        own_data_dir: PathBuf,
         member_dirs: Vec<PathBuf>,
     ) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
         let (errors, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
-        let backend = Arc::new(ProxyBackend { target, data_dir: own, member_dirs, faults: Arc::clone(&errors) });
+        let backend =
+            Arc::new(ProxyBackend { target, data_dir: own_data_dir, member_dirs, faults: Arc::clone(&errors) });
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = listener.accept().await {
@@ -221,12 +222,12 @@ impl Drop for PeerProxy {
 
 impl ProxyBackend {
     fn acceptor(&self) -> Result<TlsAcceptor> {
-        let own = PeerIdentity::from_data_dir(&self.data_dir)?;
+        let own_identity = PeerIdentity::from_data_dir(&self.data_dir)?;
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let mut config = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()?
             .with_client_cert_verifier(Arc::new(AcceptAnyCert(provider)))
-            .with_single_cert(own.chain, own.key)?;
+            .with_single_cert(own_identity.chain, own_identity.key)?;
         config.alpn_protocols = vec![b"h2".to_vec()];
         Ok(TlsAcceptor::from(Arc::new(config)))
     }

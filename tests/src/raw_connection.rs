@@ -72,7 +72,7 @@ impl RawConnection {
             let _ = self.stream.write_all(bytes).await;
             let _ = self.stream.flush().await;
         };
-        tokio::time::timeout(IO_TIMEOUT, write).await.context("the request is not read")
+        tokio::time::timeout(IO_TIMEOUT, write).await.context("the server did not read the request")
     }
 
     /// Reads one response.
@@ -80,7 +80,7 @@ impl RawConnection {
     /// # Errors
     /// When no response arrives in time.
     pub async fn read_response(&mut self) -> Result<RawResponse> {
-        tokio::time::timeout(IO_TIMEOUT, self.receive_response()).await.context("no answer")
+        tokio::time::timeout(IO_TIMEOUT, self.receive_response()).await.context("no response")
     }
 
     async fn receive_response(&mut self) -> RawResponse {

@@ -25,11 +25,11 @@ pub async fn run_rolling_upgrade(
     program: Option<&Path>,
     leader_order: LeaderOrder,
 ) -> Result<()> {
-    let all: Vec<usize> = (0..cluster.nodes.len()).collect();
-    let mut remaining = all.clone();
+    let all_nodes: Vec<usize> = (0..cluster.nodes.len()).collect();
+    let mut remaining = all_nodes.clone();
     while !remaining.is_empty() {
-        let leader = cluster.wait_for_leader(&all).await?;
-        let is_leader_next = leader_order == LeaderOrder::First && remaining.len() == all.len();
+        let leader = cluster.wait_for_leader(&all_nodes).await?;
+        let is_leader_next = leader_order == LeaderOrder::First && remaining.len() == all_nodes.len();
         let next = remaining.iter().copied().find(|index| (*index == leader) == is_leader_next);
         let next = next.or_else(|| remaining.first().copied()).context("no node is left")?;
         remaining.retain(|index| *index != next);
@@ -39,5 +39,5 @@ pub async fn run_rolling_upgrade(
         node.start(None)?;
         node.wait_until_ready().await?;
     }
-    cluster.wait_for_leader(&all).await.map(drop)
+    cluster.wait_for_leader(&all_nodes).await.map(drop)
 }

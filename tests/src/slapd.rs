@@ -141,7 +141,7 @@ impl Slapd {
 
     fn signal(&self, signal: Signal) -> Result<()> {
         let pid = self.child.as_ref().and_then(Child::id).and_then(|id| Pid::from_raw(i32::try_from(id).ok()?));
-        Ok(kill_process(pid.context("slapd does not run")?, signal)?)
+        Ok(kill_process(pid.context("slapd is not running")?, signal)?)
     }
 
     /// Stops the server.
@@ -150,7 +150,7 @@ impl Slapd {
     /// When the process is not running.
     pub async fn stop(&mut self) -> Result<()> {
         self.signal(Signal::TERM)?;
-        self.child.take().context("slapd does not run")?.wait().await?;
+        self.child.take().context("slapd is not running")?.wait().await?;
         Ok(())
     }
 
@@ -161,7 +161,8 @@ impl Slapd {
     pub async fn hang(&self) -> Result<()> {
         self.signal(Signal::STOP)?;
         // Until every thread has stopped, one of them may still respond to the start of a request.
-        let threads = format!("/proc/{}/task", self.child.as_ref().and_then(Child::id).context("slapd does not run")?);
+        let threads =
+            format!("/proc/{}/task", self.child.as_ref().and_then(Child::id).context("slapd is not running")?);
         let is_stopped = |thread: std::fs::DirEntry| {
             std::fs::read_to_string(thread.path().join("status")).is_ok_and(|status| status.contains("State:\tT"))
         };

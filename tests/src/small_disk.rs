@@ -16,7 +16,7 @@ impl SmallDisk {
     /// Mounts a file system of the given size, such as `256M`. Returns `None` if this machine doesn't allow it.
     ///
     /// # Errors
-    /// When the directory can't be created, or mounting fails and skipping tests is not allowed.
+    /// When the directory cannot be created, or mounting fails and skipping tests is not allowed.
     pub fn mount(dir: &Path, size: &str) -> Result<Option<Self>> {
         fs::create_dir_all(dir)?;
         let mut command = Command::new("mount");
@@ -35,7 +35,7 @@ impl SmallDisk {
     /// Fills the disk until only `leave_kib` KiB are free.
     ///
     /// # Errors
-    /// When the space can't be allocated.
+    /// When the space cannot be allocated.
     pub fn fill(&self, leave_kib: u64) -> Result<()> {
         self.free();
         let disk = statvfs(&self.0)?;

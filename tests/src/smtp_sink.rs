@@ -85,7 +85,7 @@ impl SmtpSink {
         let listener = TcpListener::bind(address).await?;
         let sink =
             Self { emails: Arc::default(), unacknowledged: Arc::default(), responses_held: watch::Sender::new(false) };
-        let held = sink.responses_held.subscribe();
+        let responses_held = sink.responses_held.subscribe();
         let (emails, unacknowledged) = (Arc::clone(&sink.emails), Arc::clone(&sink.unacknowledged));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -95,7 +95,7 @@ impl SmtpSink {
                     delay,
                     Arc::clone(&emails),
                     Arc::clone(&unacknowledged),
-                    held.clone(),
+                    responses_held.clone(),
                 ));
             }
         });
@@ -132,7 +132,7 @@ async fn handle_connection(
     delay: Duration,
     emails: Arc<Mutex<Vec<ReceivedEmail>>>,
     unacknowledged: Arc<AtomicUsize>,
-    mut held: watch::Receiver<bool>,
+    mut responses_held: watch::Receiver<bool>,
 ) -> Result<()> {
     let mut stream = BufReader::new(stream);
     stream.write_all(b"220 sink\r\n").await?;
@@ -154,7 +154,7 @@ async fn handle_connection(
             in_data = false;
             unacknowledged.fetch_add(1, Ordering::SeqCst);
             tokio::time::sleep(delay).await;
-            held.wait_for(|held| !held).await.map(drop)?;
+            responses_held.wait_for(|is_held| !is_held).await.map(drop)?;
             unacknowledged.fetch_sub(1, Ordering::SeqCst);
             stream.write_all(b"250 kept\r\n").await?;
         } else {

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, ensure};
 /// Runs a program to completion and returns its standard output.
 ///
 /// # Errors
-/// When the program can't be started or fails.
+/// When the program cannot be started or fails.
 pub fn run<S: AsRef<OsStr>>(program: &str, args: &[S]) -> Result<String> {
     let output = Command::new(program).args(args).stdin(Stdio::null()).output().context(program.to_owned())?;
     let args: Vec<_> = args.iter().map(|arg| arg.as_ref().to_string_lossy()).collect();

@@ -33,7 +33,7 @@ impl TestVo {
     /// may modify.
     ///
     /// # Errors
-    /// When the files can't be written.
+    /// When the files cannot be written.
     pub fn new() -> Result<Self> {
         let dir = TempDir::with_prefix("woad-vo-")?;
         fs::create_dir(dir.path().join("certificates"))?;

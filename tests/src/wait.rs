@@ -26,7 +26,7 @@ pub async fn eventually<T>(
             return Ok((value, start.elapsed()));
         }
         if start.elapsed() > timeout {
-            bail!("not within {timeout:?}: {description}");
+            bail!("timed out after {timeout:?}: {description}");
         }
         tokio::time::sleep((check_start.elapsed() * 3).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL)).await;
     }

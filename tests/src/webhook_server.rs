@@ -29,7 +29,7 @@ impl WebhookServer {
     /// `delay`.
     ///
     /// # Errors
-    /// When the address is in use, or the certificate can't be issued.
+    /// When the address is in use, or the certificate cannot be issued.
     pub async fn start(address: SocketAddr, ca: &TestCa, dir: &Path, delay: Duration) -> Result<Self> {
         ca.issue(&["localhost", "127.0.0.1"], dir)?;
         let chain = CertificateDer::pem_file_iter(dir.join("server.pem"))?.collect::<Result<Vec<_>, _>>()?;

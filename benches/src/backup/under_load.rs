@@ -76,7 +76,7 @@ pub(super) async fn run(cluster: &BenchCluster, backup_dir: &BackupDir, report: 
         runs.push((with.p99.as_secs_f64() / without.p99.as_secs_f64(), with, without));
     }
     let (ratio, with, without) = median(runs, |(ratio, ..)| *ratio)?;
-    let name = "tokens at a quarter of the highest rate, during a backup";
+    let name = "tokens at a quarter of the maximum rate, during a backup";
     let comparison = format!("p99 without a backup {}, ratio {ratio:.2}", format_duration(without.p99));
     report.add(ResultRow::new(name, with.per_second, "/s").with_percentiles(&with).with_comparison(&comparison));
     Ok(())

@@ -40,9 +40,8 @@ pub(crate) async fn run(cluster: &BenchCluster, count: usize, report: &mut Repor
     report.add(row.with_bottleneck(meter.stop().bottleneck(WaitCause::RoundTrips)));
     let after = disk_usage(cluster);
     let largest = after.iter().copied().fold(0.0, f64::max);
-    let row =
-        ResultRow::new(format!("data of a node on disk after {count} issued tokens (the largest)"), largest, "MiB");
-    let comparison = format!("before {}; after {} MiB", format_sizes(&before), format_sizes(&after));
-    report.add(row.with_bottleneck("nothing is written").with_comparison(&comparison));
+    let row = ResultRow::new(format!("disk usage of the largest node after issuing {count} tokens"), largest, "MiB");
+    let comparison = format!("before: {} MiB; after: {} MiB", format_sizes(&before), format_sizes(&after));
+    report.add(row.with_bottleneck("no writes").with_comparison(&comparison));
     Ok(())
 }

@@ -29,12 +29,12 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     let node = cluster.processes.node(index)?;
     let metrics = MetricsSample::scrape(node).await?;
     let get = |name: &str| metrics.get(name).unwrap_or_default();
-    let row = ResultRow::new("a fourth node joins, process to ready and voting", until_voter.as_secs_f64() * 1e3, "ms");
+    let row = ResultRow::new("joining a fourth node, until it is a voter", until_voter.as_secs_f64() * 1e3, "ms");
     let row = row
         .with_bottleneck(usage.bottleneck(WaitCause::RoundTrips))
         .with_comparison(&format!("ready after {:.0} ms", ready.as_secs_f64() * 1e3));
     report.add(row.with_note(format!(
-        "{:.0} snapshots installed, log up to {:.0}; {:.0} MiB on its disk, {:.0} MiB on the leader's",
+        "snapshots installed: {:.0}; applied index {:.0}; disk usage {:.0} MiB, leader {:.0} MiB",
         get("woad_snapshot_installs_total"),
         get("woad_raft_applied_index"),
         used_mib(&node.data_dir()),

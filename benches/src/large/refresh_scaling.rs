@@ -54,7 +54,11 @@ pub(crate) async fn run(
         print_progress(&format!("{} families", families.count()));
     }
     let per_second = f64::from(u32::try_from(families.count())?) / elapsed.as_secs_f64();
-    let row = ResultRow::new(format!("families begun by the code flow, {IN_FLIGHT} in flight"), per_second, "/s");
+    let row = ResultRow::new(
+        format!("token families created through the code flow, {IN_FLIGHT} in flight"),
+        per_second,
+        "/s",
+    );
     report.add(row.with_bottleneck(limit));
     refresh::measure_rotation(cluster, &families, plan, Some((baseline.count(), rate)), report).await?;
     add_memory_row(cluster, &format!("with {} families", families.count()), report)

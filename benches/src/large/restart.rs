@@ -67,10 +67,10 @@ pub(crate) async fn run(
         cluster.settle().await?;
     }
     let slowest = starts.iter().copied().fold(0.0, f64::max);
-    let name = format!("start of a follower with {users} users to /readyz 200, while the others take writes");
+    let name = format!("startup of a follower with {users} users, until ready, during writes");
     let cpu_ms = median(cpu_times, |each| *each)?;
     let row = ResultRow::new(name, median(starts, |each| *each)?, "ms")
-        .with_bottleneck(format!("own work {cpu_ms:.0} ms of cpu"));
+        .with_bottleneck(format!("{cpu_ms:.0} ms of CPU time"));
     report.add(row.with_note(format!(
         "slowest of {RESTARTS}: {slowest:.0} ms; {created} users were created meanwhile, none rejected"
     )));

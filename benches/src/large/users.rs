@@ -53,10 +53,10 @@ pub(crate) async fn run(
         }
     }
     let per_second = f64::from(u32::try_from(count - before)?) / elapsed.as_secs_f64();
-    let name = format!("{count} users made by SCIM, {CONCURRENT_CREATES} in flight, both followers of three");
+    let name = format!("{count} users created through SCIM, {CONCURRENT_CREATES} in flight, both followers");
     report.add(ResultRow::new(name, per_second, "/s").with_bottleneck(meter.stop().bottleneck(WaitCause::Flush)));
     tokio::time::sleep(SETTLE_TIME).await;
     add_memory_row(cluster, &format!("after {count} users were loaded"), report)?;
     scim::measure_reads(cluster, provisioner, report).await?;
-    add_memory_row(cluster, "after reads of them", report)
+    add_memory_row(cluster, "after the read benchmarks", report)
 }

@@ -39,7 +39,7 @@ fn search_path(text: &str) -> String {
     filter_path(&format!("userName co \"{text}\" or displayName co \"{text}\" or emails co \"{text}\""))
 }
 
-/// Builds the path for a page of a group's members.
+/// Builds the path for a page of group members.
 fn members_path(group: &str) -> String {
     filter_path(&format!("groups.value eq \"{group}\""))
 }
@@ -71,33 +71,32 @@ pub(crate) async fn scim_scenarios(
         fragments.iter().flat_map(|text| (0..10).map(move |digit| search_path(&format!("{text}{digit}"))));
     Ok(vec![
         ListScenario {
-            name: "get by id",
+            name: "get user by ID",
             target: call.clone(),
             requests: requests_by_id(call, &by_name.requests).await?,
             needle: "\"userName\":",
         },
         by_name,
-        scenario("somebody with 200 groups", vec![format!("{USERS_PATH}/{busy_user_id}")], "\"groups\":"),
+        scenario("user with 200 groups", vec![format!("{USERS_PATH}/{busy_user_id}")], "\"groups\":"),
         single("first page", list_path("")),
-        single("page in the middle", list_path(&format!("startIndex={}", users / 2))),
+        single("middle page", list_path(&format!("startIndex={}", users / 2))),
         scenario("page by cursor", vec![list_path("cursor=")], "\"nextCursor\":"),
-        single("sorted by userName, in the middle", list_path(&format!("sortBy=userName&startIndex={}", users / 2))),
+        single("sorted by userName, middle page", list_path(&format!("sortBy=userName&startIndex={}", users / 2))),
         single("sorted by displayName", list_path("sortBy=displayName")),
-        single("`userName sw`, all of them", filter_path("userName sw \"user\"")),
-        single("`meta.lastModified gt`, all of them", filter_path("meta.lastModified gt \"2020-01-01T00:00:00Z\"")),
-        scenario("search that finds one", one_found, "\"totalResults\":1,"),
-        scenario("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
-        scenario("search that finds a hundred", hundred_found.collect(), "\"totalResults\":100,"),
-        single("search that finds everybody", search_path("user")),
-        scenario(
-            "page of a group's members",
-            sampled_ids().map(|id| members_path(id)).collect(),
-            "\"totalResults\":100,",
+        single("`userName sw`, matching all users", filter_path("userName sw \"user\"")),
+        single(
+            "`meta.lastModified gt`, matching all users",
+            filter_path("meta.lastModified gt \"2020-01-01T00:00:00Z\""),
         ),
-        scenario("the same at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
+        scenario("search with one match", one_found, "\"totalResults\":1,"),
+        scenario("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
+        scenario("search with 100 matches", hundred_found.collect(), "\"totalResults\":100,"),
+        single("search matching all users", search_path("user")),
+        scenario("page of group members", sampled_ids().map(|id| members_path(id)).collect(), "\"totalResults\":100,"),
+        scenario("group members at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
         single("groups, first page", format!("{GROUPS_PATH}?count=100&attributes=displayName")),
         single(
-            "groups by a part of their name",
+            "groups, substring search",
             format!("{GROUPS_PATH}?attributes=displayName&filter={}", url_encode("displayName co \"own-1\"")),
         ),
     ])

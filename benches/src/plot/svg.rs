@@ -46,7 +46,7 @@ fn render_panel(area: &DrawingArea<SVGBackend<'_>, Shift>, panel: &ChartPanel) -
         .bold_line_style(BLACK.mix(0.12))
         .x_labels(7)
         .x_label_formatter(&|rate| format!("{rate:.0}"))
-        .x_desc(format!("{} a second (beside each point: requests under way)", panel.unit))
+        .x_desc(format!("{} per second (point labels: requests in flight)", panel.unit))
         .y_label_formatter(&|ms| ms.to_string())
         .y_desc("latency, ms (logarithmic)")
         .draw()?;
@@ -93,7 +93,7 @@ mod tests {
         let points = [(1, 2), (16, 5)].map(|(in_flight, millis)| LoadPoint::new(in_flight, &rate(millis))).to_vec();
         let curves = vec![LoadCurve { server: "a < b".to_owned(), points }];
         let svg = render(&[ChartPanel { title: "Tokens".to_owned(), unit: "tokens", curves }]).unwrap();
-        for part in ["Tokens", "tokens a second", "latency, ms", "a &lt; b, p99", "\n16\n", "</svg>"] {
+        for part in ["Tokens", "tokens per second", "latency, ms", "a &lt; b, p99", "\n16\n", "</svg>"] {
             assert!(svg.contains(part), "{part}");
         }
     }

@@ -81,8 +81,8 @@ pub(super) async fn run(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
     let theirs = BenchCluster::start_with_binary(Some(&release.bin_dir.join("woad")), dir).await?;
     let drivers = (ScimDriver::new(&ours).await?, ScimDriver::new(&theirs).await?);
     for (operation, label) in [
-        (UserOperation::Create, "person made, 32 in flight"),
-        (UserOperation::Update, "person changed, 32 in flight"),
+        (UserOperation::Create, "create user, 32 in flight"),
+        (UserOperation::Update, "update user, 32 in flight"),
         (UserOperation::List, "page of 100 by cursor, 32 clients"),
     ] {
         let (mut current, mut before) = (RunSeries::default(), RunSeries::default());
@@ -90,13 +90,11 @@ pub(super) async fn run(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
             current.add(drivers.0.run(operation).await?);
             before.add(drivers.1.run(operation).await?);
         }
-        report.add(
-            ResultRow::from_series(format!("SCIM: {label}, follower of three"), &current)?.with_earlier_release(
-                release.name,
-                &before,
-                &current,
-            )?,
-        );
+        report.add(ResultRow::from_series(format!("SCIM: {label}, one follower"), &current)?.with_earlier_release(
+            release.name,
+            &before,
+            &current,
+        )?);
     }
     ours.processes.stop().await?;
     theirs.processes.stop().await

@@ -39,7 +39,7 @@ fn certificate_params(name: &str) -> anyhow::Result<CertificateParams> {
 
 impl TestCa {
     fn new() -> anyhow::Result<Self> {
-        let (key, mut params) = (KeyPair::generate()?, certificate_params("Authority with a long list")?);
+        let (key, mut params) = (KeyPair::generate()?, certificate_params("CA with a large CRL")?);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate = params.self_signed(&key)?.pem();
@@ -107,8 +107,8 @@ pub(super) async fn run(dir: &Path, cpu: Option<usize>, report: &mut Report) -> 
         short.add(client.run(port, CLIENTS, RUN_DURATION).await?);
         long.add(client.run(long_port, CLIENTS, RUN_DURATION).await?);
     }
-    let name = format!("the same, its authority having revoked {REVOKED_COUNT} others");
-    report.add(ResultRow::from_series(name, &long)?.with_peer("an empty list", &short, &long)?);
+    let name = format!("VOMS attribute certificates, with {REVOKED_COUNT} entries in the CA's CRL");
+    report.add(ResultRow::from_series(name, &long)?.with_peer("with an empty CRL", &short, &long)?);
     without.stop().await?;
     with.stop().await
 }

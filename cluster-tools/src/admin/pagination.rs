@@ -95,10 +95,10 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
 
     /// Returns the entries of all pages.
     pub(crate) async fn fetch_all(mut self) -> Result<Vec<Value>, CliError> {
-        let mut all = Vec::new();
+        let mut all_entries = Vec::new();
         while let Some(entries) = self.next_page().await? {
-            all.extend(entries);
+            all_entries.extend(entries);
         }
-        Ok(all)
+        Ok(all_entries)
     }
 }

@@ -286,17 +286,17 @@ mod tests {
     #[test]
     fn url_without_scheme_suggests_https() {
         for url in ["127.0.0.1:9443", "localhost:9443", "iam.example.org"] {
-            let Err(error) = new_transport(url, "t0ken") else { panic!("{url} was taken") };
+            let Err(error) = new_transport(url, "t0ken") else { panic!("{url} should be rejected") };
             assert_eq!(error.to_string(), format!("--url: the scheme is missing; write https://{url}"));
         }
-        let Err(error) = new_transport("u:s3cret@h", "t0ken") else { panic!("taken") };
+        let Err(error) = new_transport("u:s3cret@h", "t0ken") else { panic!("the URL should be rejected") };
         assert!(!error.to_string().contains("s3cret"));
     }
 
     #[test]
     fn malformed_token_is_rejected_and_not_printed() {
         for bad in ["", "\n", "s3cret s3cret", "s3cret\u{1}"] {
-            let Err(error) = new_transport("https://h", bad) else { panic!("{bad:?} was taken") };
+            let Err(error) = new_transport("https://h", bad) else { panic!("{bad:?} should be rejected") };
             assert!(!error.to_string().contains("s3cret"));
         }
     }

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::ApiCall;
 
 /// The collections of the API, each with the noun for one of its items.
-const COLLECTIONS: [(&str, &str); 12] = [
+const COLLECTIONS: [(&str, &str); 13] = [
     ("realms", "realm"),
     ("users", "user"),
     ("groups", "group"),
@@ -19,6 +19,7 @@ const COLLECTIONS: [(&str, &str); 12] = [
     ("sessions", "session"),
     ("audit", "event"),
     ("keys", "signing key"),
+    ("vos", "VO"),
 ];
 /// The body fields that may hold the name of the object to create.
 const NAME_FIELDS: [&str; 4] = ["user_name", "full_name", "client_id", "id"];
@@ -35,6 +36,8 @@ impl RequestSubject {
         let mut objects: Vec<_> = ["user", "group", "client"].into_iter().filter_map(from_body).collect();
         let user = query.split('&').find_map(|pair| pair.strip_prefix("person="));
         objects.extend(user.map(|name| ("user", percent_decode_str(name).decode_utf8_lossy().into_owned())));
+        let message = path.strip_prefix("/v1/cluster/messages/").and_then(|rest| rest.split('/').next());
+        objects.extend(message.map(|id| ("message", percent_decode_str(id).decode_utf8_lossy().into_owned())));
         let mut segments = path.split('/').skip_while(|segment| *segment != "realms").peekable();
         while let Some(segment) = segments.next() {
             let Some((_, noun)) = COLLECTIONS.iter().find(|(name, _)| *name == segment) else { continue };
@@ -60,7 +63,11 @@ impl RequestSubject {
     /// Returns a message that names the missing object and the command that lists the existing ones. `kind` is the
     /// problem type.
     pub(crate) fn not_found_message(&self, kind: &str) -> Option<String> {
-        let noun = kind.strip_prefix("no-such-")?;
+        let noun = match kind.strip_prefix("no-such-")? {
+            "identity-manager" => "identity source",
+            "vo" => "VO",
+            other => other,
+        };
         let name = self.find_name(noun)?;
         let realm = self.find_name("realm").unwrap_or_default();
         Some(match noun {
@@ -69,6 +76,8 @@ impl RequestSubject {
             "group" | "client" | "policy" => {
                 format!("there is no {noun} {name} in realm {realm}; woadctl {noun} list shows all")
             }
+            "identity source" => format!("there is no {noun} {name} in realm {realm}; woadctl source list shows all"),
+            "VO" => format!("there is no VO {name} in realm {realm}; woadctl voms list shows all"),
             _ => format!("there is no {noun} {name}"),
         })
     }

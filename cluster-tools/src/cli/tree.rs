@@ -257,28 +257,28 @@ mod tests {
 
     #[test]
     fn every_command_has_a_valid_example() {
-        let mut all = Vec::new();
-        collect_runnable(&build_command(), "", &mut all);
-        let without: Vec<_> = all
+        let mut commands = Vec::new();
+        collect_runnable(&build_command(), "", &mut commands);
+        let without: Vec<_> = commands
             .iter()
             .filter(|(path, _)| !EXAMPLES.iter().any(|line| is_example_for(line, path)))
             .map(|(path, _)| path)
             .collect();
-        assert!(without.is_empty(), "a line in cli/examples.rs is missing for {without:?}");
+        assert!(without.is_empty(), "cli/examples.rs has no example for {without:?}");
         for example in EXAMPLES {
-            assert!(example.len() + 2 <= MAX_HELP_WIDTH, "{example}: would be broken into two lines");
-            assert!(all.iter().any(|(path, _)| is_example_for(example, path)), "{example}: of no command");
+            assert!(example.len() + 2 <= MAX_HELP_WIDTH, "the example is too long for one line: {example}");
+            assert!(commands.iter().any(|(path, _)| is_example_for(example, path)), "no such command: {example}");
             assert!(super::super::parse_args(split_shell_words(example), None).is_ok(), "{example}");
         }
     }
 
     #[test]
     fn examples_use_current_option_names() {
-        let mut all = Vec::new();
-        collect_runnable(&build_command(), "", &mut all);
+        let mut commands = Vec::new();
+        collect_runnable(&build_command(), "", &mut commands);
         for example in EXAMPLES {
             // Subcommands are collected before their parent, so the first match is the innermost command.
-            let (_, command) = all.iter().find(|(path, _)| is_example_for(example, path)).unwrap();
+            let (_, command) = commands.iter().find(|(path, _)| is_example_for(example, path)).unwrap();
             for option in example.split(' ').filter_map(|word| word.strip_prefix("--")) {
                 assert!(command.get_arguments().any(|arg| arg.get_long() == Some(option)), "{example}: --{option}");
             }
@@ -288,10 +288,10 @@ mod tests {
     #[test]
     fn names_and_aliases_do_not_collide() {
         fn check(command: &Command) {
-            let mut seen = std::collections::BTreeSet::new();
+            let mut used_names = std::collections::BTreeSet::new();
             for subcommand in command.get_subcommands() {
                 for name in std::iter::once(subcommand.get_name()).chain(subcommand.get_all_aliases()) {
-                    assert!(seen.insert(name), "{} has two commands named {name}", command.get_name());
+                    assert!(used_names.insert(name), "{} has two commands named {name}", command.get_name());
                 }
                 check(subcommand);
             }
@@ -348,9 +348,9 @@ mod tests {
 
     #[test]
     fn command_options_precede_connection_options() {
-        let mut all = Vec::new();
-        collect_runnable(&build_command(), "", &mut all);
-        for (path, mut command) in all {
+        let mut commands = Vec::new();
+        collect_runnable(&build_command(), "", &mut commands);
+        for (path, mut command) in commands {
             let help = command.render_help().to_string();
             let position = |heading: &str| help.find(&format!("\n{heading}:\n"));
             assert!(position("Options").is_some(), "{help}");

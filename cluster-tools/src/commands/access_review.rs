@@ -168,6 +168,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                     format!("access review {} has started\n", format_cell(response, "id"))
                 })
                 .await
+                .map_err(|failure| failure.with_option_name("ends_ms", "--ends"))
         }
         ReviewCommand::List(ListReviewsArgs { realm }) => {
             let table = |response: &_| {
@@ -176,10 +177,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                     "reviews",
                     &["id", "state", "application", "group", "ends_ms", "withdraw_unanswered", "name"],
                 );
-                render_columns(
-                    &["ID", "STATE", "APPLICATION", "GROUP", "DEADLINE", "REVOKES UNANSWERED", "NAME"],
-                    &rows,
-                ) + &render_held_notes(response)
+                render_columns(&["ID", "STATE", "CLIENT", "GROUP", "DEADLINE", "REVOKES UNANSWERED", "NAME"], &rows)
+                    + &render_held_notes(response)
             };
             operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), table).await
         }
@@ -188,6 +187,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                 ApiCall::new(&REPORT, &[&realm, "review"]).query("review", &id.to_string())
             })
             .await
+            .map_err(|failure| {
+                if !failure.is_kind("no-such-review") {
+                    return failure;
+                }
+                let missing = super::not_found_error(&format!("access review {id} in realm {realm}"), "review list");
+                failure.with_message(missing.to_string())
+            })
         }
         ReviewCommand::Keep(args) => record_decision(operator, args, true).await,
         ReviewCommand::Revoke(args) => record_decision(operator, args, false).await,
@@ -197,7 +203,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                 &[&realm, &id.to_string()],
                 &ExtendReviewRequest { ends_ms: ends.0 },
             );
-            operator.call_and_report(call, format!("access review {id} is extended")).await
+            let result = operator.call_and_report(call, format!("access review {id} is extended")).await;
+            result.map_err(|failure| failure.with_option_name("ends_ms", "--ends"))
         }
         ReviewCommand::Cancel(args) => {
             let ReviewArgs { realm, id } = &args.campaign;

@@ -113,8 +113,8 @@ async fn save_or_simulate(
 }
 
 fn policy_files(response: &Value) -> impl Iterator<Item = (&String, &str)> {
-    let all = response.get("files").and_then(Value::as_object).into_iter().flatten();
-    all.map(|(name, text)| (name, text.as_str().unwrap_or_default()))
+    let file_entries = response.get("files").and_then(Value::as_object).into_iter().flatten();
+    file_entries.map(|(name, text)| (name, text.as_str().unwrap_or_default()))
 }
 
 fn write_files(dir: &Path, response: &Value) -> Result<(), CliError> {

@@ -161,8 +161,8 @@ impl AppRoleArgs {
 
     async fn find(&self, operator: &OperatorContext) -> Result<Option<Value>, CliError> {
         // The node stores the part after the last slash trimmed and in Unicode normal form C.
-        let given = self.role.trim();
-        let (client, name) = given.split_at(given.rfind('/').map_or(0, |slash| slash + 1));
+        let full_name = self.role.trim();
+        let (client, name) = full_name.split_at(full_name.rfind('/').map_or(0, |slash| slash + 1));
         let stored: String = client.chars().chain(name.trim().nfc()).collect();
         let list = (ApiCall::new(&ROLES, &[&self.realm]), "roles");
         operator.find_listed(list, |entry| format_cell(entry, "role") == stored).await

@@ -150,17 +150,17 @@ fn signature_row(entry: &Value) -> Vec<String> {
     ]
 }
 
-fn render_signatures(all: &[Value]) -> String {
+fn render_signatures(signatures: &[Value]) -> String {
     render_columns(
         &["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"],
-        &all.iter().map(signature_row).collect::<Vec<_>>(),
+        &signatures.iter().map(signature_row).collect::<Vec<_>>(),
     )
 }
 
 /// Describes the effect of a change on users; `None` if it has none.
 fn describe_effect(response: &Value) -> Option<String> {
     let number = |name: &str| response.get(name).and_then(Value::as_u64);
-    let users = |count: u64| if count == 1 { "1 user".to_owned() } else { format!("{count} users") };
+    let users = |count: u64| units::pluralise(count, "user");
     match (number("stopped"), number("to_sign")) {
         (Some(0), Some(0)) => None,
         (Some(0), Some(to_sign)) => {
@@ -168,7 +168,7 @@ fn describe_effect(response: &Value) -> Option<String> {
             Some(format!("{} will have to sign by {deadline}; until then they keep their access.", users(to_sign)))
         }
         (Some(blocked), _) => Some(format!("{} cannot sign in or get tokens until they have signed.", users(blocked))),
-        _ => Some("There are too many users to count how many this blocks.".to_owned()),
+        _ => Some("The realm has too many users to count how many this change blocks.".to_owned()),
     }
 }
 
@@ -266,10 +266,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Resu
                 let call = ApiCall::new(&SIGNATURES, &[&realm]);
                 if unsigned { call.query("unsigned", "true") } else { call }
             };
-            let all = Paginator::new(&operator.admin, "signatures", call).fetch_all().await?;
+            let signatures = Paginator::new(&operator.admin, "signatures", call).fetch_all().await?;
             operator
                 .output
-                .print(&json!({ "signatures": all }), |view| render_signatures(array_field(view, "signatures")))
+                .print(&json!({ "signatures": signatures }), |view| render_signatures(array_field(view, "signatures")))
         }
     }
 }

@@ -19,32 +19,32 @@ impl OperatorContext {
         self.admin.call(call).await
     }
 
-    /// Asks for confirmation of a destructive action, after the request `look` has shown that its object exists. With
+    /// Asks for confirmation of a destructive action, after the request `lookup` has shown that its object exists. With
     /// `--yes` the lookup is skipped, because the action itself reports a missing object.
     pub(super) async fn confirm(
         &self,
         confirmation: &ConfirmationArgs,
-        look: ApiCall,
+        lookup: ApiCall,
         question: &str,
     ) -> Result<(), CliError> {
         if !confirmation.yes {
-            self.call(look).await?;
+            self.call(lookup).await?;
         }
         confirmation.confirm(question)
     }
 
-    /// Asks for confirmation for an object that can only be found in a list. `is_it` identifies it among the entries of
-    /// `member`. If it is missing, the error names it by `what` and suggests the command `all`.
+    /// Asks for confirmation for an object that can only be found in a list. `is_target` identifies it among the
+    /// entries of `field`. If it is missing, the error names it by `label` and suggests `list_command`.
     pub(super) async fn confirm_listed(
         &self,
         confirmation: &ConfirmationArgs,
-        (look, member): (ApiCall, &str),
-        is_it: impl Fn(&Value) -> bool,
-        (what, all): (&str, &str),
+        (lookup, field): (ApiCall, &str),
+        is_target: impl Fn(&Value) -> bool,
+        (label, list_command): (&str, &str),
         question: &str,
     ) -> Result<(), CliError> {
-        if !confirmation.yes && !array_field(&self.call(look).await?, member).iter().any(is_it) {
-            return Err(not_found_error(what, all));
+        if !confirmation.yes && !array_field(&self.call(lookup).await?, field).iter().any(is_target) {
+            return Err(not_found_error(label, list_command));
         }
         confirmation.confirm(question)
     }
@@ -60,21 +60,21 @@ impl OperatorContext {
     }
 
     /// Sends a delete request, and reports `name` as deleted.
-    pub(super) async fn delete(&self, call: ApiCall, what: &str, name: impl Into<Value>) -> Result<(), CliError> {
+    pub(super) async fn delete(&self, call: ApiCall, noun: &str, name: impl Into<Value>) -> Result<(), CliError> {
         self.call(call).await?;
-        self.report_deleted(what, name)
+        self.report_deleted(noun, name)
     }
 
     /// Reports `name` as deleted.
-    pub(super) fn report_deleted(&self, what: &str, name: impl Into<Value>) -> Result<(), CliError> {
+    pub(super) fn report_deleted(&self, noun: &str, name: impl Into<Value>) -> Result<(), CliError> {
         let deleted = json!({ "deleted": name.into() });
-        self.output.print(&deleted, |deleted| format!("{what} {} is deleted\n", format_cell(deleted, "deleted")))
+        self.output.print(&deleted, |deleted| format!("{noun} {} is deleted\n", format_cell(deleted, "deleted")))
     }
 
-    /// Sends a request that has no response body, and prints the message `done`.
-    pub(super) async fn call_and_report(&self, call: ApiCall, done: String) -> Result<(), CliError> {
+    /// Sends a request that has no response body, and prints `message`.
+    pub(super) async fn call_and_report(&self, call: ApiCall, message: String) -> Result<(), CliError> {
         self.call(call).await?;
-        self.output.print(&json!({ "done": done }), |response| format!("{}\n", format_cell(response, "done")))
+        self.output.print(&json!({ "done": message }), |response| format!("{}\n", format_cell(response, "done")))
     }
 
     /// Sends a request and prints the response.
@@ -103,14 +103,14 @@ pub(super) fn already_exists_error(label: &str, noun: &str) -> CliError {
 }
 
 /// Returns the new value of a list field: the current one if no values are given. An empty value clears the list.
-pub(super) fn updated_list(given: &[String], current: &Value, field: &str) -> Value {
-    if given.is_empty() {
+pub(super) fn updated_list(values: &[String], current: &Value, field: &str) -> Value {
+    if values.is_empty() {
         return array_field(current, field).into();
     }
-    given.iter().map(String::as_str).filter(|value| !value.is_empty()).collect()
+    values.iter().map(String::as_str).filter(|value| !value.is_empty()).collect()
 }
 
 /// Returns the new value of an optional text field: the current one if no value is given. An empty value clears it.
-pub(super) fn updated_text(given: Option<&str>, current: &Value, field: &str) -> Value {
-    given.or_else(|| current.get(field)?.as_str()).filter(|value| !value.is_empty()).into()
+pub(super) fn updated_text(new_text: Option<&str>, current: &Value, field: &str) -> Value {
+    new_text.or_else(|| current.get(field)?.as_str()).filter(|value| !value.is_empty()).into()
 }

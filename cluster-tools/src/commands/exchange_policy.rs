@@ -134,10 +134,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) ->
         | ExchangeCommand::Deny(policy) => create(operator, policy, "DENY").await,
         ExchangeCommand::Show(ShowExchangePolicyArgs { realm, id }) => {
             let list = (ApiCall::new(&LIST, &[&realm]), "exchange_policies");
-            let found =
+            let matching_policy =
                 operator.find_listed(list, |policy| policy.get("id").and_then(Value::as_u64) == Some(id)).await?;
             let missing = || not_found_error(&format!("exchange policy {id} in realm {realm}"), "exchange list");
-            operator.output.print(&found.ok_or_else(missing)?, render_policy)
+            operator.output.print(&matching_policy.ok_or_else(missing)?, render_policy)
         }
         ExchangeCommand::List(ListExchangePoliciesArgs { realm }) => {
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;

@@ -77,7 +77,20 @@ const TOKEN_FIELDS: [(&str, &str); 7] = [
     ("lifetime", "lifetime_seconds"),
 ];
 
+/// Replaces the API's value `refused` with `denied` in the field `name`. JSON output keeps the API's value.
+pub(super) fn relabel_denial(object: &mut Value, name: &str) {
+    if let Some(value) = object.get_mut(name).filter(|value| value.as_str() == Some("refused")) {
+        *value = "denied".into();
+    }
+}
+
 fn render_token(response: &Value) -> String {
+    let mut response = response.clone();
+    relabel_denial(&mut response, "verdict");
+    for scope in response.get_mut("scopes").and_then(Value::as_array_mut).into_iter().flatten() {
+        relabel_denial(scope, "outcome");
+    }
+    let response = &response;
     let scopes = extract_rows(response, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
     let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "REASON"], &scopes);
     let optional =

@@ -10,6 +10,7 @@ use crate::error::CliError;
 use crate::import::records::Progress;
 use crate::output::print_note;
 use crate::private_file;
+use crate::units;
 use crate::user_export::{ExportError, export_realm};
 
 #[derive(Args)]
@@ -39,8 +40,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExportRealmArgs) -> Re
         exported
     };
     print_note(&format!(
-        "{} groups, {} users, {} memberships and {} managers written; passwords are never included",
-        exported.groups, exported.users, exported.memberships, exported.managers
+        "{}, {}, {} and {} written; passwords are never included",
+        units::pluralise(exported.groups, "group"),
+        units::pluralise(exported.users, "user"),
+        units::pluralise(exported.memberships, "membership"),
+        units::pluralise(exported.managers, "manager"),
     ));
     Ok(())
 }

@@ -249,8 +249,8 @@ async fn create(operator: &OperatorContext, args: CreateGroupArgs) -> Result<(),
 }
 
 async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
-    let all = Paginator::new(&operator.admin, "groups", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
-    let matched = args.search.apply(all, &["full_name", "description"]);
+    let groups = Paginator::new(&operator.admin, "groups", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    let matched = args.search.apply(groups, &["full_name", "description"]);
     operator.output.print(&matched.to_json("groups"), |response| {
         if operator.output.is_wide() {
             let members = ["full_name", "description", "optional", "external_id", "created_ms", "id"];

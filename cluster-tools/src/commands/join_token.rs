@@ -1,4 +1,4 @@
-//! `woadctl token create join`
+//! `woadctl token create join`: issues a single-use token with which a new node joins the cluster.
 
 use std::time::Duration;
 

@@ -65,12 +65,12 @@ fn render_expiries(expiries: &[Value]) -> String {
         cells
     };
     let rows: Vec<_> = expiries.iter().map(row).collect();
-    let listed = render_columns(&["NAME", "KIND", "CAUSE", "STAGE", "UNTIL", "WAITS FOR"], &rows);
+    let listed = render_columns(&["NAME", "KIND", "CAUSE", "STAGE", "UNTIL", "WAITING FOR"], &rows);
     match expiries.iter().filter(|entry| needs_approval(entry)).count() {
         0 => listed,
         pending => format!(
-            "{listed}\n{pending} await your approval. `woadctl lifecycle approve` suspends or removes them, \
-             `woadctl lifecycle exempt` exempts one.\n"
+            "{listed}\nAccounts and clients that await your approval: {pending}. `woadctl lifecycle approve` suspends \
+             or removes them, `woadctl lifecycle exempt` exempts one.\n"
         ),
     }
 }
@@ -89,7 +89,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -
             let approved = approve_all(operator, &realm).await?;
             operator.output.print(&json!({ "approved": approved }), |_| match approved {
                 0 => "nothing was awaiting approval\n".to_owned(),
-                _ => format!("{approved} will be suspended or removed when due, most within minutes\n"),
+                1 => "1 account or client will be suspended or removed when due, usually within minutes\n".to_owned(),
+                _ => format!(
+                    "{approved} accounts and clients will be suspended or removed when due, most within minutes\n"
+                ),
             })
         }
         LifecycleCommand::Exempt(ExemptArgs { realm, subject: ExemptSubjectArgs { user, client } }) => {

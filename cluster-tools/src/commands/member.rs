@@ -57,10 +57,13 @@ impl GroupUserArgs {
         [self.group.realm.clone(), format_reference(&self.group.group), format_reference(&self.user)]
     }
 
-    async fn remove(&self, operator: &OperatorContext, endpoint: &Endpoint) -> Result<(), CliError> {
+    /// Removes the user from the group. `relation` is `member` or `manager`.
+    async fn remove(&self, operator: &OperatorContext, endpoint: &Endpoint, relation: &str) -> Result<(), CliError> {
         operator.call(ApiCall::new(endpoint, &self.path_params().each_ref().map(String::as_str))).await?;
         let removed = json!({ "removed": self.user });
-        operator.output.print(&removed, |removed| format!("{} is removed\n", format_cell(removed, "removed")))
+        operator.output.print(&removed, |removed| {
+            format!("{} is no longer a {relation} of group {}\n", format_cell(removed, "removed"), self.group.group)
+        })
     }
 }
 
@@ -92,7 +95,7 @@ pub(crate) async fn run_member(operator: &OperatorContext, command: MemberComman
             };
             operator.call_and_show(call, render_membership).await
         }
-        MemberCommand::Remove(pair) => pair.remove(operator, &REMOVE_MEMBER).await,
+        MemberCommand::Remove(pair) => pair.remove(operator, &REMOVE_MEMBER, "member").await,
         MemberCommand::List(args) => list_members(operator, &args).await,
     }
 }
@@ -108,8 +111,8 @@ fn render_membership(member: &Value) -> String {
 }
 
 async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Result<(), CliError> {
-    let all = Paginator::new(&operator.admin, "members", || args.group.build_call(&MEMBERS)).fetch_all().await?;
-    let matched = args.search.apply(all, &["user_name", "name"]);
+    let members = Paginator::new(&operator.admin, "members", || args.group.build_call(&MEMBERS)).fetch_all().await?;
+    let matched = args.search.apply(members, &["user_name", "name"]);
     operator.output.print(&matched.to_json("members"), |response| {
         let (mut keys, mut headings) = (
             vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"],
@@ -136,7 +139,7 @@ pub(crate) async fn run_manager(operator: &OperatorContext, command: ManagerComm
                 .call_and_show(ApiCall::new(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), render_managers)
                 .await
         }
-        ManagerCommand::Remove(pair) => pair.remove(operator, &REMOVE_MANAGER).await,
+        ManagerCommand::Remove(pair) => pair.remove(operator, &REMOVE_MANAGER, "manager").await,
         ManagerCommand::List(group) => operator.call_and_show(group.build_call(&MANAGERS), render_managers).await,
     }
 }

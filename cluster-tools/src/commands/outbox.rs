@@ -187,6 +187,6 @@ mod tests {
         assert!(
             describe("waiting", "451 later").starts_with("the email did not arrive: 451 later; it will be retried")
         );
-        assert!(describe("in-doubt", "no answer").ends_with("`woadctl email retry 1-2` sends it again"));
+        assert!(describe("in-doubt", "no response").ends_with("`woadctl email retry 1-2` sends it again"));
     }
 }

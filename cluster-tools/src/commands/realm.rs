@@ -96,9 +96,9 @@ pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<Strin
         [only] => Ok(only.clone()),
         [] => Err(CliError::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
         [first, ..] => {
-            let all = ids.join(", ");
+            let id_list = ids.join(", ");
             Err(CliError::Usage(format!(
-                "there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}"
+                "there are several realms: {id_list}. Pass --realm {first}, or set WOAD_REALM={first}"
             )))
         }
     }

@@ -11,6 +11,7 @@ use crate::error::CliError;
 use crate::output::{print_note, write_stdout};
 use crate::table::{array_field, render_columns, sanitise_text};
 use crate::timestamp::{EpochMillis, parse_until};
+use crate::units::pluralise;
 
 #[derive(Args, Clone, Copy, Default)]
 pub(crate) struct ReportFormatArgs {
@@ -45,6 +46,7 @@ fn column_heading(name: &str) -> String {
         "person" => "user",
         "people" => "users",
         "why" => "reason",
+        "cure" => "remedy",
         "answer" => "response",
         "ends" => "expires",
         "identity_manager" => "identity source",
@@ -148,7 +150,7 @@ pub(super) async fn show(
         return Err(CliError::Aborted(format!("the report is incomplete: {reason}")));
     }
     if operator.output.is_table() {
-        print_note(&format!("{} in total", rows.len()));
+        print_note(&format!("{} in total", pluralise(rows.len(), "row")));
     }
     Ok(())
 }

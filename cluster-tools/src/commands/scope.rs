@@ -146,8 +146,8 @@ async fn resolve_id(operator: &OperatorContext, realm: &str, scope: &str) -> Res
         return Ok(id);
     }
     let response = operator.call(ApiCall::new(&LIST, &[realm])).await?;
-    let found = array_field(&response, "scopes").iter().find(|entry| format_cell(entry, "scope") == scope);
-    found
+    let custom_scope = array_field(&response, "scopes").iter().find(|entry| format_cell(entry, "scope") == scope);
+    custom_scope
         .and_then(|entry| entry.get("id")?.as_u64())
         .ok_or_else(|| not_found_error(&format!("custom scope {scope} in realm {realm}"), "scope list"))
 }

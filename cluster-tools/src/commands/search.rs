@@ -90,8 +90,9 @@ mod tests {
     }
 
     fn matching_names(args: &SearchArgs) -> (Vec<String>, Option<String>) {
-        let all = vec![json!({"name": "b", "about": "Runs Jobs"}), json!({"name": "A"}), json!({"name": "jobs of b"})];
-        let results = args.apply(all, &["name", "about"]);
+        let items =
+            vec![json!({"name": "b", "about": "Runs Jobs"}), json!({"name": "A"}), json!({"name": "jobs of b"})];
+        let results = args.apply(items, &["name", "about"]);
         (results.entries.iter().map(|entry| entry["name"].as_str().unwrap().to_owned()).collect(), results.next)
     }
 

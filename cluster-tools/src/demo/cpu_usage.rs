@@ -36,8 +36,8 @@ impl CpuSnapshot {
     /// Captures the usage of the nodes and of this program, which sends them requests. Omits processes that have
     /// exited, and all processes if the system keeps no such statistics.
     pub(super) fn capture(nodes: impl Iterator<Item = u32>) -> Self {
-        let all = nodes.chain([std::process::id()]);
-        Self(all.filter_map(|pid| Some((pid, read_process_usage(pid)?))).collect())
+        let pids = nodes.chain([std::process::id()]);
+        Self(pids.filter_map(|pid| Some((pid, read_process_usage(pid)?))).collect())
     }
 
     /// Returns the total usage, since an earlier snapshot, of the processes that are still running.
@@ -88,12 +88,12 @@ mod tests {
 
     #[test]
     fn usage_counts_only_running_processes_since_the_snapshot() {
-        let snapshot = |all: &[(u32, u64, u64)]| {
+        let snapshot = |processes: &[(u32, u64, u64)]| {
             let usage = |running, waiting| CpuUsage {
                 running: Duration::from_secs(running),
                 waiting: Duration::from_secs(waiting),
             };
-            CpuSnapshot(all.iter().map(|(pid, running, waiting)| (*pid, usage(*running, *waiting))).collect())
+            CpuSnapshot(processes.iter().map(|(pid, running, waiting)| (*pid, usage(*running, *waiting))).collect())
         };
         let since = snapshot(&[(2, 5, 9), (3, 1, 1)]).since(&snapshot(&[(1, 100, 100), (2, 4, 2)]));
         assert_eq!((since.running.as_secs(), since.waiting.as_secs()), (2, 8));

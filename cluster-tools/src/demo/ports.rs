@@ -89,7 +89,7 @@ mod tests {
             for address in &addresses {
                 assert_eq!(bind_placeholder(*address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
             }
-            // All listen at once, so the ports differ.
+            // All listeners are open at the same time, so the ports differ.
             let listeners: io::Result<Vec<_>> = addresses.iter().map(TcpListener::bind).collect();
             assert_eq!(listeners.unwrap().len(), 12);
         }

@@ -244,7 +244,7 @@ impl ImportPlan {
     pub(crate) fn check_signing_algorithm(&mut self, realm_alg: &str) {
         if let Some(source_alg) = self.source_signing_alg.filter(|source_alg| *source_alg != realm_alg) {
             let reason = format!(
-                "services don't know the key that would sign them: run woadctl realm update --access-token-alg \
+                "services do not know the key that would sign them: run woadctl realm update --access-token-alg \
                  {source_alg}"
             );
             self.report_row(RowVerdict::Urgent, ("access tokens", realm_alg), reason);

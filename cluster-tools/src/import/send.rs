@@ -39,7 +39,7 @@ impl PlanSender<'_> {
     /// Sends all records, and adds their outcomes to the plan's report.
     ///
     /// # Errors
-    /// When the node can't be reached, or rejects the caller or the realm. The report covers what was done until then.
+    /// When the node cannot be reached, or rejects the caller or the realm. The report covers what was done until then.
     pub(crate) async fn run(&self, plan: &mut ImportPlan) -> Result<(), CliError> {
         // In a dry run, the keys of the records that would exist by now.
         let mut planned = BTreeSet::new();

@@ -253,7 +253,10 @@ fn add_users(
             user.is_true("suspended") && user.text("suspension_reason_code") == row.text("suspension_reason_code")
         };
         if row.is_true("suspended") && !vo.users.find_first(row_id).is_some_and(suspended_with_user) {
-            plan.reject((&location, &row_label), format!("it is suspended: {}", row.text("suspended_reason")));
+            plan.reject(
+                (&location, &row_label),
+                format!("the certificate is suspended: {}", row.text("suspended_reason")),
+            );
         } else {
             plan.add_certificate((&location, &row_label), &vo.user_key(row_id), vo.map_certificate(row));
         }
@@ -349,7 +352,7 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             plan.reject(
                 row_ref,
                 "only confirmed registration requests, and members' requests for groups and roles, \
-                are imported: it must be submitted again",
+                are imported: this request must be submitted again",
             );
         }
     }
@@ -359,7 +362,7 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 /// users.
 ///
 /// # Errors
-/// When the dump can't be read, or is not from VOMS Admin.
+/// When the dump cannot be read, or is not from VOMS Admin.
 pub(crate) fn build_plan(
     args: &ImportVomsArgs,
     users_by_label: &BTreeMap<(String, String), String>,

@@ -121,8 +121,8 @@ pub(crate) async fn extract(
     // Memberships come first, as in an export.
     pairs.sort_by_key(|(kind, _, _)| *kind);
     for (kind, group, mut entry) in pairs {
-        let held = held_ends.get(&(str_field(&entry, "user").to_owned(), Some(str_field(group, "id").to_owned())));
-        if let (RecordKind::Membership, Some(end), Some(entry)) = (kind, held, entry.as_object_mut()) {
+        let held_end = held_ends.get(&(str_field(&entry, "user").to_owned(), Some(str_field(group, "id").to_owned())));
+        if let (RecordKind::Membership, Some(end), Some(entry)) = (kind, held_end, entry.as_object_mut()) {
             entry.insert("ends_ms".to_owned(), json!(end));
         }
         write_user_group_record(out, kind, &entry, str_field(group, "full_name"), &names)?;
@@ -170,8 +170,8 @@ mod tests {
     #[test]
     fn branch_is_split_into_ancestors_and_subtree() {
         let group = |name: &str| json!({ "full_name": name });
-        let all = ["a", "a/b", "a/b/c", "a/bc", "b"].map(group).to_vec();
-        let (ancestors, subtree) = select_branch(all, "a/b");
+        let groups = ["a", "a/b", "a/b/c", "a/bc", "b"].map(group).to_vec();
+        let (ancestors, subtree) = select_branch(groups, "a/b");
         assert_eq!((ancestors, subtree), (vec![group("a")], vec![group("a/b"), group("a/b/c")]));
     }
 }

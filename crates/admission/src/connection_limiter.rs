@@ -308,15 +308,18 @@ mod tests {
     async fn source_at_its_cap_evicts_only_its_own_connections() {
         let limiter = new_limiter(100, 3, 100);
         let other = limiter.acquire(test_ip(2)).unwrap();
-        let own: Vec<ConnectionSlot> = (0..3).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
-        let busy: Vec<_> = own.iter().skip(1).map(ConnectionSlot::begin_request).collect();
+        let slots: Vec<ConnectionSlot> = (0..3).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
+        let busy: Vec<_> = slots.iter().skip(1).map(ConnectionSlot::begin_request).collect();
         let next = limiter.acquire(test_ip(1)).unwrap();
-        assert!(is_evicted(&own[0]).await && !is_evicted(&other).await && !is_evicted(&own[1]).await);
+        assert!(is_evicted(&slots[0]).await && !is_evicted(&other).await && !is_evicted(&slots[1]).await);
         let _busy = next.begin_request();
         assert_eq!(limiter.acquire(test_ip(1)).err(), Some(AdmissionError::SourceLimitReached));
         drop(busy);
         let last = limiter.acquire(test_ip(1)).unwrap();
-        assert!(is_evicted(&own[1]).await && !is_evicted(&last).await, "idle longest");
+        assert!(
+            is_evicted(&slots[1]).await && !is_evicted(&last).await,
+            "the connection that has been idle longest is evicted"
+        );
         assert!(limiter.acquire(test_ip(3)).is_ok());
     }
 
@@ -326,12 +329,19 @@ mod tests {
         let flood: Vec<ConnectionSlot> = (0..3).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
         let slow = limiter.acquire(test_ip(2)).unwrap();
         let newcomer = limiter.acquire(test_ip(3)).unwrap();
-        assert!(is_evicted(&flood[0]).await && !is_evicted(&slow).await, "of the heaviest source, the oldest");
+        assert!(
+            is_evicted(&flood[0]).await && !is_evicted(&slow).await,
+            "the oldest connection of the source with the most connections is evicted"
+        );
         let requests: Vec<_> = [&flood[1], &flood[2], &slow, &newcomer].map(ConnectionSlot::begin_request).into();
-        assert_eq!(limiter.acquire(test_ip(4)).err(), Some(AdmissionError::ListenerFull), "all are being answered");
+        assert_eq!(
+            limiter.acquire(test_ip(4)).err(),
+            Some(AdmissionError::ListenerFull),
+            "every connection has a request in progress"
+        );
         drop(requests);
         assert!(limiter.acquire(test_ip(4)).is_ok());
-        assert!(is_evicted(&flood[1]).await, "idle longest");
+        assert!(is_evicted(&flood[1]).await, "the connection that has been idle longest is evicted");
     }
 
     #[tokio::test]
@@ -343,7 +353,7 @@ mod tests {
         assert!(!is_evicted(&member).await);
         let again = limiter.acquire(test_ip(9)).unwrap();
         let more: Vec<ConnectionSlot> = (1..8).map(|last| limiter.acquire(test_ip(last)).unwrap()).collect();
-        assert!(!is_evicted(&again).await, "strangers go for strangers");
+        assert!(!is_evicted(&again).await, "connections from unauthenticated sources are evicted first");
         drop((strangers, more));
     }
 
@@ -356,7 +366,10 @@ mod tests {
         let mut context = std::task::Context::from_waker(std::task::Waker::noop());
         assert!(accepted.as_mut().poll(&mut context).is_pending());
         drop(slots.pop());
-        assert!(accepted.as_mut().poll(&mut context).is_pending(), "that one was not replaced");
+        assert!(
+            accepted.as_mut().poll(&mut context).is_pending(),
+            "closing a connection that was not evicted does not resume accepting"
+        );
         drop(slots.remove(0));
         assert!(accepted.as_mut().poll(&mut context).is_ready());
     }
@@ -379,12 +392,12 @@ mod tests {
         let (first, second) = (connect().unwrap(), connect().unwrap());
         assert!(!is_evicted(&first).await);
         let third = connect().unwrap();
-        assert!(is_evicted(&first).await, "the client replaces its own");
+        assert!(is_evicted(&first).await, "the client's own connection is evicted");
         drop(first);
         let _busy = [&second, &third].map(ConnectionSlot::begin_request);
         assert_eq!(connect().err(), Some(AdmissionError::SourceLimitReached));
         let other = limiter.acquire(Some(proxy)).unwrap().reassign_to_client([192, 0, 2, 8].into());
-        assert!(other.is_ok(), "others behind the proxy still come in");
+        assert!(other.is_ok(), "other clients behind the proxy are still admitted");
         assert_eq!((limiter.metrics().open.get(), limiter.metrics().accepted.get()), (3, 5));
     }
 
@@ -400,7 +413,10 @@ mod tests {
             *since -= duration;
         }
         request.record_progress();
-        assert!(slot.has_request_stalled_for(duration), "an answer that goes on excuses no other");
+        assert!(
+            slot.has_request_stalled_for(duration),
+            "progress on one request does not hide another that has stalled"
+        );
         later.record_progress();
         assert!(!slot.has_request_stalled_for(duration));
         drop((request, later));

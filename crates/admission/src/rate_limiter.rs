@@ -258,6 +258,6 @@ mod tests {
         rates.merge_counts(2, "no news\n7 x 1 1\n7\n");
         assert_eq!(rates.retry_after_at(RateKey(u128::try_from(MAX_RATE_KEYS).unwrap()), at(1)), None);
         assert_eq!(rates.export_counts_at(at(180_000)), "");
-        assert!(!rates.has_recent_requests(), "what is long over is forgotten");
+        assert!(!rates.has_recent_requests(), "expired counts are removed");
     }
 }

@@ -192,22 +192,23 @@ mod tests {
     #[test]
     fn failures_are_limited_and_the_allowance_recovers_over_time() {
         let (throttle, start) = (new_throttle(), Instant::now());
-        let (one, other, principal) = (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"nobody"));
+        let (source, other_source, principal) =
+            (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"unknown"));
         let guess = |n: u8| throttle.hash_credential(b"client", &[n]);
         for n in 0..3 {
-            assert_eq!(throttle.admit_at(one, principal, guess(n), start), Ok(()));
-            throttle.record_failure_at(one, None, start);
+            assert_eq!(throttle.admit_at(source, principal, guess(n), start), Ok(()));
+            throttle.record_failure_at(source, None, start);
         }
         assert_eq!(
-            throttle.admit_at(one, principal, guess(3), start),
+            throttle.admit_at(source, principal, guess(3), start),
             Err(ThrottledError { retry_after: Duration::from_secs(10), unknown_principals_only: true })
         );
-        assert_eq!(throttle.admit_at(other, principal, guess(3), start), Ok(()));
+        assert_eq!(throttle.admit_at(other_source, principal, guess(3), start), Ok(()));
         let later = start + Duration::from_secs(10);
-        assert_eq!(throttle.admit_at(one, principal, guess(3), later), Ok(()));
-        throttle.record_failure_at(one, None, later);
-        assert!(throttle.admit_at(one, principal, guess(4), later).is_err());
-        assert_eq!(throttle.admit_at(one, principal, guess(4), start + Duration::from_secs(600)), Ok(()));
+        assert_eq!(throttle.admit_at(source, principal, guess(3), later), Ok(()));
+        throttle.record_failure_at(source, None, later);
+        assert!(throttle.admit_at(source, principal, guess(4), later).is_err());
+        assert_eq!(throttle.admit_at(source, principal, guess(4), start + Duration::from_secs(600)), Ok(()));
     }
 
     /// One client uses an outdated secret from an address that a whole institution shares.
@@ -238,19 +239,25 @@ mod tests {
         assert!(throttle.admit_at(here, principal, new, start).is_err());
         assert!(
             throttle.admit_at(elsewhere, principal, good, start).is_err(),
-            "right somewhere else is not right here"
+            "a success from one source does not exempt the credential at another"
         );
         let later = start + CREDENTIAL_TTL;
         throttle.record_success_at(elsewhere, new, later);
         throttle.record_failure_at(here, None, later);
         throttle.record_failure_at(here, None, later);
         throttle.record_failure_at(here, None, later);
-        assert!(throttle.admit_at(here, principal, good, later).is_ok(), "one generation later");
+        assert!(
+            throttle.admit_at(here, principal, good, later).is_ok(),
+            "the credential is still remembered one generation later"
+        );
         throttle.record_success_at(elsewhere, new, later + CREDENTIAL_TTL);
         for _ in 0..3 {
             throttle.record_failure_at(here, None, later + CREDENTIAL_TTL);
         }
-        assert!(throttle.admit_at(here, principal, good, later + CREDENTIAL_TTL).is_err(), "not used for long");
+        assert!(
+            throttle.admit_at(here, principal, good, later + CREDENTIAL_TTL).is_err(),
+            "a credential that is not used for two generations is forgotten"
+        );
     }
 
     #[test]

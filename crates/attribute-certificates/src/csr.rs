@@ -49,13 +49,13 @@ mod tests {
         assert!(rest.is_empty());
         let info = &read.certification_request_info;
         assert_eq!(X500Name::from_der(info.subject.as_raw()), Ok(subject));
-        let named = read.requested_extensions().unwrap().any(|extension| match extension {
+        let has_host_name = read.requested_extensions().unwrap().any(|extension| match extension {
             ParsedExtension::SubjectAlternativeName(names) => {
                 names.general_names == [GeneralName::DNSName("voms.lab.example")]
             }
             _ => false,
         });
-        assert!(named);
+        assert!(has_host_name);
         let public = aws_lc_rs::signature::UnparsedPublicKey::new(
             &aws_lc_rs::signature::RSA_PKCS1_2048_8192_SHA256,
             &info.subject_pki.subject_public_key.data,

@@ -186,8 +186,8 @@ mod tests {
         ] {
             let incarnation = incarnation_with_segments(segments);
             let chain = incarnation.segments_after(index);
-            let found: Vec<&str> = chain.segments.iter().map(|segment| segment.name.as_str()).collect();
-            assert_eq!((found.join(" ").as_str(), chain.gap), (names, expected), "{segments:?} after {index}");
+            let chain_names: Vec<&str> = chain.segments.iter().map(|segment| segment.name.as_str()).collect();
+            assert_eq!((chain_names.join(" ").as_str(), chain.gap), (names, expected), "{segments:?} after {index}");
         }
     }
 }

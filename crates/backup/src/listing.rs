@@ -52,8 +52,8 @@ impl BackupTarget {
             }
         }
         let mut read = Vec::new();
-        for (cluster, found) in incarnations {
-            read.push(self.read_incarnation(cluster, found).await?);
+        for (cluster, incarnation_objects) in incarnations {
+            read.push(self.read_incarnation(cluster, incarnation_objects).await?);
         }
         Ok(read)
     }
@@ -61,13 +61,16 @@ impl BackupTarget {
     async fn read_incarnation(
         &self,
         cluster: String,
-        found: IncarnationObjects,
+        incarnation_objects: IncarnationObjects,
     ) -> Result<IncarnationBackups, TargetError> {
-        let objects =
-            found.log.iter().map(|(_, object)| object).chain(found.backups.values().flat_map(HashMap::values));
+        let objects = incarnation_objects
+            .log
+            .iter()
+            .map(|(_, object)| object)
+            .chain(incarnation_objects.backups.values().flat_map(HashMap::values));
         let modified_ms = objects.map(|object| object.modified_ms).max().unwrap_or_default();
         let mut incarnation = IncarnationBackups { cluster, modified_ms, ..IncarnationBackups::default() };
-        for (name, object) in found.log {
+        for (name, object) in incarnation_objects.log {
             match SegmentName::parse(&name) {
                 Some(SegmentName { last_entry_at_ms: last_ms, first_index, last_index }) => {
                     let (cluster, sealed_bytes) = (incarnation.cluster.clone(), object.bytes);
@@ -88,7 +91,7 @@ impl BackupTarget {
             .sort_by(|a, b| (a.first_index, a.last_index, &a.name).cmp(&(b.first_index, b.last_index, &b.name)));
 
         let (complete, interrupted): (Vec<_>, Vec<_>) =
-            found.backups.into_iter().partition(|(_, objects)| objects.contains_key("manifest"));
+            incarnation_objects.backups.into_iter().partition(|(_, objects)| objects.contains_key("manifest"));
         incarnation
             .incomplete
             .extend(interrupted.into_iter().map(|(name, objects)| IncompleteUpload::new(name, objects.into_values())));
@@ -173,8 +176,8 @@ fn check_completeness(
     for part in &manifest.parts {
         match objects.get(&part.name) {
             None => return Err(format!("{} is missing", part.name)),
-            Some(found) if found.bytes != part.sealed_bytes => {
-                return Err(format!("{} has {} bytes instead of {}", part.name, found.bytes, part.sealed_bytes));
+            Some(stored) if stored.bytes != part.sealed_bytes => {
+                return Err(format!("{} has {} bytes instead of {}", part.name, stored.bytes, part.sealed_bytes));
             }
             Some(_) => {}
         }

@@ -184,13 +184,17 @@ impl BackupPacker {
 
 /// Returns the key's own recipient followed by the additional ones, without duplicates.
 pub(crate) fn collect_recipients(key: &BackupKey, additional: &[AgeRecipient]) -> Result<Vec<AgeRecipient>, PackError> {
-    let mut all = vec![key.recipient()];
+    let mut recipients = vec![key.recipient()];
     for recipient in additional {
-        if !all.contains(recipient) {
-            all.push(*recipient);
+        if !recipients.contains(recipient) {
+            recipients.push(*recipient);
         }
     }
-    if all.len() > MAX_RECIPIENTS + 1 { Err(PackError::TooManyRecipients(all.len() - 1)) } else { Ok(all) }
+    if recipients.len() > MAX_RECIPIENTS + 1 {
+        Err(PackError::TooManyRecipients(recipients.len() - 1))
+    } else {
+        Ok(recipients)
+    }
 }
 
 impl fmt::Debug for BackupObject {

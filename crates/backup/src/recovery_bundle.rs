@@ -15,7 +15,7 @@ const DERIVATION_LABEL: &[u8] = b"woad backup\0";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BundleError {
     /// The input is not a bundle produced by `woadctl cluster init` or by a key rotation.
-    #[error("is not a recovery bundle")]
+    #[error("not a recovery bundle")]
     Malformed,
     /// See [`CryptoError`].
     #[error(transparent)]

@@ -154,9 +154,9 @@ mod tests {
             BackupFrame::Object(object("a/1", b"one\ntwo"), 5),
             BackupFrame::Object(object("b", b""), 9),
         ];
-        let mut all: Vec<u8> = frames.into_iter().flat_map(BackupFrame::to_bytes).flatten().collect();
-        all.extend(BackupFrame::encode_end(outcome));
-        all
+        let mut encoded: Vec<u8> = frames.into_iter().flat_map(BackupFrame::to_bytes).flatten().collect();
+        encoded.extend(BackupFrame::encode_end(outcome));
+        encoded
     }
 
     async fn read_frames(bytes: &[u8], chunk: usize) -> (usize, Result<(), StreamError>) {
@@ -174,12 +174,12 @@ mod tests {
 
     #[tokio::test]
     async fn frames_are_read_from_any_chunking_and_truncation_is_detected() {
-        let all = encode_stream(Ok(()));
+        let encoded = encode_stream(Ok(()));
         for chunk in [1, 3, 1000] {
-            assert!(matches!(read_frames(&all, chunk).await, (3, Ok(()))));
+            assert!(matches!(read_frames(&encoded, chunk).await, (3, Ok(()))));
         }
-        for end in 0..all.len() {
-            assert!(matches!(read_frames(&all[..end], 7).await, (_, Err(StreamError::Truncated))), "{end}");
+        for end in 0..encoded.len() {
+            assert!(matches!(read_frames(&encoded[..end], 7).await, (_, Err(StreamError::Truncated))), "{end}");
         }
         let (3, Err(StreamError::Failed(reason))) = read_frames(&encode_stream(Err("disk".to_owned())), 4).await else {
             panic!()

@@ -126,14 +126,14 @@ impl Certificate {
             attribute_certificates: Vec::new(),
             unknown_critical_extension: None,
         };
-        let mut seen = Vec::new();
+        let mut seen_ids = Vec::new();
         for extension in parsed.extensions() {
             let id = extension.oid.to_id_string();
             certificate.apply_extension(&id, extension)?;
-            seen.push(id);
+            seen_ids.push(id);
         }
-        seen.sort_unstable();
-        if seen.windows(2).any(|pair| matches!(pair, [a, b] if a == b)) {
+        seen_ids.sort_unstable();
+        if seen_ids.windows(2).any(|pair| matches!(pair, [a, b] if a == b)) {
             return Err(MalformedCertificateError("it has a duplicate extension"));
         }
         Ok((rest, certificate))

@@ -84,11 +84,11 @@ pub(crate) fn parse_attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>,
         let mut outer = DerReader::lenient(value);
         let mut certificates = outer.read_sequence()?.read_sequence()?;
         outer.expect_end()?;
-        let mut found = Vec::new();
+        let mut encodings = Vec::new();
         while !certificates.is_empty() {
-            found.push(certificates.read_tagged(tag::SEQUENCE)?.encoded.to_vec());
+            encodings.push(certificates.read_tagged(tag::SEQUENCE)?.encoded.to_vec());
         }
-        Ok(found)
+        Ok(encodings)
     };
     read().map_err(|DerError| MalformedCertificateError("its VOMS attributes cannot be parsed"))
 }

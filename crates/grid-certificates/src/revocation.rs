@@ -114,10 +114,10 @@ fn read_time(list: &mut DerReader<'_>) -> Result<i64, DerError> {
 /// Reads and sorts the revoked serial numbers. Returns `None` if an entry has a critical extension: the only one in use
 /// belongs to lists that cover several CAs.
 fn read_revoked_serials(mut entries: DerReader<'_>) -> Result<Option<Vec<Box<[u8]>>>, DerError> {
-    let mut found = Vec::new();
+    let mut serials = Vec::new();
     while !entries.is_empty() {
         let mut entry = entries.read_sequence()?;
-        found.push(Box::from(normalise_integer(entry.read_tagged(tag::INTEGER)?.content)));
+        serials.push(Box::from(normalise_integer(entry.read_tagged(tag::INTEGER)?.content)));
         entry.read_any()?;
         if let Some(extensions) = entry.read_optional(tag::SEQUENCE)? {
             let mut extensions = DerReader::lenient(extensions);
@@ -128,8 +128,8 @@ fn read_revoked_serials(mut entries: DerReader<'_>) -> Result<Option<Vec<Box<[u8
             }
         }
     }
-    found.sort_unstable();
-    Ok(Some(found))
+    serials.sort_unstable();
+    Ok(Some(serials))
 }
 
 struct CrlExtension<'a> {

@@ -127,7 +127,7 @@ impl TrustedCas {
         caller_kind: CallerKind,
         now: i64,
     ) -> Result<CertificationPath<'a>, CertificateValidationError> {
-        let mut seen = vec![false; sent.len()];
+        let mut visited = vec![false; sent.len()];
         let mut pending = vec![vec![leaf]];
         // Keep the first error: the one closest to the end entity is the most informative.
         let mut first_error = None;
@@ -146,8 +146,8 @@ impl TrustedCas {
                 }
                 Err(None) => {}
             }
-            for (candidate, seen) in sent.iter().zip(&mut seen) {
-                if *seen || std::ptr::eq(candidate, leaf) || !last.has_issuer_name_of(candidate) {
+            for (candidate, visited) in sent.iter().zip(&mut visited) {
+                if *visited || std::ptr::eq(candidate, leaf) || !last.has_issuer_name_of(candidate) {
                     continue;
                 }
                 let result = match last.verify_signed_by(candidate) {
@@ -158,7 +158,7 @@ impl TrustedCas {
                         Err(CertificateValidationError::from_signature_error(role.clone(), last, candidate, error))
                     }
                 };
-                *seen = true;
+                *visited = true;
                 match result {
                     Ok(()) => pending.push(partial_path.iter().copied().chain([candidate]).collect()),
                     Err(error) => first_error = first_error.or(Some(error)),

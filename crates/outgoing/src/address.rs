@@ -91,10 +91,10 @@ fn classify_ipv6(address: Ipv6Addr) -> Option<SpecialAddressKind> {
         let mask = u128::MAX.checked_shl(128 - prefix).unwrap_or(0);
         address.to_bits() & mask == network.to_bits() & mask
     };
-    let known =
+    let range_kind =
         IPV6_RANGES.into_iter().find(|(network, prefix, _)| is_within(*network, *prefix)).map(|(.., kind)| kind);
     // All public IPv6 addresses are in 2000::/3.
-    known.or_else(|| (address.to_bits() >> 125 != 1).then_some(SpecialAddressKind::Reserved))
+    range_kind.or_else(|| (address.to_bits() >> 125 != 1).then_some(SpecialAddressKind::Reserved))
 }
 
 /// Returns the IPv4 address that packets to an IPv6 address end up at: for IPv4-mapped, NAT64 (RFC 6052) and 6to4

@@ -50,13 +50,19 @@ async fn only_a_complete_response_over_verified_tls_is_accepted() {
     server.set_response("302 Found", "location: https://localhost/\r\n", "");
     assert_eq!(get(&url).await, Err("the response status is 302 Found".to_owned()));
     server.set_response("200 OK", "content-length: 9\r\n", "");
-    assert!(get(&url).await.unwrap_err().starts_with("no valid response"), "two lengths");
+    assert!(
+        get(&url).await.unwrap_err().starts_with("no valid response"),
+        "conflicting Content-Length headers are rejected"
+    );
     let before = server.connections();
-    assert!(get(&server.url("127.0.0.1")).await.unwrap_err().starts_with("connection failed"), "another name");
+    assert!(
+        get(&server.url("127.0.0.1")).await.unwrap_err().starts_with("connection failed"),
+        "a certificate for another host name is rejected"
+    );
     let strict = OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], None);
     assert!(
         matches!(strict.get(RequestPurpose::ClientKeys, &url, 9).await, Err(FetchError::Connection(_))),
-        "an unknown authority"
+        "a certificate from an unknown CA is rejected"
     );
     assert_eq!(server.connections(), before + 2);
     for wrong in
@@ -93,15 +99,15 @@ async fn post_arrives_complete_and_any_2xx_status_is_a_success() {
         server.set_response(status, more, "thanks");
         let headers =
             HeaderMap::from_iter([(http::header::CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
-        let done =
+        let result =
             outgoing.post(RequestPurpose::Webhooks.into(), &url, headers, Bytes::from_static(b"{\"a\":1}")).await;
-        done.map_err(|error| error.to_string())
+        result.map_err(|error| error.to_string())
     };
     assert_eq!(post("202 Accepted", "").await, Ok(()));
     let request = server.last_request();
     assert!(request.starts_with("POST /jwks HTTP/1.1\r\n") && request.ends_with("\r\n\r\n{\"a\":1}"), "{request}");
     assert!(request.contains("content-type: application/json\r\n"), "{request}");
-    assert_eq!(post("200 OK", "transfer-encoding: chunked\r\n").await, Ok(()), "what follows is no chunk");
+    assert_eq!(post("200 OK", "transfer-encoding: chunked\r\n").await, Ok(()), "an invalid response body is ignored");
     assert_eq!(post("302 Found", "").await, Err("the response status is 302 Found".to_owned()));
     assert_eq!(
         post("503 Service Unavailable", "").await,

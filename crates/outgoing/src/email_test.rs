@@ -100,7 +100,7 @@ async fn each_rejection_indicates_whether_to_retry() {
     let rejected = |text: &str| EmailDeliveryError::Rejected(text.to_owned());
     assert_eq!(send_with_replies(&[("EHLO", "421 busy")]).await, Err(server("421 busy")));
     assert_eq!(send_with_replies(&[("MAIL", "550 not you")]).await, Err(server("550 not you")));
-    assert_eq!(send_with_replies(&[("RCPT", "550 5.1.1 nobody")]).await, Err(rejected("550 5.1.1 nobody")));
+    assert_eq!(send_with_replies(&[("RCPT", "550 5.1.1 unknown user")]).await, Err(rejected("550 5.1.1 unknown user")));
     assert_eq!(
         send_with_replies(&[("RCPT", "451 greylisted")]).await,
         Err(EmailDeliveryError::Deferred("451 greylisted".to_owned()))
@@ -108,7 +108,7 @@ async fn each_rejection_indicates_whether_to_retry() {
     assert_eq!(send_with_replies(&[(".", "554 spam")]).await, Err(rejected("554 spam")));
     assert!(
         matches!(send_with_replies(&[]).await, Err(EmailDeliveryError::Unconfirmed(_))),
-        "it has the mail, and says nothing"
+        "delivery is unconfirmed if the server receives the email but does not respond"
     );
 }
 

@@ -134,8 +134,8 @@ pub(crate) async fn send_request(
 pub(crate) async fn load_client_config(file: Option<PathBuf>) -> Result<Arc<ClientConfig>, FetchError> {
     let load = move || {
         let mut roots = RootCertStore::empty();
-        let found = rustls_native_certs::load_native_certs();
-        roots.add_parsable_certificates(found.certs);
+        let native_roots = rustls_native_certs::load_native_certs();
+        roots.add_parsable_certificates(native_roots.certs);
         if let Some(path) = file {
             let failed = |reason: String| FetchError::CaCertificates(format!("{}: {reason}", path.display()));
             let extra = CertificateDer::pem_file_iter(&path).map_err(|error| failed(error.to_string()))?;

@@ -54,8 +54,8 @@ impl TlsOverrides<'_> {
 }
 
 fn parse_certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, FetchError> {
-    let all: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
-    all.map_err(|error| FetchError::CaCertificates(format!("a certificate cannot be parsed: {error}")))
+    let certificates: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    certificates.map_err(|error| FetchError::CaCertificates(format!("a certificate cannot be parsed: {error}")))
 }
 
 #[derive(Debug)]

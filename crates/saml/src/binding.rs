@@ -54,8 +54,8 @@ fn parse_message(bytes: &[u8]) -> Result<Element, SamlError> {
 
 /// Returns the raw `name=value` pair from a query string.
 fn find_parameter<'a>(query: &'a str, name: &'static str) -> Result<Option<&'a str>, SamlError> {
-    let mut all = query.split('&').filter(|pair| pair.split('=').next() == Some(name));
-    match (all.next(), all.next()) {
+    let mut pairs = query.split('&').filter(|pair| pair.split('=').next() == Some(name));
+    match (pairs.next(), pairs.next()) {
         (found, None) => Ok(found),
         _ => Err(SamlError::NotExactlyOne(name)),
     }

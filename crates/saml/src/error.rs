@@ -25,19 +25,19 @@ pub enum SamlError {
     #[error("{0} is not accepted")]
     Unsupported(String),
     /// A required signature is missing.
-    #[error("it is not signed")]
+    #[error("the document is not signed")]
     Unsigned,
     /// The signature refers to a different element.
     #[error("the signature does not refer to the element that contains it")]
     InvalidReference,
     /// The signature was not made with any of the known keys.
-    #[error("it is not signed by a known key (RSA of at least 2048 bits, P-256 or P-384)")]
+    #[error("the document is not signed by a known key (RSA of at least 2048 bits, P-256 or P-384)")]
     InvalidSignature,
     /// The content differs from what was signed.
-    #[error("it was modified after it was signed")]
+    #[error("the document was modified after it was signed")]
     DigestMismatch,
     /// None of Woad's keys can decrypt the data.
-    #[error("it is not encrypted for one of our keys, or is damaged")]
+    #[error("the document is not encrypted for one of our keys, or is damaged")]
     DecryptionFailed,
     /// AES-CBC was used without a signature. An attacker who can modify the ciphertext could then recover the
     /// plaintext.
@@ -50,16 +50,16 @@ pub enum SamlError {
     #[error("the identity provider returned the status {0}")]
     FailureStatus(String),
     /// The response does not belong to any request.
-    #[error("it is not a response to any of our requests")]
+    #[error("the message is not a response to any of our requests")]
     Unsolicited,
     /// This value differs from the expected one.
     #[error("{0} is {1}, which is not the expected value")]
     Mismatch(&'static str, String),
     /// The validity period has ended.
-    #[error("it has expired")]
+    #[error("the document has expired")]
     Expired,
     /// The validity period has not started.
-    #[error("it is not valid yet: is the sender's clock ahead?")]
+    #[error("the document is not valid yet: is the sender's clock ahead?")]
     NotYetValid,
 }
 

@@ -143,9 +143,9 @@ pub fn parse_single_idp(document: &[u8], now: u64) -> Result<SamlIdp, String> {
     read_idps(document, now, visit).map_err(|error| error.to_string())?;
     match (idps.pop(), idps.pop()) {
         (Some(idp), None) => idp.map_err(|unusable| unusable.to_string()),
-        (None, _) => Err("it does not describe a SAML 2 identity provider".to_owned()),
+        (None, _) => Err("the metadata does not describe a SAML 2 identity provider".to_owned()),
         (Some(_), Some(_)) => {
-            Err("it describes several identity providers, like the metadata of a federation".to_owned())
+            Err("the metadata describes several identity providers, as that of a federation does".to_owned())
         }
     }
 }

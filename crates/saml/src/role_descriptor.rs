@@ -36,13 +36,13 @@ pub(crate) fn read_certificates(role: &Element, purpose: &str) -> Vec<Vec<u8>> {
     let data = keys
         .flat_map(|key| key.children_named(SIGNATURE, "KeyInfo"))
         .flat_map(|info| info.children_named(SIGNATURE, "X509Data"));
-    let all = data
+    let certificates = data
         .flat_map(|data| data.children_named(SIGNATURE, "X509Certificate"))
         .filter_map(|item| item.decode_base64().ok());
-    let mut all: Vec<_> = all.filter(|der| certificate::public_key(der).is_some()).collect();
-    all.sort();
-    all.dedup();
-    all
+    let mut certificates: Vec<_> = certificates.filter(|der| certificate::public_key(der).is_some()).collect();
+    certificates.sort();
+    certificates.dedup();
+    certificates
 }
 
 pub(crate) fn build_key_info(certificate: &[u8]) -> ElementBuilder {

@@ -116,7 +116,7 @@ impl SamlIdp {
             );
         }
         let attributes = find_extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes")
-            .flat_map(|all| all.children_named(ASSERTION, "Attribute"));
+            .flat_map(|container| container.children_named(ASSERTION, "Attribute"));
         let categories = attributes
             .filter(|element| CATEGORY_ATTRIBUTES.contains(&element.attribute_or_empty("Name")))
             .flat_map(|element| element.children_named(ASSERTION, "AttributeValue"));

@@ -78,15 +78,15 @@ impl SamlSp {
     /// When the metadata is invalid. The error describes what it must be.
     pub fn parse(metadata: &str) -> Result<Self, &'static str> {
         if metadata.len() > MAX_METADATA_BYTES {
-            return Err("at most 48 KiB");
+            return Err("must be at most 48 KiB");
         }
         let text = metadata.trim_start_matches(['\u{feff}', ' ', '\t', '\r', '\n']);
-        let root =
-            xml::parse(text.as_bytes(), NamespaceScope::default()).map_err(|_| "well-formed XML without a DOCTYPE")?;
+        let root = xml::parse(text.as_bytes(), NamespaceScope::default())
+            .map_err(|_| "must be well-formed XML without a DOCTYPE")?;
         let entities = root.descendants().filter(|element| element.is(METADATA, "EntityDescriptor"));
-        let found: Vec<_> =
+        let providers: Vec<_> =
             entities.filter_map(|entity| Some((entity, role_descriptor::find(entity, "SPSSODescriptor")?))).collect();
-        let [(entity, role)] = found[..] else { return Err("the metadata of exactly one SAML 2 service provider") };
+        let [(entity, role)] = providers[..] else { return Err("must describe exactly one SAML 2 service provider") };
         let consumers = || {
             role.children_named(METADATA, "AssertionConsumerService")
                 .filter(|element| element.attribute_or_empty("Binding") == POST)
@@ -102,7 +102,7 @@ impl SamlSp {
             acs_urls: consumers()
                 .map(|element| (element.attribute_or_empty("index").to_owned(), location(element)))
                 .collect(),
-            default_acs_url: default.map(location).ok_or("with an AssertionConsumerService for HTTP-POST")?,
+            default_acs_url: default.map(location).ok_or("must have an AssertionConsumerService for HTTP-POST")?,
             certificates: read_certificates(role, "signing"),
             encryption_certificate: (read_certificates(role, "encryption").into_iter())
                 .find(|der| encryption::parse_encryption_key(der).is_some())
@@ -113,9 +113,9 @@ impl SamlSp {
             soap_logout_url: endpoint_url(logout(SOAP), "Location"),
         };
         if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
-            Err("with an entityID of at most 1024 bytes")
+            Err("must have an entityID of at most 1024 bytes")
         } else if !(usize::from(sp.signs_requests)..=MAX_CERTIFICATES).contains(&sp.certificates.len()) {
-            Err("with at most 8 signing certificates, and at least one if requests are signed")
+            Err("must have at most 8 signing certificates, and at least one if requests are signed")
         } else {
             Ok(sp)
         }
@@ -163,7 +163,7 @@ impl SamlSp {
                 .to_owned(),
             contexts: requested_context
                 .into_iter()
-                .flat_map(|all| all.children_named(ASSERTION, "AuthnContextClassRef"))
+                .flat_map(|context| context.children_named(ASSERTION, "AuthnContextClassRef"))
                 .map(Element::text)
                 .collect(),
             exact: requested_context.is_some_and(|requested_context| {

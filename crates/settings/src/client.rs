@@ -110,7 +110,7 @@ macro_rules! client_fields {
             approved_for_everybody: bool,
 
             /// Whether the client gets tokens only for users who signed in with a second factor.
-            #[shown(label = "requires a second factor", option = "require-mfa" | "require-second-factor", value = Switch)]
+            #[shown(label = "requires MFA", option = "require-mfa" | "require-second-factor", value = Switch)]
             #[stored(bool, tag = "77", since = 3, limits = any)]
             require_second_factor: bool,
 

@@ -87,7 +87,7 @@ macro_rules! realm_settings {
             email_unique: bool = true,
 
             /// How long a node keeps issuing tokens without a quorum.
-            #[shown(label = "grace", option = "grace" | "grace-ms", value = Milliseconds)]
+            #[shown(label = "grace period", option = "grace" | "grace-ms", value = Milliseconds)]
             // One minute: this is how long a partitioned replica may miss a suspension.
             #[stored(uint64, tag = "11", since = 1, limits = within(0, 60_000), right = Operate)]
             grace_ms: u64 = 10_000,
@@ -98,7 +98,7 @@ macro_rules! realm_settings {
             include_nbf: bool = false,
 
             /// Whether access tokens include when and how the user signed in.
-            #[shown(label = "sign-in in access tokens", option = "include-authn-info", value = Switch)]
+            #[shown(label = "sign-in details in access tokens", option = "include-authn-info", value = Switch)]
             #[stored(bool, tag = "25", since = 1, limits = any, right = Operate)]
             include_authn_info: bool = false,
 

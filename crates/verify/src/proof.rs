@@ -77,7 +77,7 @@ impl ReplayCache {
         now: u64,
     ) -> bool {
         let Some(cnf) = cnf else { return !is_dpop };
-        let sole_member = |name| cnf.as_object().filter(|all| all.len() == 1)?.get(name)?.as_str();
+        let sole_member = |name| cnf.as_object().filter(|members| members.len() == 1)?.get(name)?.as_str();
         match (sole_member("jkt"), sole_member("x5t#S256")) {
             (Some(key), _) => is_dpop && self.accept_dpop_proof(request, (token, key), now).is_some(),
             (_, Some(certificate)) => {

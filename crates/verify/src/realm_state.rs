@@ -24,7 +24,7 @@ pub enum NotRead {
     Request(#[from] reqwest::Error),
     /// The revocation list is not signed by the realm, is not the one that was requested, or is older than the previous
     /// one.
-    #[error("the list of revocations can't be trusted")]
+    #[error("the revocation list cannot be trusted")]
     List,
 }
 

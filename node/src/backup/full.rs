@@ -164,5 +164,5 @@ async fn write_parts(
             upload.put(part).await?;
         }
     }
-    manifest.ok_or_else(|| "nothing was packed".into())
+    manifest.ok_or_else(|| "the backup produced no objects".into())
 }

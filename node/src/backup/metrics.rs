@@ -26,10 +26,12 @@ impl BackupMetrics {
         )?;
         let saved = IntGauge::new(
             "woad_backup_saved_timestamp_seconds",
-            "Unix time at which all writes were last saved; later writes are lost if all nodes are lost; 0 if never.",
+            "Unix time up to which all writes are backed up; 0 if none are. Later writes exist only on the nodes.",
         )?;
-        let failing =
-            Opts::new("woad_backup_failing", "1 while full backups, or the log between them, cannot be saved.");
+        let failing = Opts::new(
+            "woad_backup_failing",
+            "1 while full backups (`what` is `backup`) or continuous log backups (`what` is `log`) are failing.",
+        );
         let failing = IntGaugeVec::new(failing, &["what"])?;
         let drilled = IntGauge::new(
             "woad_backup_drilled_timestamp_seconds",

@@ -24,9 +24,9 @@ pub(super) fn log_retention(status: Option<&BackupStatus>, at_most: u64) -> Back
 /// Returns the initial status of a node that takes over the schedule or starts a new one. Existing knowledge about the
 /// same target is kept, even while the target is unreachable. A failure stays reported until this node has saved
 /// something itself, so that an alert does not restart.
-pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, place: &str) -> BackupStatus {
-    let previous = previous.filter(|previous| previous.place == place).unwrap_or_default();
-    BackupStatus { node, place: place.to_owned(), ..previous }
+pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, target: &str) -> BackupStatus {
+    let previous = previous.filter(|previous| previous.place == target).unwrap_or_default();
+    BackupStatus { node, place: target.to_owned(), ..previous }
 }
 
 /// Returns the problems that need an operator's attention.
@@ -34,7 +34,7 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
     let finding =
         |code, message, remedy: &str| HealthFinding { code, node: None, message, remedy: remedy.to_owned(), seconds };
-    let place = &status.place;
+    let target = &status.place;
     let backup = (!status.backup_fault.is_empty()).then(|| {
         finding(
             "backup-failing",
@@ -45,7 +45,7 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let log = (!status.log_fault.is_empty()).then(|| {
         finding(
             "log-not-saved",
-            format!("the log cannot be saved to {place}: {}", status.log_fault),
+            format!("the log cannot be saved to {target}: {}", status.log_fault),
             "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/operate/runbook.md",
         )
     });
@@ -125,9 +125,14 @@ mod tests {
         assert!(findings(&board.get().unwrap()).is_empty());
         board.update(|status| status.log_fault = "the disk is full".to_owned());
         board.update(|status| status.backup_fault = "the disk is full".to_owned());
-        let found = findings(&board.get().unwrap());
-        assert_eq!(found.iter().map(|finding| finding.code).collect::<Vec<_>>(), ["backup-failing", "log-not-saved"]);
-        assert!(found.iter().all(|finding| finding.seconds.is_some() && finding.message.contains("the disk is full")));
+        let reported = findings(&board.get().unwrap());
+        assert_eq!(
+            reported.iter().map(|finding| finding.code).collect::<Vec<_>>(),
+            ["backup-failing", "log-not-saved"]
+        );
+        assert!(
+            reported.iter().all(|finding| finding.seconds.is_some() && finding.message.contains("the disk is full"))
+        );
         board.record_drills(&DrillStatus { succeeded_ms: None, failure: "damaged".to_owned() });
         assert!(findings(&board.get().unwrap()).last().unwrap().message.contains("damaged"));
         board.update(|status| (status.log_fault, status.backup_fault) = Default::default());

@@ -1,4 +1,4 @@
-//! `[certificates]`
+//! The `[certificates]` section: client certificate authentication.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;

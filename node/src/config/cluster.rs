@@ -1,4 +1,4 @@
-//! `[cluster]`
+//! The `[cluster]` section: the credentials for joining and belonging to a cluster.
 
 use std::path::{Path, PathBuf};
 
@@ -56,7 +56,7 @@ impl ClusterConfig {
             return Ok(self.join_token.clone().map(|token| SecretText::new(token.reveal().trim().to_owned())));
         };
         let bytes = read_bounded(path)?;
-        let text = std::str::from_utf8(&bytes).map_err(|_| std::io::Error::other("is not text"))?;
+        let text = std::str::from_utf8(&bytes).map_err(|_| std::io::Error::other("is not valid UTF-8"))?;
         Ok(Some(SecretText::new(text.trim().to_owned())))
     }
 }

@@ -1,4 +1,4 @@
-//! `[mail]`
+//! The `[mail]` section: the SMTP server for outgoing email.
 
 use std::path::PathBuf;
 
@@ -98,7 +98,7 @@ impl EmailConfig {
             (Some(user), Some(path)) => {
                 let file_error = |reason: String| ("mail.password_file", format!("{}: {reason}", path.display()));
                 let bytes = read_bounded(path).map_err(|error| file_error(error.to_string()))?;
-                let text = std::str::from_utf8(&bytes).map_err(|_| file_error("is not text".to_owned()))?;
+                let text = std::str::from_utf8(&bytes).map_err(|_| file_error("is not valid UTF-8".to_owned()))?;
                 Some((user.clone(), Zeroizing::new(text.trim().to_owned())))
             }
             _ => None,
@@ -140,8 +140,8 @@ mod tests {
             ("host = 'mx'\nfrom = 'Woad'", "mail.from"),
             ("host = 'mx'\nfrom = 'iam@example.org'\nuser = 'iam'", "mail.user"),
         ] {
-            let faults = check_findings(text);
-            assert!(faults.len() == 1 && faults[0].starts_with(&format!("error   {key}: ")), "{faults:?}");
+            let findings = check_findings(text);
+            assert!(findings.len() == 1 && findings[0].starts_with(&format!("error   {key}: ")), "{findings:?}");
         }
     }
 }

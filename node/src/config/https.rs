@@ -1,4 +1,4 @@
-//! `[https]`
+//! The `[https]` section: the listeners for users and clients.
 
 use std::borrow::Cow;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! `[limits]`
+//! The `[limits]` section: the limits that depend on the size of the machine.
 
 use raft_store::Watermarks;
 use schemars::JsonSchema;

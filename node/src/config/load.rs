@@ -83,8 +83,8 @@ fn read_file(path: &Path) -> Result<Table, ConfigLoadError> {
     let text = woad_text_file::decode_utf8(&bytes).map_err(|error| read_error(io::Error::other(error)))?;
     // Parser errors quote the line, which may contain a secret, so only the line number and the message are shown.
     let parse_error = |error: toml::de::Error| {
-        let upto = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-        let line = upto.bytes().filter(|byte| *byte == b'\n').count() + 1;
+        let preceding_text = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+        let line = preceding_text.bytes().filter(|byte| *byte == b'\n').count() + 1;
         ConfigLoadError::File { path: path.to_owned(), line, message: to_single_line(error.message()) }
     };
     let parsed = toml::Deserializer::parse(text).map_err(parse_error)?;

@@ -1,4 +1,4 @@
-//! `[log]`
+//! The `[log]` section: logging to standard error.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

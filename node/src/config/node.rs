@@ -1,4 +1,4 @@
-//! `[node]`
+//! The `[node]` section: the data directory and debugging options.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! `[operations]`
+//! The `[operations]` section: the listeners for `woadctl` and monitoring.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -63,7 +63,7 @@ impl OperationsConfig {
 /// # Errors
 /// When the token is too short, too long, or contains characters that an HTTP header cannot carry.
 pub fn parse_operator_token(bytes: &[u8]) -> Result<&str, &'static str> {
-    let text = std::str::from_utf8(bytes).map_err(|_| "is not text")?.trim_ascii();
+    let text = std::str::from_utf8(bytes).map_err(|_| "is not valid UTF-8")?.trim_ascii();
     if !text.bytes().all(|byte| byte.is_ascii_graphic()) {
         return Err("must contain a single line of printable ASCII without spaces");
     }

@@ -1,4 +1,4 @@
-//! `[outgoing]`
+//! The `[outgoing]` section: restrictions on outgoing requests.
 
 use std::path::PathBuf;
 

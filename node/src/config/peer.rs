@@ -1,4 +1,4 @@
-//! `[peer]`
+//! The `[peer]` section: the listener for the other nodes.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -56,7 +56,7 @@ impl PeerConfig {
         }
         match &self.advertise {
             None if self.listen.ip().is_unspecified() => {
-                report.error(KEY, format!("is not set, and other nodes can't connect to {}", self.listen));
+                report.error(KEY, format!("is not set, and other nodes cannot connect to {}", self.listen));
             }
             None => {}
             Some(text) => match validate_advertised(text) {

@@ -1,4 +1,4 @@
-//! `[voms]`
+//! The `[voms]` section: the listeners for VOMS clients.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -29,9 +29,9 @@ pub(super) fn print(
 ) -> Result<(), DevError> {
     let (issuer, secret) = (settings.issuer(), settings.secret()?);
     let DevSettings { user, password, second, .. } = settings;
-    let (all, some) = (seed::LEADS, seed::TEAM);
+    let (leads, team) = (seed::LEADS, seed::TEAM);
     let users = match second {
-        Some(second) => format!("{user}, in the groups {some} and {all}; or {second}, only in {some}"),
+        Some(second) => format!("{user}, in the groups {team} and {leads}; or {second}, only in {team}"),
         None => user.clone(),
     };
     let exit_hint = if dir.is_temporary() {
@@ -41,7 +41,7 @@ pub(super) fn print(
     } else {
         format!("Ctrl-C stops the server. The data is kept in {} for the next run.", shell_quote(dir.path()))
     };
-    let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_PER_LINE).map(|some| some.join("  ")).collect();
+    let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_PER_LINE).map(|chunk| chunk.join("  ")).collect();
     let text = format!(
         "\
 Woad for development, ready in {took:.1} s. It listens only on this machine, over plain HTTP: not for production.

@@ -127,7 +127,8 @@ impl SeedData {
         let seeded = store.transact(&request, |tx| {
             transaction_step::run_all(tx, |tx: &mut Tx<'_>| {
                 realm::create(tx, &new, &secrets.keys, &secret_key, &caller).into_result()?;
-                let realm = realm::get(tx, &new.id)?.ok_or_else(|| AbortError::corrupt("a new realm is missing"))?;
+                let realm = realm::get(tx, &new.id)?
+                    .ok_or_else(|| AbortError::corrupt("the realm that was just created is missing"))?;
                 let mut groups = vec![(user, leads)];
                 let mut users = vec![(user, &self.settings.user)];
                 if let Some(name) = &self.settings.second {

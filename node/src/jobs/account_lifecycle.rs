@@ -56,13 +56,13 @@ impl Job for LifecycleJob {
         }
         let request = ctx.request();
         let realms = ctx.store().view(&request, Freshness::Local, |view| {
-            let mut all = Vec::new();
+            let mut enabled_realms = Vec::new();
             for realm in realm::list(view)? {
                 if lifecycle::is_enabled(view, &realm)? {
-                    all.push(realm);
+                    enabled_realms.push(realm);
                 }
             }
-            Ok(all)
+            Ok(enabled_realms)
         });
         let Ok(realms) = realms.await else { return ctx.record_failure() };
         let (mut waiting, mut held, mut scan_time) = (0, BTreeSet::new(), Duration::ZERO);
@@ -228,8 +228,8 @@ mod tests {
 
     fn count_active_users(memory: &MemoryStore) -> usize {
         let realm = RealmId::parse("vo").unwrap();
-        let all = memory.with_view(|view| view.scan::<Users>(&realm, None, 9_999)).unwrap();
-        all.iter().filter(|record| record.row.status().unwrap() == user::UserStatus::Active).count()
+        let users = memory.with_view(|view| view.scan::<Users>(&realm, None, 9_999)).unwrap();
+        users.iter().filter(|record| record.row.status().unwrap() == user::UserStatus::Active).count()
     }
 
     async fn run_now(memory: &std::sync::Arc<MemoryStore>) -> i64 {
@@ -244,16 +244,20 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn mass_expiry_suspends_no_user_and_requests_approval() {
         let memory = create_store(1_000, 300);
-        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 1_000), "all are warned");
+        assert_eq!(
+            (run_now(&memory).await, count_active_users(&memory)),
+            (0, 1_000),
+            "users are warned first, not suspended"
+        );
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (300, 1_000));
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (300, 1_000));
 
         let realm = RealmId::parse("vo").unwrap();
         let caller = Caller::system();
-        let all = memory.with_view(|view| lifecycle::list(view, &realm, None, 9_999, &caller)).unwrap();
-        assert!(all.len() == 300 && all.iter().all(|record| record.awaits_approval));
-        let ends: Vec<_> = all.into_iter().map(|record| (record.subject, record.stage)).collect();
+        let records = memory.with_view(|view| lifecycle::list(view, &realm, None, 9_999, &caller)).unwrap();
+        assert!(records.len() == 300 && records.iter().all(|record| record.awaits_approval));
+        let ends: Vec<_> = records.into_iter().map(|record| (record.subject, record.stage)).collect();
         assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &caller)).unwrap(), 300);
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 700));
     }
@@ -274,7 +278,7 @@ mod tests {
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
         let ctx = JobContext::for_test(&memory, LifecycleJob::NAME);
         let full = Some(Priority::Urgent);
-        for (rejects, held, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
+        for (rejects, held_realms, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
             let limit = LimitChange { queue: Queue::emails(&realm), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
             LifecycleJob::default().run_round(&ctx).await;
@@ -283,7 +287,7 @@ mod tests {
                 .unwrap();
             assert_eq!(
                 (count_active_users(&memory), ctx.metrics.held_realms(LifecycleJob::NAME), written.len()),
-                (1, held, emails)
+                (1, held_realms, emails)
             );
         }
     }

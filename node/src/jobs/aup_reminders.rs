@@ -97,11 +97,14 @@ mod tests {
         let queue = Queue::emails(&create_realm(&memory, "busy"));
         create_realm(&memory, "quiet");
         let ctx = JobContext::for_test(&memory, AupReminderJob::NAME);
-        for (rejects, held, emails) in [(Some(Priority::Bulk), 1, 1), (None, 0, 2)] {
+        for (rejects, held_realms, emails) in [(Some(Priority::Bulk), 1, 1), (None, 0, 2)] {
             let limit = LimitChange { queue: queue.clone(), rejected_priority: rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
             AupReminderJob.run_round(&ctx).await;
-            assert_eq!((ctx.metrics.held_realms(AupReminderJob::NAME), recipients(&memory).len()), (held, emails));
+            assert_eq!(
+                (ctx.metrics.held_realms(AupReminderJob::NAME), recipients(&memory).len()),
+                (held_realms, emails)
+            );
             assert!(recipients(&memory).contains(&"anna@quiet.example.org".to_owned()));
         }
     }

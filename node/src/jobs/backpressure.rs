@@ -19,7 +19,7 @@ pub(super) struct BackpressureTracker {
 
 impl BackpressureTracker {
     pub(super) fn new(jobs: impl Iterator<Item = &'static str>) -> prometheus::Result<Self> {
-        let help = "Realms for which a job is held back because too many of their emails are queued; counted by the \
+        let help = "Realms for which a job is paused because too many of their emails are queued; counted by the \
             leader, 0 elsewhere.";
         // Not `job`: Prometheus gives that label to the scraped service.
         let gauge = IntGaugeVec::new(Opts::new("woad_job_held_realms", help), &["job_name"])?;
@@ -35,7 +35,9 @@ impl BackpressureTracker {
         let mut by_job = self.realms.lock();
         let previous = by_job.entry(job).or_default();
         for realm in current.difference(previous) {
-            tracing::info!(target: LOG_TARGET, job, %realm, "a job is held back until fewer emails of this realm are queued; see woadctl email list");
+            tracing::info!(target: LOG_TARGET, job, %realm,
+                "a job is paused until this realm has fewer queued emails; see woadctl email list"
+            );
         }
         *previous = current;
     }

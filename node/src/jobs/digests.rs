@@ -32,12 +32,12 @@ impl Job for DigestJob {
         let due = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
         self.paused_until = Some(Instant::now() + started.elapsed() * PAUSE_FACTOR);
         let Ok(due) = due else { return ctx.record_failure() };
-        let mut held = BTreeSet::new();
+        let mut held_realms = BTreeSet::new();
         for (realm, digest) in due.value {
             if ctx.is_cancelled() {
                 return;
             }
-            if held.contains(&realm) {
+            if held_realms.contains(&realm) {
                 continue;
             }
             let Ok(random) = ctx.services.random() else { return ctx.record_failure() };
@@ -48,14 +48,14 @@ impl Job for DigestJob {
             match queued {
                 Ok(queued) if queued.value => ctx.record_success(),
                 // Too many emails are queued. The next round retries.
-                Ok(_) => drop(held.insert(realm)),
+                Ok(_) => drop(held_realms.insert(realm)),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "failed to notify approvers of pending requests; will retry");
                     ctx.record_failure();
                 }
             }
         }
-        ctx.report_backpressure(held);
+        ctx.report_backpressure(held_realms);
     }
 }
 

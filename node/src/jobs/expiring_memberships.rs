@@ -47,7 +47,7 @@ impl Job for ExpiringMembershipsJob {
         self.last_scans.retain(|_, last| now.duration_since(*last).is_ok_and(|elapsed| elapsed < SCAN_INTERVAL));
         let result = ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await;
         let Ok(result) = result else { return ctx.record_failure() };
-        let mut held = BTreeSet::new();
+        let mut held_realms = BTreeSet::new();
         for realm in result.value.into_iter().map(|realm| realm.key) {
             if self.last_scans.contains_key(&realm) {
                 continue;
@@ -55,14 +55,14 @@ impl Job for ExpiringMembershipsJob {
             match notify_realm(ctx, &realm).await {
                 Ok(NotifyOutcome::Complete) => drop(self.last_scans.insert(realm, now)),
                 Ok(NotifyOutcome::Deferred) if ctx.is_cancelled() => return,
-                Ok(NotifyOutcome::Deferred) => drop(held.insert(realm)),
+                Ok(NotifyOutcome::Deferred) => drop(held_realms.insert(realm)),
                 Err(error) => {
                     tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to notify users of expiring memberships; will retry");
                     ctx.record_failure();
                 }
             }
         }
-        ctx.report_backpressure(held);
+        ctx.report_backpressure(held_realms);
     }
 }
 

@@ -62,7 +62,7 @@ mod tests {
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
-        let last = |who| memory.with_view(|view| last_use::get(view, &realm, TimestampKey::Used(who))).unwrap();
+        let last = |subject| memory.with_view(|view| last_use::get(view, &realm, TimestampKey::Used(subject))).unwrap();
         let revision = || memory.with_view(|view| Ok(view.revision())).unwrap();
         for hours in [0, 23, 1] {
             let now = memory.with_view(|view| Ok(view.now())).unwrap().plus_ms(hours * 3_600_000);
@@ -76,6 +76,6 @@ mod tests {
             assert_eq!(revision() != before, hours != 23);
             assert_eq!(last(mira) == Some(now), hours != 23);
         }
-        assert_eq!(last(unknown_user), None, "who is gone leaves nothing");
+        assert_eq!(last(unknown_user), None, "no activity is recorded for an unknown user");
     }
 }

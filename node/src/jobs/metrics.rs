@@ -45,17 +45,17 @@ impl JobMetrics {
         )?;
         let expiries_awaiting_approval = IntGauge::new(
             "woad_ends_waiting",
-            "Users and clients whose suspension or removal awaits approval because too many are affected; \
-             counted by the leader, 0 elsewhere.",
+            "Users and clients whose suspension or removal awaits approval because too many are due at the same \
+             time; counted by the leader, 0 elsewhere.",
         )?;
         let reviews_held = IntGauge::new(
             "woad_reviews_held",
-            "Access reviews that revoke nothing until an administrator approves; counted by the leader, 0 elsewhere.",
+            "Access reviews whose revocations await an administrator's approval; counted by the leader, 0 elsewhere.",
         )?;
         let source_warnings = IntGauge::new(
             "woad_identity_manager_warnings",
-            "Warnings of identity sources: secrets, keys and certificates that expire within 30 days, and \
-             failed or waiting synchronisations; counted by the leader, 0 elsewhere.",
+            "Identity source warnings: secrets, keys and certificates that expire within 30 days, and \
+             synchronisations that failed or await approval; counted by the leader, 0 elsewhere.",
         )?;
         Ok(Self {
             steps,

@@ -38,7 +38,7 @@ pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>
     let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await else {
         return ctx.record_failure();
     };
-    let mut held = BTreeSet::new();
+    let mut held_realms = BTreeSet::new();
     for realm in realms.value.into_iter().map(|realm| realm.key) {
         for _ in 0..MAX_STEPS_PER_TURN {
             if ctx.is_cancelled() {
@@ -50,7 +50,7 @@ pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>
                     continue;
                 }
                 Ok(StepProgress::Idle) => {}
-                Ok(StepProgress::OutboxFull) => drop(held.insert(realm.clone())),
+                Ok(StepProgress::OutboxFull) => drop(held_realms.insert(realm.clone())),
                 Err(error) => {
                     tracing::warn!(%error, %realm, job = ctx.job, "a job failed to queue its emails; will retry");
                     ctx.record_failure();
@@ -59,5 +59,5 @@ pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>
             break;
         }
     }
-    ctx.report_backpressure(held);
+    ctx.report_backpressure(held_realms);
 }

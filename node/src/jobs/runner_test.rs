@@ -58,7 +58,7 @@ async fn wait_for_fast_steps(ctx: &JobContext, count: u64) {
             sleep(Duration::from_millis(10)).await;
         }
     };
-    timeout(FOREVER, reached).await.expect("it is held up");
+    timeout(FOREVER, reached).await.expect("the fast job should keep running");
 }
 
 #[tokio::test(start_paused = true)]
@@ -66,7 +66,7 @@ async fn hanging_job_delays_neither_other_jobs_nor_shutdown() {
     let ctx = test_context();
     let driver = async {
         wait_for_fast_steps(&ctx, 2).await;
-        assert_eq!(step_counts(&ctx), [1, 2, 0], "the silent one is at its first step still");
+        assert_eq!(step_counts(&ctx), [1, 2, 0], "the hanging job is still in its first step");
         ctx.stop.cancel();
         Instant::now()
     };
@@ -87,25 +87,25 @@ async fn panicking_job_is_restarted() {
 
 #[tokio::test(start_paused = true)]
 async fn jobs_move_to_the_new_leader() {
-    let (one, other, leader) = (test_context(), test_context(), Cell::new(1));
+    let (first, second, leader) = (test_context(), test_context(), Cell::new(1));
     let moves = async {
-        wait_for_fast_steps(&one, 1).await;
-        assert_eq!(step_counts(&other), [0, 0, 0]);
+        wait_for_fast_steps(&first, 1).await;
+        assert_eq!(step_counts(&second), [0, 0, 0]);
         leader.set(2);
-        wait_for_fast_steps(&other, 2).await;
+        wait_for_fast_steps(&second, 2).await;
         // By now the first node has abandoned its hanging job.
-        let before = step_counts(&one);
-        wait_for_fast_steps(&other, 4).await;
-        assert_eq!(step_counts(&one), before);
+        let before = step_counts(&first);
+        wait_for_fast_steps(&second, 4).await;
+        assert_eq!(step_counts(&first), before);
         leader.set(1);
-        wait_for_fast_steps(&one, before[1] + 1).await;
-        assert_eq!(step_counts(&one)[0], 2, "it asks once more");
-        one.stop.cancel();
-        other.stop.cancel();
+        wait_for_fast_steps(&first, before[1] + 1).await;
+        assert_eq!(step_counts(&first)[0], 2, "the hanging job starts again on the first node");
+        first.stop.cancel();
+        second.stop.cancel();
     };
     tokio::join!(
-        run_while_leader(&TEST_JOBS, || leader.get() == 1, &one),
-        run_while_leader(&TEST_JOBS, || leader.get() == 2, &other),
+        run_while_leader(&TEST_JOBS, || leader.get() == 1, &first),
+        run_while_leader(&TEST_JOBS, || leader.get() == 2, &second),
         moves
     );
 }

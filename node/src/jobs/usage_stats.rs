@@ -119,8 +119,8 @@ mod tests {
         pass(301).await;
         stop.cancel();
         task.await.unwrap();
-        let all = memory.with_view(|view| view.scan::<DailyStats>(&realm, None, 9)).unwrap();
-        let days: Vec<_> = all.iter().map(|stored| (stored.key.1, stored.key.2, stored.row.tokens)).collect();
+        let records = memory.with_view(|view| view.scan::<DailyStats>(&realm, None, 9)).unwrap();
+        let days: Vec<_> = records.iter().map(|stored| (stored.key.1, stored.key.2, stored.row.tokens)).collect();
         assert_eq!(days, [(19_999, 7, 1_000), (20_000, 7, 1_000)]);
     }
 }

@@ -99,9 +99,9 @@ mod tests {
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
 
         let left = |id: UserId| {
-            let of = (realm.clone(), id);
+            let user_key = (realm.clone(), id);
             memory.with_view(|view| {
-                Ok((view.get::<Users>(&of)?.is_some(), view.scan::<Memberships>(&of, None, 500)?.len()))
+                Ok((view.get::<Users>(&user_key)?.is_some(), view.scan::<Memberships>(&user_key, None, 500)?.len()))
             })
         };
         assert_eq!(left(deleted).unwrap(), (false, 0));

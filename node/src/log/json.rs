@@ -337,7 +337,7 @@ mod tests {
         let mut expected = emit;
         expected["level"] = "INFO".into();
         expected["target"] = audit::TARGET.into();
-        assert_eq!(lines[0].to_string(), expected.to_string(), "order counts");
+        assert_eq!(lines[0].to_string(), expected.to_string(), "the order of the fields is preserved");
     }
 
     #[test]

@@ -178,7 +178,7 @@ mod tests {
         let span = tracing::info_span!("request", %id);
         span.in_scope(|| {
             if let Some(reason) = reason {
-                tracing::info_span!("inner").in_scope(|| tracing::info!(reason, client_id = "job", "refused"));
+                tracing::info_span!("inner").in_scope(|| tracing::info!(reason, client_id = "job", "rejected"));
             }
             tracing::info!(target: "woad::access", request_id = %id, route = "/token", method = %"POST", status);
         });
@@ -193,10 +193,10 @@ mod tests {
             request("01a2935b-ff4b487e4010", 503, None);
         });
         let a = explain("01a2935b-ff4b487e400e").unwrap();
-        assert_eq!(explain("487e400e"), Some(a.clone()), "as the page shows it");
-        assert_eq!(explain("87e400e"), None, "too little to tell it by");
+        assert_eq!(explain("487e400e"), Some(a.clone()), "the short ID on the error page finds the request");
+        assert_eq!(explain("87e400e"), None, "a shorter suffix matches nothing");
         assert_eq!((&a["status"], &a["route"], &a["method"]), (&json!(400), &json!("/token"), &json!("POST")));
-        assert_eq!(a["reasons"], json!(["refused, reason: expired, client_id: job"]));
+        assert_eq!(a["reasons"], json!(["rejected, reason: expired, client_id: job"]));
         assert_eq!(explain("487e400f"), None);
         assert_eq!(explain("487e4010").unwrap()["reasons"], json!([]));
     }

@@ -46,14 +46,18 @@ fn node_limits() -> Vec<LimitRow> {
     vec![
         (
             "Readiness: time since a quorum last responded",
-            format_duration(MAX_QUORUM_AGE),
+            format!("{} s", MAX_QUORUM_AGE.as_secs_f64()),
             "a partitioned node leaves the load balancer within 2 s",
         ),
-        ("Readiness: committed entries not yet applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),
+        (
+            "Readiness: committed entries not yet applied",
+            MAX_APPLY_LAG.to_string(),
+            "a node applies this many in well under a second",
+        ),
         (
             "Readiness: clock offset from the voters' median",
             format_millis(MAX_CLOCK_OFFSET_MS),
-            "token timestamps would be wrong",
+            "a larger offset would make token timestamps wrong",
         ),
         (
             "Time for requests in progress at shutdown",
@@ -63,14 +67,18 @@ fn node_limits() -> Vec<LimitRow> {
         (
             "Duration of a disk flush after which the process exits",
             format_duration(raft_store::DISK_HANG_TIMEOUT),
-            "leadership has been transferred long before",
+            "the disk is assumed to hang; leadership has moved to another node by then",
         ),
-        ("Connections per operations listener", OPERATIONS_CONNECTIONS.to_string(), "a few monitors and operators"),
+        (
+            "Connections per operations listener",
+            OPERATIONS_CONNECTIONS.to_string(),
+            "only monitoring systems and operators connect",
+        ),
         ("Open files required to start", MIN_OPEN_FILES.to_string(), "Raft and the database need a reserved share"),
         (
             "Memory use above which fewer requests are admitted",
             format!("{SOFT_PERCENT} %"),
-            "respond with 503 before the OOM killer strikes",
+            "the node responds with 503 before it runs out of memory",
         ),
         (
             "Memory use above which only a minimum of requests is admitted",
@@ -98,7 +106,7 @@ fn monitoring_limits() -> Vec<LimitRow> {
         (
             "Interval between batches of rejected operations",
             format_duration(crate::rejection_audit::BATCH_INTERVAL),
-            "a crash loses at most this much",
+            "a crash loses at most one interval's records",
         ),
         (
             "Distinct subjects and networks per batch of rejected operations",
@@ -123,12 +131,12 @@ fn monitoring_limits() -> Vec<LimitRow> {
         (
             "Time after which a chain's head is signed",
             format_millis(audit::CHECKPOINT_AFTER_MS),
-            "at most one entry per minute",
+            "signing adds at most one log entry per minute",
         ),
         (
             "Audit events examined per search request",
             audit::MAX_SCANNED.to_string(),
-            "the response says where to continue",
+            "the response gives the position at which to continue",
         ),
         ("Audit events pruned at a time", MAX_PRUNED.to_string(), "applying the entry removes each event by its key"),
         (
@@ -141,15 +149,31 @@ fn monitoring_limits() -> Vec<LimitRow> {
 
 fn transaction_limits() -> Vec<LimitRow> {
     vec![
-        ("Guards per transaction", store::MAX_GUARDS.to_string(), "bounds the reads when it is applied"),
-        ("Mutations per transaction", store::MAX_MUTATIONS.to_string(), "bounds the writes when it is applied"),
-        ("Bytes per transaction", store::MAX_ENTRY_BYTES.to_string(), "it must fit in one append message"),
+        (
+            "Guards (conflict checks) per transaction",
+            store::MAX_GUARDS.to_string(),
+            "bounds the reads needed to apply a transaction",
+        ),
+        (
+            "Mutations per transaction",
+            store::MAX_MUTATIONS.to_string(),
+            "bounds the writes needed to apply a transaction",
+        ),
+        (
+            "Bytes per transaction",
+            store::MAX_ENTRY_BYTES.to_string(),
+            "a transaction must fit in one Raft append message",
+        ),
         (
             "Transaction retries after conflicts",
             store::MAX_RETRIES.to_string(),
-            "then 503: other requests are writing the same record",
+            "other requests keep writing the same record; the response is then 503",
         ),
-        ("Deadline of a store request", format_duration(store::DEFAULT_DEADLINE), "callers give up at about that time"),
+        (
+            "Deadline of a store request",
+            format_duration(store::DEFAULT_DEADLINE),
+            "callers time out after about this long",
+        ),
         (
             "Latest deadline that a leader accepts",
             format_millis(store::MAX_DEADLINE_MS),
@@ -201,18 +225,26 @@ fn peer_limits() -> Vec<LimitRow> {
             MEMBER_CONNECTIONS.fresh_per_source.to_string(),
             "a new one evicts the oldest",
         ),
-        ("Handshake timeout on the peer port", format_duration(HANDSHAKE_TIMEOUT), "members take milliseconds"),
+        (
+            "Handshake timeout on the peer port",
+            format_duration(HANDSHAKE_TIMEOUT),
+            "a handshake between members takes milliseconds",
+        ),
         (
             "Connections without a certificate on the peer port",
             ANONYMOUS_CONNECTIONS.total.to_string(),
-            "they can only request to join",
+            "such connections can only send join requests",
         ),
         (
             "Connections without a certificate on the peer port, per IP address",
             ANONYMOUS_CONNECTIONS.per_source.to_string(),
             "a new one evicts the oldest",
         ),
-        ("Bytes per join request", MAX_ANONYMOUS_BYTES.to_string(), "a certificate request and a token"),
+        (
+            "Bytes per join request",
+            MAX_ANONYMOUS_BYTES.to_string(),
+            "a join request contains only a certificate request and a token",
+        ),
         ("Concurrent join requests", MAX_CONCURRENT_JOINS.to_string(), "further nodes try another member"),
         ("Failed join requests per IP address", joins, "a token cannot be guessed, but checking one has a cost"),
     ]
@@ -234,9 +266,9 @@ fn user_limits() -> Vec<LimitRow> {
             "the same bound, regardless of script",
         ),
         ("Characters of an email address", limits::EMAIL.to_string(), "RFC 5321"),
-        ("Email addresses per user", limits::EMAILS.to_string(), "each is an index entry"),
+        ("Email addresses per user", limits::EMAILS.to_string(), "each address needs an index entry"),
         ("Attributes per user", limits::ATTRIBUTES.to_string(), "the record is read for every token"),
-        ("Roles or entitlements per user, each", limits::ROLES.to_string(), "allows for one per application"),
+        ("Roles or entitlements per user, each", limits::ROLES.to_string(), "allows for one per client"),
         ("Labels per user or group", limits::LABELS.to_string(), "the record is read for every token"),
         (
             "Certificates, keys or linked identities per user, each",
@@ -246,18 +278,18 @@ fn user_limits() -> Vec<LimitRow> {
         (
             "Groups per user, including ancestor groups",
             MAX_MEMBERSHIPS.to_string(),
-            "a transaction guards each of them",
+            "a transaction checks each group for conflicts",
         ),
         ("Nesting depth of groups", MAX_DEPTH.to_string(), "every level is read for a member's token"),
         ("Characters of a group's name", MAX_LEAF_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "the size of INDIGO IAM's column"),
-        ("Managers per group", MAX_MANAGERS.to_string(), "more would not be meaningful management"),
-        ("Pending group requests per user", MAX_PENDING.to_string(), "an approver has to read each"),
+        ("Managers per group", MAX_MANAGERS.to_string(), "a larger number is not useful in practice"),
+        ("Pending group requests per user", MAX_PENDING.to_string(), "an approver has to review each request"),
         ("Bytes of a password", MAX_PASSWORD_BYTES.to_string(), "attackers must not be able to make hashing expensive"),
-        ("Scope policies per realm", MAX_POLICIES.to_string(), "all are read for a user's token"),
-        ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each has to be compared"),
+        ("Scope policies per realm", MAX_POLICIES.to_string(), "every policy is read when a user's token is issued"),
+        ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each scope has to be compared"),
         ("Characters of a policy's scope", MAX_POLICY_SCOPE_BYTES.to_string(), "the size of INDIGO IAM's column"),
-        ("Policies with patterns", MAX_PATTERNS.to_string(), "each has to be compiled"),
+        ("Policies with patterns", MAX_PATTERNS.to_string(), "each pattern has to be compiled"),
         ("Bytes of a realm's logo", MAX_LOGO_BYTES.to_string(), "it is stored in the replicated state"),
     ]
 }
@@ -273,20 +305,28 @@ fn login_limits() -> Vec<LimitRow> {
         (
             "Login attempts without delay: per user name and network",
             FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(),
-            "users mistype",
+            "allows for typing errors",
         ),
-        ("Login attempts without delay: per known browser", FREE_ATTEMPTS_PER_DEVICE.to_string(), "users mistype"),
+        (
+            "Login attempts without delay: per known browser",
+            FREE_ATTEMPTS_PER_DEVICE.to_string(),
+            "allows for typing errors",
+        ),
         (
             "Login attempts without delay: per account",
             FREE_ATTEMPTS_PER_ACCOUNT.to_string(),
-            "at most 100 in twelve hours",
+            "with the delays, at most 100 attempts are possible in twelve hours",
         ),
         (
             "Login attempts without delay: per network",
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
             "a whole institution may share one IP address",
         ),
-        ("Wrong device user codes without delay: per user", FREE_USER_CODE_ATTEMPTS.to_string(), "users mistype"),
+        (
+            "Wrong device user codes without delay: per user",
+            FREE_USER_CODE_ATTEMPTS.to_string(),
+            "allows for typing errors",
+        ),
         (
             "Wrong device user codes without delay: per network",
             FREE_ATTEMPTS_PER_NETWORK.to_string(),
@@ -296,15 +336,19 @@ fn login_limits() -> Vec<LimitRow> {
         (
             "Time for which login attempts are remembered",
             format_millis(COUNTER_LIFETIME_MS),
-            "after that, typing errors are forgotten",
+            "old typing errors must not delay a user",
         ),
         (
             "Time for which a browser stays known",
             format_duration(DEVICE_COOKIE_LIFETIME),
-            "it becomes unknown again after half a year without a login",
+            "a browser is forgotten after half a year without a login",
         ),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
-        ("Lifetime of a one-time link", format_duration(one_time_link::MAX_LIFETIME), "it stays in the user's mailbox"),
+        (
+            "Lifetime of a one-time link",
+            format_duration(one_time_link::MAX_LIFETIME),
+            "the link remains in the user's mailbox",
+        ),
         ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
         (
             "Time that an authorization request waits for the user",
@@ -356,7 +400,11 @@ fn grant_limits() -> Vec<LimitRow> {
             "a new one evicts the oldest",
         ),
         ("Refresh token families per user", refresh::MAX_FAMILIES.to_string(), "a new one evicts the oldest"),
-        ("Clients registered per user", MAX_CLIENTS_PER_USER.to_string(), "more indicates a runaway program"),
+        (
+            "Clients registered per user",
+            MAX_CLIENTS_PER_USER.to_string(),
+            "a larger number indicates a misbehaving client",
+        ),
         ("Owners per client", MAX_OWNERS.to_string(), "all are removed with the client, in one transaction"),
         (
             "Anonymous client registrations per network and hour",
@@ -376,7 +424,7 @@ fn grant_limits() -> Vec<LimitRow> {
         (
             "Lifetime of a dynamically registered client after its last use",
             format!("{} days", IDLE_LIFETIME_MS / 86_400_000),
-            "or longer, while its refresh tokens are valid",
+            "the client is kept longer while it has valid refresh tokens",
         ),
     ]
 }
@@ -394,9 +442,9 @@ fn client_key_limits() -> Vec<LimitRow> {
             seconds(MAX_LIFETIME_SECONDS),
             "its ID is remembered for that long",
         ),
-        ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clocks differ"),
+        ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clients' clocks are not exactly synchronised"),
         ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
-        ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "it is held in memory"),
+        ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "key sets are cached in memory"),
         (
             "Delay before a client's keys are fetched again",
             format_duration(REFETCH_INTERVAL),
@@ -405,10 +453,18 @@ fn client_key_limits() -> Vec<LimitRow> {
         (
             "Time for which a client's cached keys are used while fetching fails",
             format_duration(STALE_KEYS_GRACE),
-            "its server may be down",
+            "the client's server may be down",
         ),
-        ("Timeout for fetching a client's keys", format_duration(keys.timeout()), "a request is waiting for them"),
-        ("Concurrent requests for client keys", limits.connections.to_string(), "clients choose these servers"),
+        (
+            "Timeout for fetching a client's keys",
+            format_duration(keys.timeout()),
+            "a request is blocked until the keys arrive",
+        ),
+        (
+            "Concurrent requests for client keys",
+            limits.connections.to_string(),
+            "the servers are chosen by clients and may be slow",
+        ),
         (
             "Concurrent requests for client keys, per server",
             limits.per_server.to_string(),
@@ -436,7 +492,7 @@ fn message_limits() -> Vec<LimitRow> {
         (
             "Concurrent webhooks",
             format!("{} to {}", woad_outgoing::MIN_DELIVERY_CONNECTIONS, crate::resources::MAX_DELIVERY_CONNECTIONS),
-            "as open files and memory allow",
+            "depends on the open file limit and the available memory",
         ),
         (
             "Concurrent webhooks per realm and server",
@@ -451,12 +507,12 @@ fn message_limits() -> Vec<LimitRow> {
         (
             "Emails triggered by anonymous requests from one network",
             email_rate_limit::NETWORK_BURST.to_string(),
-            "then one every 30 seconds: a school may register during one lesson",
+            "then one every 30 seconds: a whole class may register from one network",
         ),
         (
             "Bytes of a custom email template",
             woad_enrolment::email::MAX_SOURCE_BYTES.to_string(),
-            "emails are read by humans",
+            "enough for any email of a readable length",
         ),
         (
             "Queued messages per realm and destination: urgent, notice, lifecycle, bulk",
@@ -480,7 +536,7 @@ fn message_limits() -> Vec<LimitRow> {
         (
             "Time for which a finished message stays listed",
             format_duration(outbox::RETENTION),
-            "a user may ask about it",
+            "an operator may need to check whether a message was delivered",
         ),
     ]
 }
@@ -497,7 +553,10 @@ fn format_millis(millis: u64) -> String {
 #[must_use]
 pub fn render_limits() -> String {
     let mut out = "# Limits\n\nThese limits are constants of the program and cannot be configured. This page is \
-                   generated by\n`woad limits-reference`.\n\n| limit | value | reason |\n|---|---|---|\n"
+                   generated by\n`woad limits-reference`. Some features list further limits on their own pages, \
+                   such as\n[VOMS](../administer/voms.md#limits) and \
+                   [OpenID Federation](../administer/openid-federation.md#limits).\n\n\
+                   | limit | value | reason |\n|---|---|---|\n"
         .to_owned();
     for limit in list_all() {
         let cells = [limit.name, limit.value, limit.reason].map(|cell| super::escape_cell(&cell));

@@ -61,9 +61,9 @@ pub async fn watch(load: Arc<LoadShedder>, limit: u64, metrics: MemoryMetrics) {
         if is_short != (admitted < 1000) {
             is_short = !is_short;
             if is_short {
-                tracing::warn!(used, limit, "memory is short: admitting fewer requests");
+                tracing::warn!(used, limit, "memory is low: admitting fewer requests");
             } else {
-                tracing::info!(used, limit, "memory is no longer short");
+                tracing::info!(used, limit, "memory is no longer low");
             }
         }
     }

@@ -264,16 +264,16 @@ fn restore_steps<'a>(
     changes: &'a RestoreChanges,
     args: &RestoreArgs,
 ) -> Result<Vec<RecoveryStep<'a>>, AbortError> {
-    let mut all = changes.plan.steps(past, last, restored)?;
+    let mut steps = changes.plan.steps(past, last, restored)?;
     if args.copy.no_schedule {
-        all.push(boxed_step(|tx| {
-            cluster_settings::update(tx, |all| all.backup = None, None, &Caller::system()).map(drop)
+        steps.push(boxed_step(|tx| {
+            cluster_settings::update(tx, |settings| settings.backup = None, None, &Caller::system()).map(drop)
         }));
     }
     if args.end_tokens {
         for realm in realm::list(past)? {
-            all.push(boxed_step(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
+            steps.push(boxed_step(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }
-    Ok(all)
+    Ok(steps)
 }

@@ -81,7 +81,7 @@ enum DrillError {
     Target(#[from] BackupTargetError),
     #[error("{0}")]
     Io(#[from] io::Error),
-    #[error("the cluster keys can't be read")]
+    #[error("the cluster keys cannot be read")]
     InvalidKeys,
     #[error(
         "the restored state may need {needed} MiB on the node's disk, but of the {free} MiB that are free the \
@@ -170,8 +170,8 @@ async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
             () = tokio::time::sleep(DRILL_TIMEOUT) => Err(DrillError::TimedOut),
         }
     };
-    let fault = attempt.await.err().map(|fault| fault.to_string()).unwrap_or_default();
-    DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), fault }
+    let failure = attempt.await.err().map(|failure| failure.to_string()).unwrap_or_default();
+    DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), fault: failure }
 }
 
 /// Restores the latest backup and checks it. Sends the backup's name as soon as it is known.

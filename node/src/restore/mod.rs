@@ -185,7 +185,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     let mut revocations = states.compare(revocations_since)?;
     for author in &args.leave_out {
         let excluded = revocations.without_author(author)?;
-        writeln!(out, "left out: the changes by {author} after the restore point ({excluded} revocations)")
+        writeln!(out, "excluded: the changes by {author} after the restore point (revocations: {excluded})")
             .map_err(stdout())?;
     }
     let changes = build::RestoreChanges {

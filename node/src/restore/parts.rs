@@ -35,7 +35,7 @@ pub(super) fn open_ahead(
             Ok((part, plain))
         })
     });
-    opening
-        .buffered(READ_AHEAD)
-        .map(|opened| opened.unwrap_or_else(|error| Err(RestoreCommandError::UnusablePart(error.to_string()))))
+    opening.buffered(READ_AHEAD).map(|join_result| {
+        join_result.unwrap_or_else(|error| Err(RestoreCommandError::UnusablePart(error.to_string())))
+    })
 }

@@ -12,7 +12,7 @@ use super::restore_point::{RestorePoint, format_utc};
 #[derive(Debug, thiserror::Error)]
 pub enum ReplayPlanError {
     /// The target has no backups of this cluster.
-    #[error("there are no backups of cluster {requested} here, only of: {available}. Use --cluster to choose one")]
+    #[error("the target has no backups of cluster {requested}, only of: {available}. Use --cluster to choose one")]
     ClusterNotFound {
         /// The requested cluster.
         requested: String,
@@ -20,10 +20,10 @@ pub enum ReplayPlanError {
         available: String,
     },
     /// The target has no backups at all.
-    #[error("there are no backups here")]
+    #[error("the target has no backups")]
     NoBackups,
     /// The target has no complete backup.
-    #[error("{0} has no manifest: it was not finished, or the manifest is lost. There is no other backup here")]
+    #[error("{0} has no manifest: the backup did not finish, or its manifest was lost. The target has no other backup")]
     IncompleteBackup(String),
     /// A required backup cannot be used.
     #[error("{backup}: {reason}. To restore from the remaining data: --without {backup}")]
@@ -34,7 +34,7 @@ pub enum ReplayPlanError {
         reason: String,
     },
     /// No backup or log segment has the name that was to be excluded.
-    #[error("--without: there is no backup or log segment {0:?} here; `woadctl backup list` shows the backups")]
+    #[error("--without: the target has no backup or log segment {0:?}; `woadctl backup list` shows the backups")]
     UnknownName(String),
     /// Part of the log is missing.
     #[error(
@@ -101,9 +101,9 @@ pub(super) fn find_incarnation<'a>(
 /// Removes the given backups and log segments from the catalogue.
 pub(super) fn exclude(catalogue: &mut BackupCatalogue, names: &[String]) -> Result<(), ReplayPlanError> {
     for name in names {
-        let mut found = false;
+        let mut is_known = false;
         let mut is_other = |other: &String| {
-            found |= other == name;
+            is_known |= other == name;
             other != name
         };
         for incarnation in &mut catalogue.lives {
@@ -111,7 +111,7 @@ pub(super) fn exclude(catalogue: &mut BackupCatalogue, names: &[String]) -> Resu
             incarnation.damaged.retain(|damaged| is_other(&damaged.name));
             incarnation.segments.retain(|segment| is_other(&segment.name));
         }
-        if !found {
+        if !is_known {
             return Err(ReplayPlanError::UnknownName(name.clone()));
         }
     }

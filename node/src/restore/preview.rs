@@ -37,7 +37,7 @@ pub(super) fn write_level(level: ClusterLevel, out: &mut impl Write) -> io::Resu
     writeln!(
         out,
         "\nThe restore raises the cluster level from {} to {}, as woadctl upgrade finalise does: earlier \
-         releases of Woad can't join or run the new cluster. To keep that option, restore with the woad binary \
+         releases of Woad cannot join or run the new cluster. To keep that option, restore with the woad binary \
          of the earlier release.",
         level.0,
         ClusterLevel::SUPPORTED.0
@@ -104,14 +104,14 @@ pub(super) fn write_plan(
         write_reverted(&plan.reverted, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
     }
     if !plan.held.is_empty() {
-        writeln!(out, "\nHeld, because later changes are lost:")?;
+        writeln!(out, "\nOn hold, because later changes are lost:")?;
     }
     for held in &plan.held {
         writeln!(out, "{:>8}  {}", held.count.map(|count| count.to_string()).unwrap_or_default(), held.description)?;
     }
     writeln!(out)?;
     write_names("Taken from the last known state", &plan.kept_latest, out)?;
-    write_names("Ended", &plan.invalidated, out)?;
+    write_names("Invalidated", &plan.invalidated, out)?;
     let tokens = if args.end_tokens {
         "All tokens are revoked. Users must sign in again."
     } else {

@@ -152,7 +152,7 @@ async fn copy_retained(
     newest: u32,
 ) -> Result<StateLoader, RestoreCommandError> {
     let source =
-        member.backup_source().ok_or_else(|| RestoreCommandError::Scrub("this store can't be copied".to_owned()))?;
+        member.backup_source().ok_or_else(|| RestoreCommandError::Scrub("this store cannot be copied".to_owned()))?;
     let mut state = None;
     for _ in 0..MAX_COPY_ATTEMPTS {
         match source.copy_state(&StoreRequest::new("restore:scrub")).await {
@@ -161,11 +161,11 @@ async fn copy_retained(
                 break;
             }
             // The node must first be elected leader.
-            Err(error) => tracing::debug!(%error, "the first incarnation has no leader yet"),
+            Err(error) => tracing::debug!(%error, "the restored node has no leader yet"),
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    let state = state.ok_or_else(|| RestoreCommandError::Scrub("the rewritten state can't be read".to_owned()))?;
+    let state = state.ok_or_else(|| RestoreCommandError::Scrub("the rewritten state cannot be read".to_owned()))?;
     tokio::task::block_in_place(|| copy_state(state, &mut to, newest))?;
     Ok(to)
 }
@@ -217,12 +217,12 @@ fn create_second_incarnation(
     let users = if password.is_some() { state.view(list_password_batches)? } else { Vec::new() };
     let last = state.branch()?;
     let steps = |_: &View<'_>| {
-        let mut all = vec![boxed_step(|tx| audit_scrub(tx, backup, scrubbed))];
-        all.extend(secrets.iter().map(|fresh| boxed_step(move |tx| store_realm_secrets(tx, fresh))));
+        let mut scrub_steps = vec![boxed_step(|tx| audit_scrub(tx, backup, scrubbed))];
+        scrub_steps.extend(secrets.iter().map(|fresh| boxed_step(move |tx| store_realm_secrets(tx, fresh))));
         if let Some(hash) = password {
-            all.extend(users.iter().map(|batch| boxed_step(move |tx| set_shared_password(tx, batch, hash))));
+            scrub_steps.extend(users.iter().map(|batch| boxed_step(move |tx| set_shared_password(tx, batch, hash))));
         }
-        Ok(all)
+        Ok(scrub_steps)
     };
     Ok(restoring.finish(state, &last, bundle, &steps)?)
 }
@@ -236,7 +236,7 @@ fn read_password(path: &Path) -> Result<PasswordHash, RestoreCommandError> {
     let file = File::open(path).and_then(|file| woad_text_file::read(file, MAX_PASSWORD_FILE_BYTES));
     let bytes = file.map_err(RestoreCommandError::io(path.display()))?;
     let text = std::str::from_utf8(&bytes)
-        .map_err(|_| RestoreCommandError::Scrub(format!("{}: is not text", path.display())))?;
+        .map_err(|_| RestoreCommandError::Scrub(format!("{}: the file is not UTF-8 text", path.display())))?;
     let mut salt = [0; 16];
     SystemEnv.fill_random(&mut salt);
     let hashed = password::hash(HashParams::default(), salt, text.trim_end_matches(['\r', '\n']));
@@ -258,7 +258,7 @@ pub(super) fn write_preview(summary: &ScrubSummary, has_password: bool, out: &mu
     )?;
     write_names("Unchanged", &summary.kept, out)?;
     write_names("Without personal data, free text, secrets and keys", &summary.rewritten, out)?;
-    write_names("Generated again", &summary.renewed, out)?;
+    write_names("Regenerated", &summary.renewed, out)?;
     write_names("Not in the copy", &[&["audit log"], &summary.omitted[..]].concat(), out)?;
     writeln!(out, "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no backup schedule.")
 }

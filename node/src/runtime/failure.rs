@@ -13,16 +13,16 @@ const ABORT_TIMEOUT: Duration = Duration::from_secs(10);
 /// unready, so that operators can ask it what is wrong.
 pub(super) async fn wait_for_stop(shared: &ListenerDependencies, controls: &NodeControls) -> Result<(), RunError> {
     let member = shared.status.wait_for_member().await;
-    let fault = tokio::select! {
+    let fatal_error = tokio::select! {
         () = controls.stop.cancelled() => return Ok(()),
-        fault = member.wait_for_failure() => fault,
+        fatal_error = member.wait_for_failure() => fatal_error,
     };
-    if fault.keeps_process_running() {
+    if fatal_error.keeps_process_running() {
         controls.stop.cancelled().await;
         return Ok(());
     }
     spawn_abort_timer();
-    Err(RunError::StoreFailed(fault))
+    Err(RunError::StoreFailed(fatal_error))
 }
 
 /// Ensures that the process exits even if the shutdown hangs.

@@ -40,7 +40,7 @@ pub enum PemError {
     #[error("contains no PEM certificate")]
     NoCertificate,
     /// The certificate file contains a malformed certificate.
-    #[error("contains a certificate that can't be parsed")]
+    #[error("contains a certificate that cannot be parsed")]
     BadCertificate,
     /// The certificate file contains too many certificates.
     #[error("contains more than 16 certificates")]
@@ -52,10 +52,10 @@ pub enum PemError {
     #[error("is encrypted; write it without a password (openssl pkey -in KEY -out NEW), mode 0600")]
     EncryptedKey,
     /// The type of the key is not supported.
-    #[error("contains a private key that can't be used")]
+    #[error("contains an unsupported private key")]
     BadKey,
     /// The key does not match the certificate.
-    #[error("is not the key of the certificate")]
+    #[error("does not match the certificate")]
     KeyMismatch,
 }
 

@@ -1,4 +1,4 @@
-//! Compares the state hashes that replicas report in an agreement round (store.md 23).
+//! Compares the state hashes that replicas report in an agreement round (docs/internals/store.md, rule 23).
 
 use crate::ids::{NodeId, Timestamp};
 

@@ -1,5 +1,5 @@
 //! Apply: the small deterministic function that every replica runs on each log entry. It checks that everything the
-//! transaction read is unchanged, then writes its mutations (store.md 6–8).
+//! transaction read is unchanged, then writes its mutations (docs/internals/store.md, rules 6–8).
 
 use prost::Message;
 

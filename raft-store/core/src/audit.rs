@@ -1,4 +1,5 @@
-//! Audit hash chains, extended during apply: head' = SHA-256(head ‖ index ‖ event digest) (store.md 24).
+//! Audit hash chains, extended during apply: head' = SHA-256(head ‖ index ‖ event digest) (docs/internals/store.md,
+//! rule 24).
 //!
 //! An event's digest covers its timestamp and the digest of its body, so the body can be erased without breaking the
 //! chain. Each event is stored with the head that follows it, which identifies the first event that was tampered with.

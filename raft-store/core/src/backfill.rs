@@ -167,11 +167,11 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
         from.push(0);
     }
     let pairs = tx.kv().range(Keyspace::State, &from, &prefix_end(&prefix), MAX_RECORDS_PER_STEP)?;
-    let mut done = pairs.len() < MAX_RECORDS_PER_STEP;
+    let mut reached_end = pairs.len() < MAX_RECORDS_PER_STEP;
     let (mut after, mut written) = (progress.last_key, 0);
     for (physical, value) in pairs {
         if written >= MAX_ENTRIES_PER_STEP {
-            done = false;
+            reached_end = false;
             break;
         }
         let typed = layout::typed_part(&physical).to_vec();
@@ -180,6 +180,9 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
         tx.add_index_entries(physical, &typed, entries)?;
         after = typed;
     }
-    let _ = tx.put::<Backfills>(index_backfill.index.0, BackfillRow { last_key: after, done, initial_level: 0 })?;
-    Ok(if done { BackfillProgress::Complete } else { BackfillProgress::Advanced })
+    let _ = tx.put::<Backfills>(
+        index_backfill.index.0,
+        BackfillRow { last_key: after, done: reached_end, initial_level: 0 },
+    )?;
+    Ok(if reached_end { BackfillProgress::Complete } else { BackfillProgress::Advanced })
 }

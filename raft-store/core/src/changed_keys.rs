@@ -136,11 +136,11 @@ mod tests {
         assert_eq!(between(&changed, 0, 4), None, "this table was not tracked");
         changed.record_batch(&batch(6, &[b"c", b"b"]));
         changed.record_batch(&batch(9, &[b"b"]));
-        assert_eq!(between(&changed, 3, 9), None, "the first batch was not noted");
+        assert_eq!(between(&changed, 3, 9), None, "the first batch was not recorded");
         assert_eq!(between(&changed, 4, 6), Some(vec![b"b".to_vec(), b"c".to_vec()]));
         assert_eq!(between(&changed, 4, 9), Some(vec![b"b".to_vec(), b"c".to_vec()]));
         assert_eq!(between(&changed, 6, 9), Some(vec![b"b".to_vec()]));
-        assert_eq!(between(&changed, 4, 9), None, "asked about before, and forgotten");
+        assert_eq!(between(&changed, 4, 9), None, "changes before an earlier query are discarded");
         assert_eq!(between(&changed, 9, 9), Some(vec![]));
         assert_eq!(changed.between(TableId(8), Revision(9), Revision(9)), None, "another table");
     }
@@ -166,7 +166,7 @@ mod tests {
         changed
             .record_batch(&Batch { writes: vec![WriteOp::Set(Keyspace::State, layout::row_key(USERS, b"x"), None)] });
         for _ in 0..2 {
-            assert_eq!(between(&changed, 1 << 41, 1 << 42), None, "it does not say where the state is since");
+            assert_eq!(between(&changed, 1 << 41, 1 << 42), None, "the batch does not specify its starting revision");
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::health::ClusterHealth;
 use crate::ids::{NodeId, Revision, Timestamp};
 use crate::store::{BoxFuture, StoreError, StoreRequest};
 
-/// The free-space state of a node's disk (store.md 17).
+/// The free-space state of a node's disk (docs/internals/store.md, rule 17).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DiskSpace {
     /// Free space is above both watermarks.
@@ -72,7 +72,7 @@ pub struct MemberStatus {
     pub lost_data: bool,
 }
 
-/// How far the cluster level can be raised (store.md 20).
+/// How far the cluster level can be raised (docs/internals/store.md, rule 20).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct UpgradePlan {
     /// The current cluster level.

@@ -61,15 +61,18 @@ mod tests {
     fn creating_a_record_counts_as_growth() {
         let absent = guard::Kind::Absent(layout::row_key(TableId(8), b"k"));
         assert!(is_rejected(vec![absent], vec![put(8)]));
-        assert!(is_rejected(vec![], vec![put(8)]), "a blind put may make one");
-        assert!(is_rejected(vec![unchanged_guard(8)], vec![put(8), put(9)]), "one of two");
-        assert!(is_rejected(vec![unchanged_guard(9)], vec![put(8)]), "what was read is another");
+        assert!(is_rejected(vec![], vec![put(8)]), "a put without a read may create a record");
+        assert!(is_rejected(vec![unchanged_guard(8)], vec![put(8), put(9)]), "one of the two puts may create a record");
+        assert!(is_rejected(vec![unchanged_guard(9)], vec![put(8)]), "the guard covers a different record");
     }
 
     #[test]
     fn updates_revocations_and_deletions_do_not_count_as_growth() {
         let row = layout::row_key(TableId(8), b"k");
-        assert!(!is_rejected(vec![unchanged_guard(8)], vec![put(8)]), "suspended, rotated, ended: replaced");
+        assert!(
+            !is_rejected(vec![unchanged_guard(8)], vec![put(8)]),
+            "suspending, rotating or revoking only replaces a record"
+        );
         assert!(!is_rejected(vec![], vec![put(7)]), "a revocation");
         assert!(!is_rejected(vec![], vec![mutation::Kind::Delete(row.clone())]));
         assert!(!is_rejected(vec![], vec![mutation::Kind::Touch(row.clone()), mutation::Kind::IndexDelete(row)]));

@@ -123,11 +123,11 @@ pub fn evaluate_cluster(members: &[MemberConfig], reports: &BTreeMap<u64, Member
     let pending = voters.iter().filter(|voter| voter.is_promotion_pending).map(|voter| voter.id);
     let health = ClusterHealth { pending_promotions: pending.collect(), ..ClusterHealth::default() };
     if reachable <= voters.len() / 2 || !has_quorum {
-        let (all, needed) = (voters.len(), voters.len() / 2 + 1);
+        let (voter_count, needed) = (voters.len(), voters.len() / 2 + 1);
         let reason = if reachable < needed {
-            format!("{reachable} of {all} voters can be reached from here")
+            format!("{reachable} of {voter_count} voters can be reached from here")
         } else {
-            "no node leads".to_owned()
+            "there is no leader".to_owned()
         };
         findings.insert(0, no_quorum_finding(reachable, needed));
         let summary = format!("NO QUORUM: {reason}; nothing can be written");
@@ -137,7 +137,7 @@ pub fn evaluate_cluster(members: &[MemberConfig], reports: &BTreeMap<u64, Member
         // An older report may predate the last election.
         let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
         let leader = newest.and_then(|report| report.leader);
-        let leader_suffix = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
+        let leader_suffix = leader.map(|leader| format!(", node {leader} is the leader")).unwrap_or_default();
         let committed = voters.len() - health.pending_promotions.len();
         let voters = if committed == 1 { "1 voter".to_owned() } else { format!("{committed} voters") };
         return health.with_summary(ClusterCondition::Healthy, format!("healthy: {voters}{leader_suffix}"));
@@ -205,13 +205,13 @@ fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> 
     if let Some(failure) = &report.failure {
         out.push(finding(
             "fault",
-            format!("node {id} does not serve: {failure}"),
+            format!("node {id} is not serving: {failure}"),
             "see \"A damaged node\" in docs/operate/runbook.md",
         ));
     } else if !report.has_quorum {
         out.push(finding(
             "cut-off",
-            format!("node {id} is cut off: no quorum answers it"),
+            format!("node {id} is cut off: it cannot reach a quorum"),
             "check the network between it and the other nodes, in both directions",
         ));
     }
@@ -223,18 +223,18 @@ fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> 
                 "the disk of node {id} is nearly full: if this affects the leader or a majority of nodes, new \
                 records are rejected"
             ),
-            "free some space there, or give it a larger disk",
+            "free up space on that disk, or enlarge it",
         )),
         DiskSpace::Exhausted => out.push(finding(
             "disk-full",
-            format!("the disk of node {id} is full: it gets no requests and can't lead"),
-            "free some space there, or give it a larger disk",
+            format!("the disk of node {id} is full: the node receives no requests and cannot be the leader"),
+            "free up space on that disk, or enlarge it",
         )),
     }
     if report.clock_offset_ms.unsigned_abs() > MAX_CLOCK_OFFSET_MS.unsigned_abs() {
         let seconds = report.clock_offset_ms.unsigned_abs() / 1000;
         let side = if report.clock_offset_ms > 0 { "ahead of" } else { "behind" };
-        let message = format!("the clock of node {id} is {seconds} s {side} the others'");
+        let message = format!("the clock of node {id} is {seconds} s {side} the other nodes");
         out.push(finding("clock", message, "correct the clock, and check NTP on that node"));
     }
     out
@@ -253,7 +253,10 @@ fn one_way_link_findings<'a>(
         Some(HealthFinding {
             code: "unanswered",
             node: Some(member.id),
-            message: format!("node {id} gets no answer from node {} for {missed} s, though both are up", member.id),
+            message: format!(
+                "node {id} has had no response from node {} for {missed} s, although both are up",
+                member.id
+            ),
             remedy: format!("open {} for node {id}, or correct peer.advertise of node {}", member.address, member.id),
             seconds: Some(missed.into()),
         })

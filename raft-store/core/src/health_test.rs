@@ -22,7 +22,7 @@ fn mark_silent(reports: &mut BTreeMap<u64, MemberReport>, node: u64, seconds: u3
 #[test]
 fn each_cluster_state_has_one_condition_and_a_remedy() {
     let cases: [(&str, ReportChange, ClusterCondition, &str, &str); 12] = [
-        ("healthy", |_| {}, ClusterCondition::Healthy, "healthy: 3 voters, node 1 leads", ""),
+        ("healthy", |_| {}, ClusterCondition::Healthy, "healthy: 3 voters, node 1 is the leader", ""),
         (
             "one dead",
             |reports| mark_silent(reports, 3, 25),
@@ -60,7 +60,7 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
                 reports.get_mut(&1).unwrap().missed_calls.insert(2, 12);
             },
             ClusterCondition::Degraded,
-            "degraded: node 1 gets no answer from node 2 for 12 s, though both are up",
+            "degraded: node 1 has had no response from node 2 for 12 s, although both are up",
             "open n2:7443 for node 1",
         ),
         (
@@ -69,35 +69,35 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
                 reports.get_mut(&1).unwrap().missed_calls.insert(2, MISSED_CALLS_THRESHOLD - 1);
             },
             ClusterCondition::Healthy,
-            "healthy: 3 voters, node 1 leads",
+            "healthy: 3 voters, node 1 is the leader",
             "",
         ),
         (
             "no leader",
             |reports| reports.values_mut().for_each(|report| report.has_quorum = false),
             ClusterCondition::NoQuorum,
-            "NO QUORUM: no node leads; nothing can be written",
+            "NO QUORUM: there is no leader; nothing can be written",
             "election",
         ),
         (
             "one without a quorum",
             |reports| reports.get_mut(&3).unwrap().has_quorum = false,
             ClusterCondition::Degraded,
-            "degraded: node 3 is cut off: no quorum answers it",
+            "degraded: node 3 is cut off: it cannot reach a quorum",
             "network",
         ),
         (
             "a full disk",
             |reports| reports.get_mut(&2).unwrap().disk = DiskSpace::Exhausted,
             ClusterCondition::Degraded,
-            "degraded: the disk of node 2 is full: it gets no requests and can't lead",
-            "free some space",
+            "degraded: the disk of node 2 is full: the node receives no requests and cannot be the leader",
+            "free up space",
         ),
         (
             "a clock that is off",
             |reports| reports.get_mut(&2).unwrap().clock_offset_ms = -7_500,
             ClusterCondition::Degraded,
-            "degraded: the clock of node 2 is 7 s behind the others'",
+            "degraded: the clock of node 2 is 7 s behind the other nodes",
             "NTP",
         ),
         (
@@ -107,7 +107,7 @@ fn each_cluster_state_has_one_condition_and_a_remedy() {
                 reports.get_mut(&3).unwrap().disk = DiskSpace::Low;
             },
             ClusterCondition::Degraded,
-            "degraded: node 2 does not serve: a block is damaged (and 1 more)",
+            "degraded: node 2 is not serving: a block is damaged (and 1 more)",
             "A damaged node",
         ),
     ];
@@ -138,7 +138,7 @@ fn learner_does_not_count_towards_quorum_but_is_reported_when_silent() {
 fn leader_is_taken_from_the_latest_report() {
     let report = |leader, age| MemberReport { has_quorum: true, leader: Some(leader), age, ..MemberReport::default() };
     let reports = [(1, report(1, SILENCE_TIMEOUT / 2)), (2, report(2, Duration::ZERO))].into();
-    assert_eq!(evaluate_cluster(&members(2), &reports).summary, "healthy: 2 voters, node 2 leads");
+    assert_eq!(evaluate_cluster(&members(2), &reports).summary, "healthy: 2 voters, node 2 is the leader");
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn every_summary_names_a_pending_promotion_once() {
     let health = |running: u64| evaluate_cluster(&members, &(1..=running).map(|id| (id, healthy_report())).collect());
     assert_eq!(
         health(3).with_findings(Vec::new()).summary,
-        "healthy: 2 voters, node 1 leads; node 3 is being promoted"
+        "healthy: 2 voters, node 1 is the leader; node 3 is being promoted"
     );
     assert_eq!(health(2).findings[0].message, "node 3 is silent");
 

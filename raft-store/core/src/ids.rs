@@ -93,7 +93,7 @@ impl ClusterLevel {
     pub const VOMS: Self = Self(2);
     /// Sessions that were authenticated with a certificate.
     pub const CERTIFICATE_SESSIONS: Self = Self(2);
-    /// Roles with a range and an expiry, multi-step sign-ins, and messages that survive a change of leader.
+    /// Scoped roles with an expiry, multi-step sign-ins, and messages that survive a change of leader.
     pub const RELEASE_0_3: Self = Self(3);
     /// Every stored format that is new in release 0.4.
     pub const RELEASE_0_4: Self = Self(4);
@@ -110,8 +110,8 @@ impl ClusterLevel {
                 "cluster settings with their history, scheduled backups, read replicas, VOMS, sign-in with \
                  certificates, indexes on existing records"
             }
-            3 => "roles with a range and an expiry, multi-step sign-ins, messages that survive a change of leader",
-            4 => "outbox budgets by realm and destination, access reviews that can be cancelled and held",
+            3 => "scoped roles with an expiry, multi-step sign-ins, messages that survive a change of leader",
+            4 => "outbox budgets by realm and destination, access reviews that can be cancelled or put on hold",
             _ => "features unknown to this version",
         }
     }

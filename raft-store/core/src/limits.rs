@@ -1,4 +1,4 @@
-//! All transaction limits, with their rationale (store.md 4, 5, 8).
+//! All transaction limits, with their rationale (docs/internals/store.md, rules 4, 5 and 8).
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub const MAX_DEADLINE_MS: u64 = 30_000;
 /// An outcome is purged once its entry's timestamp is this far behind cluster time. The value exceeds the longest
 /// deadline plus the time that a resend can be in flight.
 pub const OUTCOME_RETENTION_MS: u64 = 90_000;
-/// The number of outcomes purged at once. This bounds the work of one entry after an idle period, and combines many
+/// The number of outcomes purged together. This bounds the work of one entry after an idle period, and combines many
 /// deletions into one range deletion: one range deletion per entry would slow down every read of the column family.
 pub const OUTCOME_PURGE_STEP: usize = 256;
 /// Maximum number of attempts in flight per node.

@@ -1,5 +1,5 @@
 //! Recorded outcomes of attempts: one stored record per log entry, and an in-memory map from attempt to log index
-//! (store.md 8).
+//! (docs/internals/store.md, rule 8).
 
 use std::collections::{HashMap, VecDeque};
 

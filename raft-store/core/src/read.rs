@@ -21,13 +21,13 @@ pub enum PermissionDenial {
     #[error("the session or token is no longer valid")]
     CredentialInvalid,
     /// The session or token is valid, but lacks this permission.
-    #[error("needs {0}")]
+    #[error("requires {0}")]
     MissingPermission(&'static str),
     /// The target has more permissions than the caller.
-    #[error("needs at least the permissions of the target")]
+    #[error("requires at least the permissions of the target")]
     Outranked,
     /// The caller has the permission, but may use it only after stronger authentication.
-    #[error("needs a sign-in with a second factor")]
+    #[error("requires a sign-in with a second factor")]
     StepUpRequired,
 }
 
@@ -42,7 +42,7 @@ pub(crate) enum AbortCause {
     Seal(#[from] SealError),
     #[error("transaction too large")]
     TooLarge,
-    #[error("{0} needs a higher cluster level")]
+    #[error("{0} requires a higher cluster level")]
     LevelTooLow(&'static str),
     #[error("the index {0} is still being backfilled")]
     Backfilling(&'static str),

@@ -1,4 +1,5 @@
-//! Sealed fields: the record holds the ciphertext, and its physical key is the associated data (store.md 22).
+//! Sealed fields: the record holds the ciphertext, and its physical key is the associated data
+//! (docs/internals/store.md, rule 22).
 
 use zeroize::Zeroizing;
 

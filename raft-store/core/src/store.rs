@@ -55,7 +55,7 @@ impl<A> TxDecision<A> {
     }
 }
 
-/// How fresh a view must be (store.md 13, 14).
+/// How fresh a view must be (docs/internals/store.md, rules 13 and 14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
     /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::Unavailable`] without a
@@ -88,7 +88,7 @@ pub struct StoreResponse<A> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
     /// The request definitely had no effect and can be retried.
-    #[error("store temporarily unavailable, nothing happened")]
+    #[error("the store is temporarily unavailable; nothing was changed")]
     Unavailable {
         /// How long to wait before retrying.
         retry_after: Duration,
@@ -100,13 +100,13 @@ pub enum StoreError {
         attempt: AttemptId,
     },
     /// Every attempt conflicted with other transactions; nothing was written.
-    #[error("contended, nothing happened")]
+    #[error("too many conflicts with concurrent transactions; nothing was changed")]
     Contended,
     /// The disk is full; nothing was written.
-    #[error("storage is full, nothing happened")]
+    #[error("storage is full; nothing was changed")]
     Full,
     /// The request needs a higher cluster level; nothing was written.
-    #[error("{0} needs a higher cluster level: run `woadctl upgrade finalise`")]
+    #[error("{0} requires a higher cluster level: run `woadctl upgrade finalise`")]
     LevelTooLow(&'static str),
     /// The caller is not authorized; nothing was written.
     #[error("denied: {0}")]

@@ -19,7 +19,7 @@ pub trait Table: Sized + 'static {
     type Sets: SetList<Self>;
     /// The table ID. Never reused.
     const ID: TableId;
-    /// The table name, for errors and metrics.
+    /// The table name, for errors, metrics and the reports of restores. It must not change once it is released.
     const NAME: &'static str;
     /// The cluster level from which the table may be written.
     const SINCE: ClusterLevel = ClusterLevel::FIRST;
@@ -83,7 +83,8 @@ pub trait RecordSet: 'static {
     fn prefixes(key: &<Self::Table as Table>::Key, row: &<Self::Table as Table>::Row) -> Vec<Self::Prefix>;
 }
 
-/// A not-before marker: a record whose revision invalidates everything issued before it (store.md 11).
+/// A not-before marker: a record whose revision invalidates everything issued before it (docs/internals/store.md, rule
+/// 11).
 pub trait Marker: 'static {
     /// Identifies what the marker applies to.
     type Key: Key;

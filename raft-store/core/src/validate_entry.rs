@@ -1,5 +1,5 @@
 //! Validates an entry on the leader before it is appended. Once in the log, a malformed entry would stop every node
-//! (store.md 21).
+//! (docs/internals/store.md, rule 21).
 
 use prost::Message;
 

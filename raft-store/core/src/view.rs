@@ -68,24 +68,24 @@ impl<'a> View<'a> {
     }
 
     /// Returns the stored records or index entries of a set, in key order.
-    pub(crate) fn scan_set<S: RecordSet>(&self, of: &[u8]) -> Result<Vec<KvPair>, AbortError> {
+    pub(crate) fn scan_set<S: RecordSet>(&self, set_prefix: &[u8]) -> Result<Vec<KvPair>, AbortError> {
         // Every write of a member touches the set's epoch, so a set without an epoch is empty. Reading the epoch is
         // much cheaper than a prefix scan. However, a set that is newer than its table may hold records written before
         // it had an epoch.
         let is_as_old_as_table = S::SINCE.0 <= <S::Table as Table>::SINCE.0;
-        if is_as_old_as_table && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, of))?.is_none() {
+        if is_as_old_as_table && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, set_prefix))?.is_none() {
             return Ok(Vec::new());
         }
         let prefix = match S::ACCESS_PATH {
-            SetAccessPath::Primary => layout::row_key(S::Table::ID, of),
-            SetAccessPath::Index(index) => layout::index_key(index, of),
+            SetAccessPath::Primary => layout::row_key(S::Table::ID, set_prefix),
+            SetAccessPath::Index(index) => layout::index_key(index, set_prefix),
         };
         Ok(self.kv.prefix(Keyspace::State, &prefix)?)
     }
 
     /// Returns the typed keys of a set's records without duplicates, ordered by the table's key or by the set's index.
-    pub(crate) fn list_set_keys<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<Vec<u8>>, AbortError> {
-        let pairs = self.scan_set::<S>(&of.to_bytes())?.into_iter();
+    pub(crate) fn list_set_keys<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<Vec<u8>>, AbortError> {
+        let pairs = self.scan_set::<S>(&set_prefix.to_bytes())?.into_iter();
         Ok(match S::ACCESS_PATH {
             SetAccessPath::Primary => pairs.map(|(key, _)| layout::typed_part(&key).to_vec()).collect(),
             SetAccessPath::Index(_) => deduplicate(pairs.map(|(_, value)| layout::parse_index_target(&value).to_vec())),
@@ -116,7 +116,7 @@ impl<'a> View<'a> {
         while out.len() < limit {
             let batch_size = (limit - out.len()).clamp(16, 1024);
             let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
-            let done = pairs.len() < batch_size;
+            let is_last_batch = pairs.len() < batch_size;
             for (key, value) in pairs {
                 let parsed = RowValue::parse(&value)?;
                 let raw =
@@ -127,7 +127,7 @@ impl<'a> View<'a> {
                 from = key;
                 from.push(0);
             }
-            if done {
+            if is_last_batch {
                 break;
             }
         }
@@ -176,7 +176,7 @@ impl<'a> View<'a> {
         while out.len() < limit {
             let batch_size = (limit - out.len()).clamp(16, 1024);
             let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
-            let done = pairs.len() < batch_size;
+            let is_last_batch = pairs.len() < batch_size;
             for (key, value) in pairs {
                 if out.len() < limit {
                     out.extend(
@@ -188,7 +188,7 @@ impl<'a> View<'a> {
                 from = key;
                 from.push(0);
             }
-            if done {
+            if is_last_batch {
                 break;
             }
         }
@@ -289,8 +289,8 @@ impl<'a> View<'a> {
 
 /// Removes duplicates, keeping the first occurrence. A record can have several keys in an index.
 pub(crate) fn deduplicate(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
-    let mut seen = BTreeSet::new();
-    keys.filter(|key| seen.insert(key.clone())).collect()
+    let mut seen_keys = BTreeSet::new();
+    keys.filter(|key| seen_keys.insert(key.clone())).collect()
 }
 
 impl Read for View<'_> {
@@ -308,30 +308,30 @@ impl Read for View<'_> {
         let Some(value) = self.kv.get(Keyspace::State, &layout::index_key(U::ID, &key.to_bytes()))? else {
             return Ok(None);
         };
-        let of = <U::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?;
-        self.get::<U::Table>(&of)
+        let record_key = <U::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?;
+        self.get::<U::Table>(&record_key)
     }
 
-    fn all<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+    fn all<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;
         let mut out = Vec::new();
-        for key in self.list_set_keys::<S>(of)? {
+        for key in self.list_set_keys::<S>(set_prefix)? {
             out.extend(self.get::<S::Table>(&<S::Table as Table>::Key::from_bytes(&key)?)?);
         }
         Ok(out)
     }
 
-    fn count_bound<S: RecordSet>(&self, of: &S::Prefix) -> Result<usize, AbortError> {
+    fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;
-        Ok(self.list_set_keys::<S>(of)?.len())
+        Ok(self.list_set_keys::<S>(set_prefix)?.len())
     }
 
-    fn epoch<S: RecordSet>(&self, of: &S::Prefix) -> Result<Option<Revision>, AbortError> {
+    fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;
-        let value = self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, &of.to_bytes()))?;
+        let value = self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, &set_prefix.to_bytes()))?;
         Ok(value.as_deref().and_then(layout::parse_revision))
     }
 

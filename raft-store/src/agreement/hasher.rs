@@ -43,13 +43,13 @@ pub(crate) struct StateHasher {
 
 impl Default for StateHasher {
     fn default() -> Self {
-        let (results, found) = mpsc::unbounded_channel();
+        let (report_sender, report_receiver) = mpsc::unbounded_channel();
         Self {
             latest_round: AtomicU64::new(0),
             stopped: AtomicBool::new(false),
             running: Mutex::default(),
-            sender: results,
-            receiver: Mutex::new(Some(found)),
+            sender: report_sender,
+            receiver: Mutex::new(Some(report_receiver)),
         }
     }
 }
@@ -97,14 +97,14 @@ impl StateHasher {
             let Some(digest) = compute_digest(&view?, pacer)? else { return Ok(None) };
             Ok(scrub_log(shared, pacer)?.then_some(digest))
         };
-        let found = match read() {
+        let state_hash = match read() {
             Ok(Some(digest)) => StateHash::Digest(digest),
             Ok(None) => return,
             Err(error) => StateHash::Unreadable(error.to_string()),
         };
         let duration = shared.env.boot_time().saturating_sub(started);
         // The receiver is gone when the node is stopping.
-        drop(shared.hasher.sender.send(HashReport { index, hash: found, duration }));
+        drop(shared.hasher.sender.send(HashReport { index, hash: state_hash, duration }));
     }
 
     /// Returns whether this process has reached the round at `index`.

@@ -18,7 +18,7 @@ impl AgreementMetrics {
         Ok(Self {
             mismatch: IntGauge::new(
                 "woad_state_hash_mismatch",
-                "Whether the latest comparison found that replicas differ, or that one could not read its state.",
+                "Whether the latest comparison found that replicas differ, or that a replica could not read its state.",
             )?,
             seconds: Gauge::new("woad_state_hash_seconds", "How long this node last took to read and hash its state.")?,
             verified_index: IntGauge::new(
@@ -31,7 +31,8 @@ impl AgreementMetrics {
             )?,
             quarantined: IntGauge::new(
                 "woad_quarantined",
-                "Whether this node is permanently quarantined because its state is wrong or cannot be read.",
+                "Whether this node is permanently out of service (quarantined) because its state differs from the \
+                 majority's or cannot be read.",
             )?,
         })
     }

@@ -1,4 +1,5 @@
-//! Compares the state hashes of all replicas, which also scrubs each replica's storage (store.md 23).
+//! Compares the state hashes of all replicas, which also scrubs each replica's storage (docs/internals/store.md, rule
+//! 23).
 //!
 //! A *round* is a log entry that tells every node to hash its state at that index. Apply pauses there while the node
 //! takes a snapshot of exactly that index. The node then reads the whole snapshot in the background, verifying

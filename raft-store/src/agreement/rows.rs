@@ -211,7 +211,7 @@ mod tests {
         let store = MemoryStore::new(Timestamp(1_000), TABLES);
         assert_eq!(start_test_round(&store), None);
         let first = status_in(&store).round.unwrap();
-        assert_eq!(start_test_round(&store), Some(Revision(first.index)), "asked again, it is joined");
+        assert_eq!(start_test_round(&store), Some(Revision(first.index)), "a second request joins the running round");
         for node in 1..=4 {
             assert!(submit_report(&store, node, &hash_report(first.index, 7)));
         }
@@ -224,8 +224,14 @@ mod tests {
         let observed = status_in(&store);
         assert_eq!(observed.last_verified, (first.index, Timestamp(1_000)));
         let second = observed.round.unwrap();
-        assert!(second.participants.iter().all(|node| node.hash.is_none()), "old answers count no more");
-        assert!(!submit_report(&store, 1, &hash_report(first.index, 7)), "too late for the first");
+        assert!(
+            second.participants.iter().all(|node| node.hash.is_none()),
+            "hashes from the earlier round are discarded"
+        );
+        assert!(
+            !submit_report(&store, 1, &hash_report(first.index, 7)),
+            "a report for the first round is rejected as late"
+        );
         for (node, byte) in [(1, 1), (2, 2), (3, 1)] {
             assert!(submit_report(&store, node, &hash_report(second.index, byte)));
         }

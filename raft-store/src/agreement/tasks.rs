@@ -139,11 +139,14 @@ impl AgreementTasks {
             let Some(hashed) = hashed else { return };
             self.metrics.seconds.set(hashed.duration.as_secs_f64());
             let report = self.report_hash(&hashed);
-            if let StateHash::Unreadable(why) = &hashed.hash {
-                tracing::error!(target: LOG_TARGET, index = hashed.index.0, %why, "this node's state cannot be read");
+            if let StateHash::Unreadable(read_error) = &hashed.hash {
+                tracing::error!(
+                    target: LOG_TARGET, index = hashed.index.0, why = %read_error,
+                    "this node's state cannot be read"
+                );
                 // This node is quarantined even if its report could not be written.
                 drop(tokio::time::timeout(Duration::from_secs(10), report).await);
-                self.enter_quarantine(&format!("its state cannot be read: {why}")).await;
+                self.enter_quarantine(&format!("its state cannot be read: {read_error}")).await;
             } else {
                 report.await;
             }

@@ -53,15 +53,15 @@ mod tests {
         assert_eq!(read, [b"one".to_vec(), Vec::new(), b"three".to_vec()]);
         for end in 1..out.len() {
             let mut cut = &out[..end];
-            let mut found = 0;
+            let mut part_count = 0;
             let outcome = loop {
                 match read_part(&mut cut) {
-                    Ok(Some(_)) => found += 1,
+                    Ok(Some(_)) => part_count += 1,
                     other => break other,
                 }
             };
             let boundary = [11, 19].contains(&end);
-            assert_eq!(outcome.is_ok(), boundary, "cut at {end} after {found} parts");
+            assert_eq!(outcome.is_ok(), boundary, "cut at {end} after {part_count} parts");
         }
         assert!(read_part(&mut [0xff_u8; 20].as_slice()).is_err());
     }

@@ -91,9 +91,13 @@ mod tests {
         let _in_progress = tracker.start_transfer(3, 700);
         drop(replaced);
         assert!(tracker.0.lock().contains_key(&3));
-        assert_eq!(purgeable(&[(1, 700), (2, 0), (3, 650)], 700), 500, "3 lacks little, but has no snapshot yet");
-        assert_eq!(purgeable(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both have theirs");
-        assert_eq!(purgeable(&[(1, 900), (2, 780), (3, 850)], 900), 780, "3 has caught up");
+        assert_eq!(
+            purgeable(&[(1, 700), (2, 0), (3, 650)], 700),
+            500,
+            "node 3 is only slightly behind, but has no snapshot yet"
+        );
+        assert_eq!(purgeable(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both nodes have their snapshots");
+        assert_eq!(purgeable(&[(1, 900), (2, 780), (3, 850)], 900), 780, "node 3 has caught up");
         assert_eq!(purgeable(&[(1, 900), (2, 800)], 900), u64::MAX);
     }
 

@@ -184,7 +184,7 @@ impl ClusterControl for Cluster {
             version: self.version.clone(),
             disk: disk_usage.space,
             disk_free: disk_usage.free_bytes,
-            fatal_error: self.shared.database.fatal_errors.first().map(|fault| fault.to_string()),
+            fatal_error: self.shared.database.fatal_errors.first().map(|fatal_error| fatal_error.to_string()),
             members: members.collect(),
             health: self.cluster_health(),
         }
@@ -332,9 +332,12 @@ mod tests {
     #[test]
     fn node_is_a_voter_once_its_promotion_is_complete() {
         let (two, three) = (BTreeSet::from([1, 2]), BTreeSet::from([1, 2, 3]));
-        assert!(!is_voter_in(&[two.clone(), three.clone()], 3), "2 may be lost before it has agreed");
+        assert!(
+            !is_voter_in(&[two.clone(), three.clone()], 3),
+            "node 2 may be lost before it accepts the new configuration"
+        );
         assert!(is_voter_in(std::slice::from_ref(&three), 3));
-        assert!(is_voter_in(&[three, two.clone()], 3), "its vote still counts");
+        assert!(is_voter_in(&[three, two.clone()], 3), "the node still votes in a joint configuration");
         assert!(!is_voter_in(&[two], 3) && !is_voter_in(&[], 3));
     }
 }

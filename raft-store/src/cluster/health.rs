@@ -33,19 +33,19 @@ impl HealthReports {
     /// Stores a report unless a newer one is known.
     fn record(&self, now: Duration, node: u64, report: MemberReport) {
         let created_at = now.saturating_sub(report.age);
-        let mut all = self.latest.lock();
-        if all.get(&node).is_none_or(|(latest, _)| *latest <= created_at) {
-            all.insert(node, (created_at, report));
+        let mut reports = self.latest.lock();
+        if reports.get(&node).is_none_or(|(latest, _)| *latest <= created_at) {
+            reports.insert(node, (created_at, report));
         }
     }
 
     fn latest(&self, now: Duration) -> BTreeMap<u64, MemberReport> {
-        let all = self.latest.lock();
+        let reports = self.latest.lock();
         let aged = |(created_at, report): &(Duration, MemberReport)| MemberReport {
             age: now.saturating_sub(*created_at),
             ..report.clone()
         };
-        all.iter().map(|(node, entry)| (*node, aged(entry))).collect()
+        reports.iter().map(|(node, entry)| (*node, aged(entry))).collect()
     }
 }
 
@@ -101,10 +101,10 @@ impl Cluster {
 
     /// Returns the latest report of every member heard from recently, directly or through others.
     fn recent_reports(&self) -> BTreeMap<u64, MemberReport> {
-        let mut all = self.reports.latest(self.env.boot_time());
-        all.retain(|_, report| report.age < SILENCE_TIMEOUT);
-        all.insert(self.node, self.own_report());
-        all
+        let mut recent = self.reports.latest(self.env.boot_time());
+        recent.retain(|_, report| report.age < SILENCE_TIMEOUT);
+        recent.insert(self.node, self.own_report());
+        recent
     }
 
     /// Returns the reports to forward to other members.

@@ -56,7 +56,7 @@ impl Cluster {
         request: proto::JoinRequest,
         from: Option<IpAddr>,
     ) -> Result<proto::JoinResponse, Status> {
-        let Ok(_place) = JOIN_SLOTS.try_acquire() else {
+        let Ok(_slot) = JOIN_SLOTS.try_acquire() else {
             return Err(Status::unavailable("too many concurrent join requests; try another member"));
         };
         let source = from.map_or(SourceAddress::Local, SourceAddress::from_ip);
@@ -107,11 +107,13 @@ impl Cluster {
             .transact(&StoreRequest::new("join"), |tx| {
                 // The cluster level may have been raised since the check above.
                 if request.supported_level < tx.level().0 {
-                    return Ok(TxDecision::NoWrite(Err("its version is older than the cluster's level".to_owned())));
+                    return Ok(TxDecision::NoWrite(Err(
+                        "the node's version does not support the cluster level".to_owned()
+                    )));
                 }
                 let join_options = match join_tokens::redeem(tx, id, &secret, &address)? {
                     Ok(join_options) => join_options,
-                    Err(why) => return Ok(TxDecision::NoWrite(Err(why.to_string()))),
+                    Err(error) => return Ok(TxDecision::NoWrite(Err(error.to_string()))),
                 };
                 let Some(issuing_ca) = rotation::load_issuing_ca(tx)? else {
                     return Ok(TxDecision::NoWrite(Err("there is no cluster yet".to_owned())));
@@ -135,8 +137,8 @@ impl Cluster {
             })
             .await
             .map_err(|error| store_error_to_status(&error))?;
-        let (node, certificate, trusted_cas) = admitted.value.map_err(|why| {
-            tracing::warn!(target: LOG_TARGET, %why, %address, "a join request was rejected");
+        let (node, certificate, trusted_cas) = admitted.value.map_err(|reason| {
+            tracing::warn!(target: LOG_TARGET, why = %reason, %address, "a join request was rejected");
             self.rejected_peers.record(RejectedPeerCounter::JOIN, from);
             invalid_token()
         })?;
@@ -189,7 +191,7 @@ pub(crate) async fn request_join(
                 continue;
             }
             Err(_) => {
-                last_error = format!("{member}: no answer in {} s", JOIN_TIMEOUT.as_secs());
+                last_error = format!("{member}: no response within {} s", JOIN_TIMEOUT.as_secs());
                 continue;
             }
         };
@@ -200,7 +202,7 @@ pub(crate) async fn request_join(
                 last_error = format!("{member}: {}", status.message());
             }
             Ok(Err(status)) => return Err(JoinClusterError::Rejected(status.message().to_owned())),
-            Err(_) => last_error = format!("{member}: no answer in {} s", JOIN_TIMEOUT.as_secs()),
+            Err(_) => last_error = format!("{member}: no response within {} s", JOIN_TIMEOUT.as_secs()),
         }
     }
     Err(JoinClusterError::Unreachable(last_error))

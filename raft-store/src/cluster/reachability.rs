@@ -140,14 +140,14 @@ mod tests {
                 reach.record_follower_report(*by, now, true);
             }
             let later = reach.is_unreachable_by_quorum(voters, now + UNREACHABLE_REPORT_TTL);
-            assert!(!later, "there is no recent complaint");
+            assert!(!later, "there is no recent report of unreachability");
             reach.is_unreachable_by_quorum(voters, now)
         };
         assert!(!is_unreachable(&[1], &[]) && !is_unreachable(&[1, 2, 3], &[]));
         assert!(is_unreachable(&[1, 2], &[2]));
         assert!(!is_unreachable(&[1, 2, 3], &[2]) && is_unreachable(&[1, 2, 3], &[2, 3]));
         assert!(!is_unreachable(&[1, 2, 3, 4, 5], &[2, 3]) && is_unreachable(&[1, 2, 3, 4, 5], &[2, 3, 4]));
-        assert!(!is_unreachable(&[1, 2, 3], &[2, 7]), "7 has no vote");
+        assert!(!is_unreachable(&[1, 2, 3], &[2, 7]), "node 7 is not a voter");
     }
 
     #[test]

@@ -57,20 +57,22 @@ impl Cluster {
 
     fn check_quorum_among(&self, node: u64, responds: impl Fn(u64) -> bool) -> Result<(), ClusterError> {
         let voters = self.voters();
-        let now = voters.iter().filter(|voter| responds(**voter)).count();
-        if now <= voters.len() / 2 {
-            let reason =
-                format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
+        let responding = voters.iter().filter(|voter| responds(**voter)).count();
+        if responding <= voters.len() / 2 {
+            let reason = format!(
+                "only {responding} of {} voters responded: there is no quorum to commit the change",
+                voters.len()
+            );
             return Err(ClusterError::Unsafe(reason));
         }
         let remaining: Vec<u64> = voters.into_iter().filter(|voter| *voter != node).collect();
         if remaining.is_empty() {
-            return Err(ClusterError::Unsafe("it is the last voter".to_owned()));
+            return Err(ClusterError::Unsafe("the node is the last voter".to_owned()));
         }
         let alive = remaining.iter().filter(|voter| responds(**voter)).count();
         if alive <= remaining.len() / 2 {
             let reason =
-                format!("of the {} remaining voters only {alive} respond: there would be no quorum", remaining.len());
+                format!("only {alive} of the {} remaining voters responded: there would be no quorum", remaining.len());
             return Err(ClusterError::Unsafe(reason));
         }
         Ok(())
@@ -87,7 +89,7 @@ impl Cluster {
         }
         self.check_quorum_without(node).await?;
         if node == self.node {
-            return Err(ClusterError::Unsafe("it is the leader; leadership must be transferred first".to_owned()));
+            return Err(ClusterError::Unsafe("the node is the leader; transfer leadership first".to_owned()));
         }
         let _change = self.lock_changes().await?;
         let request = StoreRequest { id: "cluster remove".to_owned(), timeout: MEMBERSHIP_CHANGE_TIMEOUT };

@@ -31,8 +31,8 @@ impl Cluster {
     /// Promotes a read replica to a voter. Returns whether it is a voter yet: it has to catch up first.
     pub(super) async fn promote_to_voter(&self, cx: &StoreRequest, node: NodeId) -> Result<bool, ClusterError> {
         let transaction = self.store.transact(cx, |tx| {
-            let found = nodes::list_nodes(tx)?.into_iter().find(|recorded| recorded.id == node.0);
-            match found.map(|recorded| recorded.state) {
+            let node_record = nodes::list_nodes(tx)?.into_iter().find(|recorded| recorded.id == node.0);
+            match node_record.map(|recorded| recorded.state) {
                 None | Some(NodeState::Removed) => return Ok(TxDecision::NoWrite(false)),
                 Some(NodeState::Joining | NodeState::Active) => return Ok(TxDecision::NoWrite(true)),
                 Some(NodeState::ReadReplica) => {}
@@ -84,7 +84,7 @@ impl Cluster {
                 Some(NodeState::Joining | NodeState::Active) => {}
             }
             if remaining == 0 {
-                return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe("it is the last voter".to_owned()))));
+                return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe("the node is the last voter".to_owned()))));
             }
             if tolerated_failures(remaining) < tolerated_failures(voters) && !force {
                 let (now, then) =

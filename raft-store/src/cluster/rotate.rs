@@ -1,4 +1,4 @@
-//! Rotation of the cluster key and the CA: the steps of each node and of the leader (store.md 22).
+//! Rotation of the cluster key and the CA: the steps of each node and of the leader (docs/internals/store.md, rule 22).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -123,7 +123,7 @@ impl Cluster {
         let read = self.internal_store.view(&request, Freshness::Linearizable, |view| {
             RotationState::load(view, self.node, self.sealer.sealing_key_id())
         });
-        let Ok(state) = read.await.map(|done| done.value) else { return };
+        let Ok(state) = read.await.map(|committed| committed.value) else { return };
         if state.trusted_cas.is_empty() {
             return;
         }
@@ -257,7 +257,7 @@ impl Cluster {
     async fn advance_rotation(&self, state: &RotationState) {
         let request = Self::trust_request();
         let commit = |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
-        let done = if state.ca.is_some() && state.ready {
+        let step_result = if state.ca.is_some() && state.ready {
             let advance = self.internal_store.transact(&request, |tx| {
                 let nodes = nodes::current_node_ids(tx)?;
                 rotation::advance_ca_rotation(tx, &nodes).map(commit)
@@ -279,8 +279,8 @@ impl Cluster {
         } else {
             return;
         };
-        match done {
-            Ok(done) if done.value => tracing::info!("a rotation advanced by one step"),
+        match step_result {
+            Ok(committed) if committed.value => tracing::info!("a rotation advanced by one step"),
             Ok(_) => {}
             Err(error) => tracing::warn!(%error, "a rotation step failed and will be retried"),
         }
@@ -380,7 +380,7 @@ impl Cluster {
 
     /// Starts a rotation of the cluster key.
     pub(super) async fn start_key_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
-        let _one = self.lock_changes().await?;
+        let _change_lock = self.lock_changes().await?;
         let material = self.generate_rotation_material(cx, true).await?;
         let started = self.store.transact(cx, |tx| {
             self.begin_key_rotation(tx, &material)?;
@@ -392,7 +392,7 @@ impl Cluster {
 
     /// Starts a rotation of the CA.
     pub(super) async fn start_ca_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
-        let _one = self.lock_changes().await?;
+        let _change_lock = self.lock_changes().await?;
         let material = self.generate_rotation_material(cx, false).await?;
         let started = self.store.transact(cx, |tx| {
             let started = rotation::begin_ca_rotation(tx, &material.ca)?;
@@ -434,9 +434,9 @@ impl Cluster {
             for kind in [RotationTarget::Ca, RotationTarget::ClusterKey] {
                 let Some(row) = rotation::find_in_progress(&view, kind).ok()? else { continue };
                 let stage = match (kind, row.is_issuing) {
-                    (RotationTarget::ClusterKey, _) => "every node keeps the new key",
-                    (RotationTarget::Ca, false) => "every node trusts both",
-                    (RotationTarget::Ca, true) => "every node gets a certificate of the new one",
+                    (RotationTarget::ClusterKey, _) => "distributing the new key to all nodes",
+                    (RotationTarget::Ca, false) => "adding the new CA to the trusted CAs of all nodes",
+                    (RotationTarget::Ca, true) => "issuing certificates from the new CA to all nodes",
                 };
                 let waiting = rotation::pending_nodes(&view, kind, &row, &nodes).ok()?;
                 out.push(RotationStatus {

@@ -1,5 +1,5 @@
-//! Leadership transfer (store.md 19). A failed transfer stops writes until the next election, so the target is checked
-//! first.
+//! Leadership transfer (docs/internals/store.md, rule 19). A failed transfer stops writes until the next election, so
+//! the target is checked first.
 
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver;
@@ -98,7 +98,7 @@ impl Cluster {
         }
         if let Some(to) = to.filter(|to| !self.voters().contains(to)) {
             if self.is_member(to) {
-                return Err(ClusterError::Unsafe(format!("node {to} does not vote, so it cannot lead")));
+                return Err(ClusterError::Unsafe(format!("node {to} is not a voter, so it cannot be the leader")));
             }
             return Err(ClusterError::MemberNotFound(NodeId(to)));
         }
@@ -155,7 +155,7 @@ impl Cluster {
         waited.await.map_err(|_| {
             if self.sync.stalled_for() > SYNC_STALL_THRESHOLD {
                 ClusterError::Unsafe(format!(
-                    "the disk of node {} hangs, so it cannot tell who leads: use another node",
+                    "the disk of node {} hangs, so the node cannot determine the leader: use another node",
                     self.node
                 ))
             } else {

@@ -25,7 +25,7 @@ impl Cluster {
             let Some(info) = self.peers.get_since(*node, since) else {
                 has_silent_node = true;
                 blockers.push(format!(
-                    "node {node} does not answer, so its supported level is unknown: start it, or remove it \
+                    "node {node} does not respond, so its supported level is unknown: start it, or remove it \
                      with `woadctl cluster remove {node}`"
                 ));
                 continue;

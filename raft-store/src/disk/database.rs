@@ -35,7 +35,7 @@ const CURRENT_FORMAT: u8 = 1;
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     /// RocksDB failed to open the database. Corruption within the synced part is rejected, not repaired.
-    #[error("the database in {data_dir} does not open: {source}")]
+    #[error("the database in {data_dir} cannot be opened: {source}")]
     Database {
         /// The data directory.
         data_dir: PathBuf,

@@ -1,5 +1,5 @@
-//! The storage engine interface (store.md 16). It is implemented by RocksDB and, in the simulation, by an in-memory
-//! disk that loses unsynced writes.
+//! The storage engine interface (docs/internals/store.md, rule 16). It is implemented by RocksDB and, in the
+//! simulation, by an in-memory disk that loses unsynced writes.
 //!
 //! An engine holds named ordered maps, the *column families*. Batches are atomic. A write is readable immediately and
 //! durable after the next sync, and a crash leaves a prefix of the batches. Creating and dropping a column family is

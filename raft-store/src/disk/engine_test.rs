@@ -165,7 +165,7 @@ fn a_crash_leaves_what_was_synced_and_a_prefix_of_the_rest() {
         put(&database, key, false);
     }
     assert_eq!(disk.crash(|pending| pending - 3), 3);
-    assert!(database.engine.last("log").is_err(), "who opened it before the crash reaches it no more");
+    assert!(database.engine.last("log").is_err(), "a handle opened before the crash must no longer work");
     let database = open_fake(&disk);
     assert_eq!(dump(&*database.engine).len(), 3);
     put(&database, 9, false);

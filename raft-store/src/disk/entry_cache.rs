@@ -100,7 +100,7 @@ mod tests {
             assert_eq!(read(&cache, from, to, usize::MAX), None, "{from}..{to}");
         }
         assert_eq!(read(&cache, 5, 10, 250), Some(vec![(1, 5), (1, 6)]));
-        assert_eq!(read(&cache, 5, 10, 1), Some(vec![(1, 5)]), "one at least");
+        assert_eq!(read(&cache, 5, 10, 1), Some(vec![(1, 5)]), "at least one entry is returned");
     }
 
     #[test]
@@ -115,7 +115,7 @@ mod tests {
         assert_eq!(read(&cache, 4, 8, usize::MAX), Some(vec![(1, 4), (1, 5), (2, 6), (2, 7)]));
         assert_eq!(cache.bytes, 400);
         cache.append(blank_entries(3, 20..21, 100));
-        assert_eq!(read(&cache, 7, 8, usize::MAX), None, "after a snapshot the log goes on elsewhere");
+        assert_eq!(read(&cache, 7, 8, usize::MAX), None, "after a snapshot the log continues at another index");
         assert_eq!((read(&cache, 20, 21, usize::MAX), cache.bytes), (Some(vec![(3, 20)]), 100));
         cache.purge(99);
         assert_eq!((cache.entries.len(), cache.bytes), (0, 0));

@@ -1,4 +1,4 @@
-//! An in-memory disk for the simulation, which loses unsynced writes in a crash (store.md 16).
+//! An in-memory disk for the simulation, which loses unsynced writes in a crash (docs/internals/store.md, rule 16).
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;

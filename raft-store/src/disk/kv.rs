@@ -88,10 +88,10 @@ impl<'a> StateView<'a> {
     pub(crate) fn open(database: &'a Database) -> io::Result<Self> {
         loop {
             let generation = database.generation.load();
-            let opened = Self::open_generation(database, &generation);
+            let open_result = Self::open_generation(database, &generation);
             // A snapshot installation may have replaced and dropped the generation between the two steps.
-            if opened.is_ok() || database.generation.load().number == generation.number {
-                return opened;
+            if open_result.is_ok() || database.generation.load().number == generation.number {
+                return open_result;
             }
         }
     }

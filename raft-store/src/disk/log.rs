@@ -98,13 +98,13 @@ impl LogStore {
     pub(crate) async fn update_sentinel(&self) -> io::Result<()> {
         let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
         let generation = self.database.generation.load().number;
-        let Some(mark) = sentinel.begin_sync(generation, || self.last_log_id()) else { return Ok(()) };
-        if !sentinel.has_changed(&mark) {
+        let Some(sync_mark) = sentinel.begin_sync(generation, || self.last_log_id()) else { return Ok(()) };
+        if !sentinel.has_changed(&sync_mark) {
             return Ok(());
         }
-        let mark = mark.with_wal_position(&self.database.data_dir.join(DATABASE_DIR));
+        let sync_mark = sync_mark.with_wal_position(&self.database.data_dir.join(DATABASE_DIR));
         self.wait_for_sync().await?;
-        run_blocking(move || sentinel.record_sync(mark)).await
+        run_blocking(move || sentinel.record_sync(sync_mark)).await
     }
 
     /// Returns whether there is a sentinel, which [`probe_disk`](Self::probe_disk) writes to.

@@ -140,7 +140,7 @@ async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
     assert_eq!(disk.entries().await, []);
     disk.append(1, 101, 103).await;
     disk.log.purge(id(1, 102)).await.unwrap();
-    assert_eq!(again(&disk), 0, "the next purge takes it away");
+    assert_eq!(again(&disk), 0, "the next purge removes the leftover entries");
     disk.close();
 }
 
@@ -261,12 +261,12 @@ async fn losing_any_wal_tail_leaves_a_consistent_prefix() {
         let state = disk.state().await;
         let purged = state.last_purged_log_id.map_or(0, |id| id.index);
         let last = state.last_log_id.map_or(0, |id| id.index);
-        let found = digest(&disk.machine.0).unwrap();
-        let applied = found.0.0;
+        let state_digest = digest(&disk.machine.0).unwrap();
+        let applied = state_digest.0.0;
         assert!(purged <= applied && applied <= last, "cut at {cut}: {purged} <= {applied} <= {last}");
         let expected: Vec<(u64, u64)> = (purged + 1..=last).map(|index| (1, index)).collect();
         assert_eq!(disk.entries().await, expected, "cut at {cut}");
-        assert_eq!(found, states[usize::try_from(applied).unwrap()], "cut at {cut}");
+        assert_eq!(state_digest, states[usize::try_from(applied).unwrap()], "cut at {cut}");
         // The log continues from there.
         disk.append(2, last + 1, last + 3).await;
         assert_eq!(disk.state().await.last_log_id, Some(id(2, last + 2)));

@@ -1,5 +1,5 @@
 //! Storage: one RocksDB database with one write-ahead log for vote, Raft log and state, so that a crash leaves a prefix
-//! of what was written (store.md 15).
+//! of what was written (docs/internals/store.md, rule 15).
 
 mod database;
 mod engine;

@@ -1,4 +1,5 @@
-//! Monitors free space on the disk of a data directory, with two watermarks and a reserve (store.md 17).
+//! Monitors free space on the disk of a data directory, with two watermarks and a reserve (docs/internals/store.md,
+//! rule 17).
 //!
 //! The reserve is a file of allocated blocks, the *ballast*. It is never counted as free, so releasing it at the hard
 //! watermark provides working space without clearing the watermark.
@@ -68,7 +69,7 @@ impl Thresholds {
 
     /// Returns the state that follows `current` when `free` bytes are free, excluding the reserve.
     fn next_state(self, current: DiskSpace, free: u64) -> DiskSpace {
-        let has_recovered = |mark: u64| free > mark.saturating_add(mark / HYSTERESIS_DIVISOR);
+        let has_recovered = |watermark: u64| free > watermark.saturating_add(watermark / HYSTERESIS_DIVISOR);
         let past_hard = free < self.hard || (matches!(current, DiskSpace::Exhausted) && !has_recovered(self.hard));
         let past_soft = free < self.soft || (!matches!(current, DiskSpace::Ample) && !has_recovered(self.soft));
         match (past_hard, past_soft) {

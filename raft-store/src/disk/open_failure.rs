@@ -35,7 +35,7 @@ pub(crate) fn classify_open_error(dir: &Path, message: &str) -> OpenFailure {
     }
     let names_file = [".sst", "MANIFEST", "CURRENT", ".log", "OPTIONS"].iter().any(|name| message.contains(name));
     let file = if names_file { database.display().to_string() } else { format_wal_files(&database) };
-    OpenFailure::Damaged(format!("the database does not open: {message} ({file})"))
+    OpenFailure::Damaged(format!("the database cannot be opened: {message} ({file})"))
 }
 
 /// Formats the paths of the write-ahead log files.

@@ -6,7 +6,8 @@
 //! stripe that it touches takes the batch's revision. A value read at `a` is therefore valid at `b` if its stripe last
 //! changed at or before both. Keys that share a stripe only cost each other a lookup.
 //!
-//! Every read returns what RocksDB would return (store.md 6). A test applies the same log with and without the cache.
+//! Every read returns what RocksDB would return (docs/internals/store.md, rule 6). A test applies the same log with and
+//! without the cache.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;

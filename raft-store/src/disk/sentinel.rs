@@ -1,4 +1,5 @@
-//! The sentinel: a file outside RocksDB that records what this node has promised to its peers (store.md 15).
+//! The sentinel: a file outside RocksDB that records what this node has promised to its peers (docs/internals/store.md,
+//! rule 15).
 //!
 //! Two slots of 4 KiB are written alternately, each with a sequence number and a checksum, and each write is synced. If
 //! one slot is corrupt or was torn by a power failure, the other remains; what it lacks had not been acknowledged yet.

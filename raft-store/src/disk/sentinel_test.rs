@@ -76,7 +76,7 @@ fn one_corrupt_slot_is_tolerated_and_overwritten_next() {
         flip_bit(&dir, (1 - slot) * SLOT_BYTES + 30);
         assert!(
             matches!(open_and_verify(&dir, &stored), Err(SentinelError::DatabaseBehind { .. })),
-            "slot {slot} is whole again"
+            "slot {slot} must be intact again"
         );
         stored.vote = Some(vote(9, true));
         open_and_verify(&dir, &stored).unwrap();
@@ -112,7 +112,10 @@ fn truncation_lowers_the_recorded_log_id_first() {
     let sentinel = Sentinel::open(dir.path()).unwrap();
     let early = sentinel.begin_sync(1, || Some(log_id(4, 100))).unwrap();
     let guard = sentinel.begin_truncation(Some(log_id(3, 90))).unwrap();
-    assert!(sentinel.begin_sync(1, || Some(log_id(4, 100))).is_none(), "no mark while the end changes");
+    assert!(
+        sentinel.begin_sync(1, || Some(log_id(4, 100))).is_none(),
+        "no sync mark is taken while the end of the log changes"
+    );
     // After a crash here, the log is either unchanged or truncated. Both are accepted.
     open_and_verify(&dir, &stored).unwrap();
     let cut = StoredRaftState { last_log_id: Some(log_id(3, 90)), ..stored };

@@ -61,7 +61,7 @@ impl SyncStats {
             )?,
             waiters_per_sync: histogram(
                 "woad_wal_fsync_callbacks",
-                "Appends and votes that one sync made durable.",
+                "Log appends and votes made durable by each sync of the write-ahead log.",
                 &WAITER_BUCKETS,
             )?,
             oldest_waiter_ms: AtomicU64::new(0),

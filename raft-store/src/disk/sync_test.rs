@@ -52,7 +52,10 @@ async fn appends_that_arrive_during_a_sync_share_exactly_one_more() {
     resume.send(()).unwrap();
     early.await.unwrap().unwrap();
     started.recv().unwrap();
-    assert!(late.iter_mut().all(|late| late.try_recv().is_err()), "the first flush may have come too early for them");
+    assert!(
+        late.iter_mut().all(|late| late.try_recv().is_err()),
+        "writes that arrive during a flush must wait for the next one"
+    );
     // From here on, syncs are no longer paused.
     drop(resume);
     for late in late {

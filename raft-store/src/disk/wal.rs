@@ -165,8 +165,8 @@ mod tests {
         logs.sort();
         let older = fs::OpenOptions::new().write(true).open(&logs[logs.len() - 2]).unwrap();
         older.set_len(older.metadata().unwrap().len() - 20_000).unwrap();
-        let opened = RocksEngine::open(copy.path(), &[], |_| false, end);
-        opened.err().expect("an older log was cut").to_string()
+        let open_result = RocksEngine::open(copy.path(), &[], |_| false, end);
+        open_result.err().expect("a truncated older log must be rejected").to_string()
     }
 
     /// Replaying the later records would leave a hole in the state.
@@ -204,7 +204,11 @@ mod tests {
         for bytes in (0..synced.bytes).step_by(99_991).chain([synced.bytes]) {
             assert_eq!(WalPosition { bytes, ..synced }.find_corruption(&database).unwrap(), None, "{bytes}");
         }
-        assert_eq!(WalPosition { file_number: 999, ..synced }.find_corruption(&database).unwrap(), None, "it is gone");
+        assert_eq!(
+            WalPosition { file_number: 999, ..synced }.find_corruption(&database).unwrap(),
+            None,
+            "a log file that no longer exists is not corruption"
+        );
     }
 
     #[test]

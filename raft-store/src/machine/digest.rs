@@ -1,4 +1,4 @@
-//! Computes a digest of a whole replica, used to compare replicas (store.md 23).
+//! Computes a digest of a whole replica, used to compare replicas (docs/internals/store.md, rule 23).
 
 use std::io;
 

@@ -1,5 +1,5 @@
 //! Tests that the record cache never changes a result: the same history is applied and read on RocksDB with and without
-//! the cache (store.md 6).
+//! the cache (docs/internals/store.md, rule 6).
 
 use std::sync::Arc;
 
@@ -191,13 +191,13 @@ fn views_opened_while_entries_are_applied_see_their_own_revision() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     std::thread::scope(|scope| {
         let look = || {
-            let mut seen = 0;
-            while seen < ENTRIES {
+            let mut seen_count = 0;
+            while seen_count < ENTRIES {
                 let view = StateView::open(&database).unwrap();
-                seen = ApplyPosition::read(&view).unwrap().applied.0;
+                seen_count = ApplyPosition::read(&view).unwrap().applied.0;
                 for _ in 0..2 {
                     let written = read(&view, 0).as_deref().and_then(layout::parse_revision).map_or(0, |at| at.0);
-                    assert_eq!(written, seen);
+                    assert_eq!(written, seen_count);
                 }
             }
         };

@@ -1,5 +1,5 @@
 //! Builds Raft snapshots. A snapshot is a RocksDB checkpoint, and its position is read from the checkpoint itself
-//! (store.md 17).
+//! (docs/internals/store.md, rule 17).
 
 use std::io;
 use std::path::{Path, PathBuf};

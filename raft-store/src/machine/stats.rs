@@ -25,9 +25,15 @@ impl ApplyStats {
             batches: counter("woad_apply_batches_total", "Write batches produced by applying entries.")?,
             seconds: Counter::new("woad_apply_seconds_total", "Time spent applying entries.")?,
             bytes: counter("woad_apply_bytes_total", "Bytes of transactions applied.")?,
-            guards: counter("woad_apply_guards_total", "Guards checked while applying entries.")?,
+            guards: counter(
+                "woad_apply_guards_total",
+                "Conflict checks (one per read of a transaction) performed while applying log entries.",
+            )?,
             conflicts: counter("woad_apply_conflicts_total", "Transactions that conflicted with a concurrent change.")?,
-            duplicates: counter("woad_dedup_hits_total", "Duplicate attempts detected while applying entries.")?,
+            duplicates: counter(
+                "woad_dedup_hits_total",
+                "Resent transactions that were recognised as duplicates and not applied again.",
+            )?,
             poisoned: counter("woad_apply_poisoned_total", "Log entries that could not be decoded and had no effect.")?,
             snapshots_built: counter("woad_snapshot_builds_total", "Snapshots built.")?,
             snapshots_installed: counter("woad_snapshot_installs_total", "Snapshots installed.")?,

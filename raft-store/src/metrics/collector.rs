@@ -33,20 +33,23 @@ pub struct StoreCollector {
 
 /// The name and help text of each integer gauge.
 const INT_GAUGES: [(&str, &str); 20] = [
-    ("woad_raft_term", "Current term."),
+    ("woad_raft_term", "Current Raft term."),
     ("woad_raft_leader_id", "ID of the leader known to this node; 0 if there is none."),
     ("woad_raft_has_leader", "Whether this node knows a leader."),
-    ("woad_raft_voters", "Voters in the membership."),
-    ("woad_raft_learners", "Learners in the membership."),
-    ("woad_raft_readers", "Learners that are read replicas and do not become voters."),
+    ("woad_raft_voters", "Number of voting members."),
+    (
+        "woad_raft_learners",
+        "Number of non-voting members (Raft learners): read replicas, and nodes that wait to be promoted.",
+    ),
+    ("woad_raft_readers", "Number of read replicas: non-voting members that are not promoted automatically."),
     ("woad_raft_last_log_index", "Last index in the log."),
     ("woad_raft_committed_index", "Last index known to be committed."),
     ("woad_raft_applied_index", "Last index applied."),
     ("woad_raft_snapshot_index", "Index of the last snapshot."),
     ("woad_raft_purged_index", "Index up to which the log was purged."),
     ("woad_raft_apply_lag_entries", "Committed entries not yet applied on this node."),
-    ("woad_freshness_cut_off", "Whether the last ReadIndex request got no response."),
-    ("woad_outcomes_remembered", "Transaction outcomes retained to deduplicate resends."),
+    ("woad_freshness_cut_off", "Whether this node's last request to confirm a read with the leader got no response."),
+    ("woad_outcomes_remembered", "Transaction outcomes retained so that a resent transaction is not applied twice."),
     ("woad_cluster_level", "The replicated cluster level."),
     ("woad_sealed", "Whether this node lacks the cluster key."),
     (
@@ -55,9 +58,10 @@ const INT_GAUGES: [(&str, &str); 20] = [
     ),
     (
         "woad_disk_space",
-        "Free space on the disk of the data directory: 0 ample, 1 past the soft watermark, 2 past the hard watermark.",
+        "State of the data directory's disk: 0 enough free space, 1 nearly full (soft watermark), 2 full (hard \
+         watermark).",
     ),
-    ("woad_disk_reserved", "Whether the disk reserve is allocated; 0 at the hard watermark."),
+    ("woad_disk_reserved", "Whether the emergency disk space reserve is allocated; 0 when the disk is full."),
     ("woad_fault", "Whether a fatal error has taken this node out of service."),
 ];
 
@@ -71,7 +75,8 @@ const DURATION_GAUGES: [(&str, &str); 5] = [
     ("woad_clock_offset_seconds", "Offset of this node's clock from the median of the voters' clocks."),
     (
         "woad_cluster_time_held_seconds",
-        "How far the median of the voters' clocks is behind cluster time, which is held until it catches up.",
+        "How far the median of the voters' clocks is behind cluster time. Cluster time stands still until the clocks \
+         catch up.",
     ),
     (
         "woad_peer_certificate_expiry_seconds",
@@ -108,13 +113,13 @@ impl StoreCollector {
             duration_gauges: seconds,
             disk_free: vector(
                 "woad_disk_free_bytes",
-                "Free bytes on the disk of the data directory, excluding the reserve.",
+                "Free bytes on the disk of the data directory, excluding the emergency reserve.",
                 "folder",
             )?,
-            state: vector("woad_raft_state", "1 for this node's current Raft state.", "state")?,
+            state: vector("woad_raft_state", "This node's Raft state: 1 for the current state.", "state")?,
             lag: vector(
                 "woad_replication_lag_entries",
-                "Entries by which a member lags behind; reported only by the leader.",
+                "Number of log entries by which a member lags behind the leader; reported only by the leader.",
                 "peer",
             )?,
             acks: GaugeVec::new(
@@ -194,8 +199,8 @@ impl StoreCollector {
         }
         self.lag.reset();
         for (peer, matched) in metrics.replication.iter().flatten() {
-            let behind = last.saturating_sub(matched.as_ref().map_or(0, |id| id.index));
-            self.lag.with_label_values(&[&peer.to_string()]).set(i64::try_from(behind).unwrap_or(i64::MAX));
+            let lag_entries = last.saturating_sub(matched.as_ref().map_or(0, |id| id.index));
+            self.lag.with_label_values(&[&peer.to_string()]).set(i64::try_from(lag_entries).unwrap_or(i64::MAX));
         }
         self.acks.reset();
         for (peer, at) in metrics.heartbeat.iter().flatten() {
@@ -223,8 +228,8 @@ impl StoreCollector {
         let skew = i32::try_from(skew).unwrap_or(i32::MAX);
         self.set_seconds("woad_clock_offset_seconds", f64::from(skew) / 1000.0);
         let floor = cluster.shared.clock.floor();
-        let held = cluster.offsets.behind_ms(cluster.node, &cluster.voters(), floor).unwrap_or_default();
-        self.set_seconds("woad_cluster_time_held_seconds", std::time::Duration::from_millis(held).as_secs_f64());
+        let held_ms = cluster.offsets.behind_ms(cluster.node, &cluster.voters(), floor).unwrap_or_default();
+        self.set_seconds("woad_cluster_time_held_seconds", std::time::Duration::from_millis(held_ms).as_secs_f64());
         let now = u64::try_from(cluster.env.wall_ms()).unwrap_or_default();
         let until = cluster.credentials.as_ref().map_or(now, |credentials| credentials.tls.certificate_expiry().0);
         let remaining = std::time::Duration::from_millis(until.abs_diff(now)).as_secs_f64();

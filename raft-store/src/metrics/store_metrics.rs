@@ -46,18 +46,22 @@ impl StoreMetrics {
     /// When a metric name is invalid.
     pub fn new() -> prometheus::Result<Self> {
         Ok(Self {
-            proposals: IntCounter::new("woad_proposals_total", "Attempts sent to the leader.")?,
+            proposals: IntCounter::new("woad_proposals_total", "Transactions sent to the leader, including retries.")?,
             commit_latency: histogram(
                 "woad_commit_seconds",
-                "Time from the first send of an attempt until its outcome is applied on this node.",
+                "Time from first sending a transaction to the leader until its outcome is applied on this node.",
                 &LATENCY_BUCKETS,
             )?,
-            guards: histogram("woad_transaction_guards", "Guards per transaction.", &SIZE_BUCKETS)?,
-            mutations: histogram("woad_transaction_mutations", "Mutations per transaction.", &SIZE_BUCKETS)?,
+            guards: histogram(
+                "woad_transaction_guards",
+                "Reads per transaction that are checked for conflicts.",
+                &SIZE_BUCKETS,
+            )?,
+            mutations: histogram("woad_transaction_mutations", "Writes per transaction.", &SIZE_BUCKETS)?,
             conflicts: IntCounterVec::new(
                 Opts::new(
                     "woad_transaction_conflicts_total",
-                    "Attempts that conflicted with a concurrent change, by table, index or set ID.",
+                    "Transaction attempts that conflicted with a concurrent change, by table, index or set ID.",
                 ),
                 &["table"],
             )?,
@@ -74,7 +78,7 @@ impl StoreMetrics {
             )?,
             read_index: histogram(
                 "woad_read_index_seconds",
-                "Time from the arrival of a read until its confirmed index is applied on this node.",
+                "Time that a read waits for the leader's confirmation and for this node to catch up.",
                 &LATENCY_BUCKETS,
             )?,
             read_index_failed: IntCounter::new(
@@ -83,7 +87,7 @@ impl StoreMetrics {
             )?,
             read_index_rounds: IntCounter::new(
                 "woad_read_index_rounds_total",
-                "ReadIndex requests sent by this node, each shared by all waiting reads.",
+                "Requests from this node to confirm reads (Raft ReadIndex), each shared by all waiting reads.",
             )?,
             grace_reads: IntCounter::new(
                 "woad_grace_reads_total",

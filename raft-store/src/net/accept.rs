@@ -107,10 +107,10 @@ pub(super) async fn accept(
                     let (tls, limiters, sender) = (Arc::clone(&tls), Arc::clone(&limiters), sender.clone());
                     tokio::spawn(async move { admit(stream, from, &tls, slot, &limiters, sender).await });
                 }
-                Err(refusal) => {
+                Err(rejection) => {
                     limiters.rejected_peers.record(RejectedPeerCounter::TOO_MANY, Some(from.ip()));
                     if log_throttle.should_log() {
-                        tracing::warn!(%from, ?refusal, "rejecting peer connections");
+                        tracing::warn!(%from, refusal = ?rejection, "rejecting peer connections");
                     }
                 }
             },

@@ -1,5 +1,5 @@
 //! A member announces its last log ID and vote when a stream of appends or heartbeats opens. A leader rejects a member
-//! that announces less than it has acknowledged (store.md 15).
+//! that announces less than it has acknowledged (docs/internals/store.md, rule 15).
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -125,10 +125,7 @@ mod tests {
         let has_lost =
             |index, vote| LogAnnouncement { last_log_id: Some(last(1, index)), vote }.has_lost_entries(&acknowledged);
         assert!(!has_lost(10, Some(acknowledged.leader_vote)) && !has_lost(11, None));
-        assert!(
-            has_lost(4, Some(acknowledged.leader_vote)) && has_lost(4, None),
-            "an older version has no vote to tell"
-        );
+        assert!(has_lost(4, Some(acknowledged.leader_vote)) && has_lost(4, None), "an older version announces no vote");
         assert!(LogAnnouncement::default().has_lost_entries(&acknowledged));
         assert!(!has_lost(4, Some(Vote::new_committed(2, 3))));
     }

@@ -197,7 +197,7 @@ impl RemotePeer {
     }
 
     /// Opens a stream. A peer that announces less than it has acknowledged to this leader is rejected from then on, and
-    /// openraft sees none of its responses (store.md 15).
+    /// openraft sees none of its responses (docs/internals/store.md, rule 15).
     async fn open_stream<A>(
         &self,
         call: impl Future<Output = Result<tonic::Response<tonic::Streaming<A>>, tonic::Status>>,
@@ -253,12 +253,12 @@ impl RemotePeer {
         let mut client = self.client.clone();
         let stream = CallStream::open(async |requests| {
             let call = async move { client.heartbeat(requests).await };
-            let opened = self.open_stream(call).await;
-            if opened.is_err() {
+            let open_result = self.open_stream(call).await;
+            if open_result.is_err() {
                 // openraft has no backoff for heartbeats, and every read triggers one.
                 tokio::time::sleep(RECONNECT_DELAY).await;
             }
-            opened
+            open_result
         });
         stream.await?.call(request).await.map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))
     }

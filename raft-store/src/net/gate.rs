@@ -34,12 +34,13 @@ impl PeerGate {
         !self.removed_nodes.load().removed.contains(&node) && !self.has_lost_entries(node)
     }
 
-    /// Rejects a node from now on, because its log has lost entries that it had acknowledged (store.md 15).
+    /// Rejects a node from now on, because its log has lost entries that it had acknowledged (docs/internals/store.md,
+    /// rule 15).
     pub(crate) fn reject_as_behind(&self, node: u64) {
-        self.behind.rcu(|behind| {
-            let mut behind = BTreeSet::clone(behind);
-            behind.insert(node);
-            behind
+        self.behind.rcu(|lagging_nodes| {
+            let mut lagging_nodes = BTreeSet::clone(lagging_nodes);
+            lagging_nodes.insert(node);
+            lagging_nodes
         });
     }
 

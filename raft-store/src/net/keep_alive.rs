@@ -1,7 +1,7 @@
 //! Keep-alive responses on the streams that carry entries: appends and forwarded proposals.
 //!
 //! A node pings a connection on which it has received nothing for [`PING_INTERVAL`], and closes it if the ping is not
-//! answered in time. On a slow link the ping waits behind the entries, so the sender would close the connection and
+//! acknowledged in time. On a slow link the ping waits behind the entries, so the sender would close the connection and
 //! resend the same entries forever. The receiver therefore never leaves the stream idle for that long. A keep-alive is
 //! an empty response, and acknowledges nothing.
 

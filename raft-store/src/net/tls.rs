@@ -63,7 +63,7 @@ impl ForeignClusterLog {
         {
             tracing::error!(
                 node, address, found = %found,
-                "a member is of another cluster now: if the cluster was recovered from a lost quorum without \
+                "a member now belongs to another cluster: if the cluster was recovered from a lost quorum without \
                  this node, this node cannot return with its current data; join it again as a new node"
             );
         }

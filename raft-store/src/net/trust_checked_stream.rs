@@ -1,4 +1,5 @@
-//! A connection that closes when the CA that authenticated its peer is no longer trusted (store.md 22).
+//! A connection that closes when the CA that authenticated its peer is no longer trusted (docs/internals/store.md, rule
+//! 22).
 
 use std::io;
 use std::pin::Pin;

@@ -106,11 +106,11 @@ pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, is
             Err(StartError::Damaged { reason: "the database is empty and has no recorded owner".to_owned() })
         }
         None => Ok(database.set_meta("owner", &owner)?),
-        Some(found) if found == owner => Ok(()),
-        Some(found) => {
-            let found = String::from_utf8_lossy(&found).into_owned();
+        Some(stored_owner) if stored_owner == owner => Ok(()),
+        Some(stored_owner) => {
+            let stored_owner = String::from_utf8_lossy(&stored_owner).into_owned();
             Err(StartError::MismatchedFiles(format!(
-                "the database belongs to node {found}, but the directory to node {node} {cluster}"
+                "the database belongs to node {stored_owner}, but the directory to node {node} {cluster}"
             )))
         }
     }
@@ -214,14 +214,14 @@ impl NodeBuilder {
         }
         let handle = runtime.handle().clone();
         let runtime = PeerRuntime::new(runtime);
-        let opened = handle.spawn(async move {
+        let open_task = handle.spawn(async move {
             let mut builder = self;
             let lock = builder.lock.take();
             let resources = builder.open_resources().await?;
             let database = Arc::clone(&resources.database);
             Ok::<_, StartError>((builder.assemble(sealer, resources).await?, database, lock))
         });
-        let (node, database, lock) = opened.await.map_err(|error| StartError::Raft(error.to_string()))??;
+        let (node, database, lock) = open_task.await.map_err(|error| StartError::Raft(error.to_string()))??;
         *node.resources.lock() = Some(OwnedResources { database, runtime, lock });
         Ok(node)
     }
@@ -236,8 +236,8 @@ impl NodeBuilder {
         check_owner(database, self.node, self.cluster, self.mode != StartMode::Restart)
     }
 
-    /// Creates the sentinel for a new member, or verifies an existing member's database against its sentinel (store.md
-    /// 15).
+    /// Creates the sentinel for a new member, or verifies an existing member's database against its sentinel
+    /// (docs/internals/store.md, rule 15).
     fn open_sentinel(&self, database: &Arc<Database>) -> Result<Sentinel, StartError> {
         let cluster = self.cluster.to_string();
         if self.mode != StartMode::Restart {
@@ -477,10 +477,10 @@ impl NodeBuilder {
         };
         agreement_tasks.start();
         let recovered = Arc::new(AtomicBool::new(false));
-        let (done, recovering) = (Arc::clone(&recovered), raft.clone());
+        let (recovered_flag, recovering) = (Arc::clone(&recovered), raft.clone());
         tokio::spawn(async move {
             if recovering.wait_for_recovery(None).await.is_ok() {
-                done.store(true, Ordering::Relaxed);
+                recovered_flag.store(true, Ordering::Relaxed);
             }
         });
         Ok(Node {

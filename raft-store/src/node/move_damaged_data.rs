@@ -86,7 +86,7 @@ mod tests {
     fn directory_in_use_is_not_changed() {
         let dir = tempfile::tempdir().unwrap();
         fs::write(dir.path().join("member"), "3 c").unwrap();
-        let _held = crate::disk::DataDirLock::try_acquire(dir.path()).unwrap();
+        let _lock = crate::disk::DataDirLock::try_acquire(dir.path()).unwrap();
         assert!(matches!(move_damaged_data(dir.path(), "now"), Err(StartError::Locked(_))));
         assert!(dir.path().join("member").exists());
     }

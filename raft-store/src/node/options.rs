@@ -15,7 +15,7 @@ use crate::disk::{OpenError, SentinelError, Watermarks};
 use crate::trust::KeyFileError;
 use crate::trust::ca::NODE_LIFETIME_MS;
 
-/// The policy for building snapshots and purging the log (store.md 17).
+/// The policy for building snapshots and purging the log (docs/internals/store.md, rule 17).
 #[derive(Clone, Copy, Debug)]
 pub struct CompactionPolicy {
     /// A snapshot is built after this many bytes of log.

@@ -1,4 +1,4 @@
-//! Shuts a node down in order (store.md 18).
+//! Shuts a node down in order (docs/internals/store.md, rule 18).
 
 use super::Node;
 

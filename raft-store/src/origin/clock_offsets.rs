@@ -1,4 +1,4 @@
-//! Computes the leader's timestamps from the voters' clocks (store.md 9).
+//! Computes the leader's timestamps from the voters' clocks (docs/internals/store.md, rule 9).
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -103,7 +103,11 @@ mod tests {
         let behind = offsets.behind_ms(1, &[1], Timestamp(wall + 3_600_000)).unwrap();
         assert!(behind <= 3_600_000 && behind > 3_500_000, "{behind}");
         assert_eq!(offsets.behind_ms(1, &[1], Timestamp(wall - 1)), Some(0));
-        assert_eq!(offsets.behind_ms(1, &[1, 2, 3], Timestamp(wall)), Some(0), "one clock was a majority a moment ago");
+        assert_eq!(
+            offsets.behind_ms(1, &[1, 2, 3], Timestamp(wall)),
+            Some(0),
+            "an offset from when one voter was a majority no longer applies"
+        );
         assert_eq!(ClockOffsets::new(env).behind_ms(1, &[1, 2, 3], Timestamp(wall)), None);
     }
 

@@ -1,4 +1,5 @@
-//! Checks whether there is enough disk space for an entry that the leader is about to append (store.md 17).
+//! Checks whether there is enough disk space for an entry that the leader is about to append (docs/internals/store.md,
+//! rule 17).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Forwards proposals to the leader, in batches, on one stream per leader (store.md 8).
+//! Forwards proposals to the leader, in batches, on one stream per leader (docs/internals/store.md, rule 8).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Tracks how stale this replica may be (store.md 14).
+//! Tracks how stale this replica may be (docs/internals/store.md, rule 14).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -132,7 +132,7 @@ mod tests {
         assert_eq!(
             freshness.age_within(Duration::from_secs(10)),
             None,
-            "a restarted node has none before its first success"
+            "a restarted node has no freshness until its first confirmed read"
         );
         freshness.record_success(freshness.start_request());
         assert_eq!(freshness.age_within(Duration::from_millis(1)), Some(Duration::ZERO));

@@ -1,4 +1,4 @@
-//! The cluster time that a leader returns with a `ReadIndex` (store.md 10).
+//! The cluster time that a leader returns with a `ReadIndex` (docs/internals/store.md, rule 10).
 
 use std::sync::Arc;
 

@@ -45,17 +45,21 @@ fn leader_time_follows_the_voters_but_never_precedes_the_last_timestamp() {
     let last = 10 * HOUR_MS;
     shared.clock.observe(Timestamp(last));
 
-    assert_eq!(leader_time(last - HOUR_MS, &[1]), Some(last), "voters whose clocks are behind hold the time");
+    assert_eq!(
+        leader_time(last - HOUR_MS, &[1]),
+        Some(last),
+        "cluster time stands still while the voters' clocks are behind"
+    );
     shared.clock.reset(Timestamp(last + 2 * HOUR_MS));
     assert_eq!(leader_time(last - HOUR_MS, &[1]), Some(last));
-    assert_eq!(shared.clock.now(), Timestamp(last), "what a node reckoned by itself is put back");
+    assert_eq!(shared.clock.now(), Timestamp(last), "a node's own estimate is set back");
 
     assert_eq!(leader_time(last + HOUR_MS, &[1]), Some(last + HOUR_MS), "after an outage");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
-    assert_eq!(leader_time(last, &[1]), Some(last + HOUR_MS), "what was told is not taken back");
+    assert_eq!(leader_time(last, &[1]), Some(last + HOUR_MS), "a time that was already returned is never set back");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
 
-    assert_eq!(leader_time(last + 3 * HOUR_MS, &[1, 2, 3]), None, "nothing is known of two voters of three");
+    assert_eq!(leader_time(last + 3 * HOUR_MS, &[1, 2, 3]), None, "the clocks of two of the three voters are unknown");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
 }
 
@@ -76,12 +80,12 @@ async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
     loop {
         ahead();
         let mut judged = Vec::new();
-        let done = store.transact(&request, |tx| {
+        let transaction = store.transact(&request, |tx| {
             judged.push(tx.now());
             Ok(TxDecision::NoWrite(tx.now()))
         });
-        let response = done.await.unwrap().value;
-        assert!(response.0 <= wall_ms() + MAX_LEAD_MS, "by the leader's time");
+        let response = transaction.await.unwrap().value;
+        assert!(response.0 <= wall_ms() + MAX_LEAD_MS, "the transaction must use the leader's time");
         if is_ahead(judged[0]) {
             assert_eq!(judged.len(), 2);
             break;
@@ -94,11 +98,11 @@ async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
     }
 
     let mut times = 0;
-    let done = store.transact(&request, |_| {
+    let transaction = store.transact(&request, |_| {
         times += 1;
         Ok(TxDecision::NoWrite(()))
     });
-    done.await.unwrap();
-    assert_eq!(times, 1, "what needs no correction is judged once");
+    transaction.await.unwrap();
+    assert_eq!(times, 1, "a transaction that needs no clock correction is evaluated once");
     node.shutdown().await;
 }

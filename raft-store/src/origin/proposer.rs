@@ -1,5 +1,5 @@
-//! The leader's proposer: a single task that validates, timestamps and proposes transactions in order (store.md 7, 9,
-//! 21).
+//! The leader's proposer: a single task that validates, timestamps and proposes transactions in order
+//! (docs/internals/store.md, rules 7, 9 and 21).
 
 use openraft::async_runtime::WatchReceiver;
 use std::collections::BTreeSet;

@@ -1,4 +1,5 @@
-//! Batches `ReadIndex` requests. A read shares only a request that is sent after the read arrived (store.md 13).
+//! Batches `ReadIndex` requests. A read shares only a request that is sent after the read arrived
+//! (docs/internals/store.md, rule 13).
 
 use openraft::async_runtime::WatchReceiver;
 use std::error::Error as _;
@@ -267,7 +268,10 @@ mod tests {
         let first = sent_requests.recv().await.unwrap();
         let (mut late, mut later) = (readers.start_read(), readers.start_read());
         let (one_more, _) = oneshot::channel();
-        assert!(matches!(readers.0.try_send(one_more), Err(TrySendError::Full(_))), "as many wait as may");
+        assert!(
+            matches!(readers.0.try_send(one_more), Err(TrySendError::Full(_))),
+            "the queue of readers must be full"
+        );
         first.send(Ok(7)).unwrap();
         assert_eq!(early.await.unwrap().unwrap().0, 7);
         let second = sent_requests.recv().await.unwrap();
@@ -275,7 +279,7 @@ mod tests {
         second.send(Ok(9)).unwrap();
         assert_eq!(late.await.unwrap().unwrap().0, 9);
         assert_eq!(later.await.unwrap().unwrap().0, 9);
-        assert!(sent_requests.try_recv().is_err(), "both late readers share one");
+        assert!(sent_requests.try_recv().is_err(), "both late readers share one request");
     }
 
     #[tokio::test]
@@ -293,7 +297,7 @@ mod tests {
             }
             // Without readers the task ends, so no further request can arrive.
             drop(readers);
-            assert!(sent_requests.recv().await.is_none(), "one for {number}");
+            assert!(sent_requests.recv().await.is_none(), "{number} readers must share one request");
         }
     }
 }

@@ -92,7 +92,10 @@ impl Fixture {
         let submitter = AttemptSubmitter { raft: self.node.raft.clone(), shared, forwarder };
         let deadline = Instant::now() + Duration::from_millis(120);
         let outcome = submitter.submit(&wire::TxEntry::default(), ATTEMPT, deadline).await;
-        assert!(Instant::now() < deadline + Duration::from_secs(2), "not long after its deadline");
+        assert!(
+            Instant::now() < deadline + Duration::from_secs(2),
+            "the submission must return soon after its deadline"
+        );
         assert!(submitter.shared.waiters.pending().is_empty(), "no waiter is left");
         (outcome, submitter.forwarder.resend_flags.into_inner())
     }
@@ -141,13 +144,13 @@ async fn late_resend_after_a_cluster_time_jump_leaves_the_outcome_unknown() {
     let fixture = Fixture::new().await;
     // The entry's deadline is zero.
     let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
-    assert!(matches!(outcome, SubmitOutcome::Unknown), "the outcome of the first may be forgotten");
+    assert!(matches!(outcome, SubmitOutcome::Unknown), "the outcome of the first send may have been purged");
     let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS)]).await;
     assert!(
         matches!(outcome, SubmitOutcome::Applied(found) if found == late_outcome(OUTCOME_GUARANTEED_MS)),
-        "it would be remembered"
+        "an earlier outcome would still be retained"
     );
     let (outcome, _) = fixture.submit(&[SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
-    assert!(matches!(outcome, SubmitOutcome::Applied(_)), "there was no other");
+    assert!(matches!(outcome, SubmitOutcome::Applied(_)), "there was no earlier send");
     fixture.node.shutdown().await;
 }

@@ -1,4 +1,5 @@
-//! Recovery from a lost quorum (store.md 12): one surviving node becomes a single-node cluster with a new cluster ID.
+//! Recovery from a lost quorum (docs/internals/store.md, rule 12): one surviving node becomes a single-node cluster
+//! with a new cluster ID.
 //!
 //! The node must be stopped, because the command works on its data directory. Nothing is repaired in place. The
 //! survivor's state, with every entry in its log applied, starts a new log above incarnation × 2⁴⁴, so that revisions

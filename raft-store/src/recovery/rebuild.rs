@@ -73,9 +73,7 @@ impl StateLoader {
     /// When the piece is malformed or out of order, or the disk fails.
     pub fn load_piece(&mut self, section: &str, reader: &mut dyn Read) -> Result<(), RestoreError> {
         if !["state", "outcomes"].contains(&section) {
-            return Err(RestoreError::InvalidBackup(format!(
-                "it has a section {section:?}, which this version does not know"
-            )));
+            return Err(RestoreError::InvalidBackup(format!("this version does not know the section {section:?}")));
         }
         if self.open_run.as_ref().is_none_or(|open| open.section != section) {
             self.close_run()?;
@@ -86,7 +84,7 @@ impl StateLoader {
         while let Some(key) = framing::read_part(reader)? {
             let value = framing::read_part(reader)?.ok_or_else(|| malformed("backup: a key has no value"))?;
             if !open.last_key.is_empty() && key <= open.last_key {
-                return Err(RestoreError::InvalidBackup("its records are out of order".to_owned()));
+                return Err(RestoreError::InvalidBackup("the records are out of order".to_owned()));
             }
             open.writer.put(&key, &value)?;
             open.last_key = key;
@@ -129,7 +127,7 @@ impl RebuiltState {
     fn from_database(env: SharedEnv, dir: PathBuf, database: Database) -> Result<Self, RestoreError> {
         let progress = load_progress(&StateView::open(&database)?)?;
         if progress.log_id.is_none() {
-            return Err(RestoreError::InvalidBackup("it contains no state".to_owned()));
+            return Err(RestoreError::InvalidBackup("the backup contains no state".to_owned()));
         }
         let (found, supported) = (progress.position.level.0, ClusterLevel::SUPPORTED.0);
         if found > supported {

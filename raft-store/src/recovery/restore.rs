@@ -57,7 +57,7 @@ pub enum RestoreError {
         next: u64,
     },
     /// None of the available cluster keys opens the state.
-    #[error("the recovery bundle does not open this state: {0}")]
+    #[error("the recovery bundle cannot decrypt this state: {0}")]
     WrongClusterKey(String),
     /// The new cluster could not be created.
     #[error(transparent)]

@@ -115,7 +115,8 @@ impl SurvivorData {
             }
         }
         let last = tail.last().map(|entry| entry.log_id).or(applied);
-        let last = last.ok_or_else(|| to_error(&"it is empty: this node never received anything from its cluster"))?;
+        let last =
+            last.ok_or_else(|| to_error(&"the state is empty: this node never received anything from its cluster"))?;
         let survivor_data = Self {
             env,
             options,

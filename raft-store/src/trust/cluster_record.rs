@@ -223,11 +223,11 @@ mod tests {
         store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::Commit)).unwrap().unwrap();
         let again = store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::NoWrite)).unwrap();
         assert_eq!(again, Err(ClusterExistsError));
-        let found = store.with_view(|view| get(view)).unwrap().unwrap();
-        assert_eq!((found.id, found.custody_confirmed), (id, false));
-        assert_eq!(found.ca_certificate, *cluster_ca.certificate());
-        let opened = store.with_view(|view| load_ca(view)).unwrap().unwrap();
-        assert_eq!(opened.private_key(), cluster_ca.private_key());
+        let stored_record = store.with_view(|view| get(view)).unwrap().unwrap();
+        assert_eq!((stored_record.id, stored_record.custody_confirmed), (id, false));
+        assert_eq!(stored_record.ca_certificate, *cluster_ca.certificate());
+        let loaded_ca = store.with_view(|view| load_ca(view)).unwrap().unwrap();
+        assert_eq!(loaded_ca.private_key(), cluster_ca.private_key());
     }
 
     #[test]

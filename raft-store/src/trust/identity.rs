@@ -229,7 +229,10 @@ mod tests {
         let due = NOW.0 + NODE_LIFETIME_MS / 3 * 2;
         assert_eq!(identity.not_after(), NOW.plus_ms(NODE_LIFETIME_MS));
         assert!(!identity.is_renewal_due(NOW));
-        assert!(identity.is_renewal_due(Timestamp(NOW.0 - BACKDATE_MS - 1)), "it has not begun");
+        assert!(
+            identity.is_renewal_due(Timestamp(NOW.0 - BACKDATE_MS - 1)),
+            "a certificate that is not yet valid must be renewed"
+        );
         assert!(!identity.is_renewal_due(Timestamp(due - 1)));
         assert!(identity.is_renewal_due(Timestamp(due)));
         assert!(identity.is_renewal_due(identity.not_after().plus_ms(1)));

@@ -60,12 +60,13 @@ fn clock_at(now: Timestamp) -> WallClock {
     WallClock::new(move || now.0)
 }
 
-fn tls_for(identity: &NodeIdentity, ca: &ClusterCa, of: u8) -> PeerTls {
-    PeerTls::new(testing::cluster(of), std::slice::from_ref(ca.certificate()), identity, clock_at(NOW)).unwrap()
+fn tls_for(identity: &NodeIdentity, ca: &ClusterCa, cluster_number: u8) -> PeerTls {
+    PeerTls::new(testing::cluster(cluster_number), std::slice::from_ref(ca.certificate()), identity, clock_at(NOW))
+        .unwrap()
 }
 
-fn member_tls(ca: &ClusterCa, of: u8, node: u64) -> PeerTls {
-    tls_for(&testing::node(ca, of, node, NOW), ca, of)
+fn member_tls(ca: &ClusterCa, cluster_number: u8, node: u64) -> PeerTls {
+    tls_for(&testing::node(ca, cluster_number, node, NOW), ca, cluster_number)
 }
 
 /// Builds a client that trusts everything `side` trusts but presents `chain`, as a hostile client would.
@@ -82,11 +83,11 @@ fn client_presenting(
     Arc::new(config)
 }
 
-/// Generates a self-signed certificate that claims to be `node` of cluster `of`.
-fn self_signed(of: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
+/// Generates a self-signed certificate that claims to be `node` of cluster `cluster_number`.
+fn self_signed(cluster_number: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
     let key = rcgen::KeyPair::generate().unwrap();
     let mut params = CertificateParams::default();
-    let uri = PeerIdentity { cluster: testing::cluster(of), node: NodeId(node) }.to_string();
+    let uri = PeerIdentity { cluster: testing::cluster(cluster_number), node: NodeId(node) }.to_string();
     params.subject_alt_names = vec![SanType::URI(uri.try_into().unwrap())];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     (vec![params.self_signed(&key).unwrap().der().clone()], key.serialize_der())
@@ -96,22 +97,22 @@ fn expect_certificate_error(result: Result<ConnectionPair, Error>) -> Certificat
     match result {
         Err(Error::InvalidCertificate(error)) => error,
         Err(other) => panic!("rejected for another reason: {other}"),
-        Ok(_) => panic!("handshake held"),
+        Ok(_) => panic!("the handshake succeeded"),
     }
 }
 
 fn expect_rejection(result: Result<ConnectionPair, Error>) -> PeerCertificateError {
-    let error = result.err().expect("handshake held");
+    let error = result.err().expect("the handshake succeeded");
     peer_certificate_error(&error).unwrap_or_else(|| panic!("rejected for another reason: {error}")).clone()
 }
 
 #[test]
 fn members_identify_each_other_by_node_id() {
     let ca = testing::ca(1);
-    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
-    let connected = handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap()).unwrap();
-    assert_eq!(one.peer_identity(connected.server.peer_certificates()), Some(two.name()));
-    assert_eq!(two.peer_identity(connected.client.peer_certificates()), Some(one.name()));
+    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let connected = handshake(node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap()).unwrap();
+    assert_eq!(node1.peer_identity(connected.server.peer_certificates()), Some(node2.name()));
+    assert_eq!(node2.peer_identity(connected.client.peer_certificates()), Some(node1.name()));
     assert_eq!(connected.server.protocol_version(), Some(rustls::ProtocolVersion::TLSv1_3));
     assert_eq!(connected.server.alpn_protocol(), Some(b"h2".as_slice()));
 }
@@ -130,11 +131,11 @@ fn sessions_are_never_resumed() {
 #[test]
 fn client_without_a_certificate_has_no_identity() {
     let ca = testing::ca(1);
-    let one = member_tls(&ca, 1, 1);
+    let node1 = member_tls(&ca, 1, 1);
     let connected =
-        handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), one.server_config().unwrap()).unwrap();
+        handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), node1.server_config().unwrap()).unwrap();
     assert!(connected.server.peer_certificates().is_none());
-    assert_eq!(one.peer_identity(connected.server.peer_certificates()), None);
+    assert_eq!(node1.peer_identity(connected.server.peer_certificates()), None);
 }
 
 #[test]
@@ -169,10 +170,11 @@ fn identity_of_another_cluster_issued_by_our_ca_is_rejected() {
 #[test]
 fn server_that_is_another_node_is_rejected() {
     let ca = testing::ca(1);
-    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
-    let found = expect_rejection(handshake(two.client_config(NodeId(3)).unwrap(), one.server_config().unwrap()));
+    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let rejection =
+        expect_rejection(handshake(node2.client_config(NodeId(3)).unwrap(), node1.server_config().unwrap()));
     let expected = PeerIdentity { cluster: testing::cluster(1), node: NodeId(3) };
-    assert_eq!(found, PeerCertificateError::WrongNode { expected, found: one.name() });
+    assert_eq!(rejection, PeerCertificateError::WrongNode { expected, found: node1.name() });
 }
 
 #[test]
@@ -186,11 +188,11 @@ fn server_of_another_cluster_is_rejected() {
 #[test]
 fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
-    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
     let (chain, key) = self_signed(1, 2);
-    let client = client_presenting(&two, 1, chain, &key);
+    let client = client_presenting(&node2, 1, chain, &key);
     assert_eq!(
-        expect_certificate_error(handshake(client, one.server_config().unwrap())),
+        expect_certificate_error(handshake(client, node1.server_config().unwrap())),
         CertificateError::UnknownIssuer
     );
 
@@ -203,7 +205,7 @@ fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
         .unwrap();
     let server = Arc::new(server);
     assert_eq!(
-        expect_certificate_error(handshake(two.client_config(NodeId(1)).unwrap(), Arc::clone(&server))),
+        expect_certificate_error(handshake(node2.client_config(NodeId(1)).unwrap(), Arc::clone(&server))),
         CertificateError::UnknownIssuer
     );
     assert_eq!(
@@ -238,7 +240,7 @@ fn tls_1_2_is_rejected() {
 fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
     let early = Timestamp(NOW.0 - BACKDATE_MS - 1000);
-    for (now, connected) in [
+    for (now, should_connect) in [
         (early, false),
         (NOW, true),
         (NOW.plus_ms(NODE_LIFETIME_MS - 1000), true),
@@ -252,13 +254,13 @@ fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
         // First the client's clock is at that time, then the server's.
         let client_sees =
             handshake(side(2, now).client_config(NodeId(1)).unwrap(), side(1, NOW).server_config().unwrap());
-        assert_eq!(client_sees.is_ok(), connected, "client at {now}");
+        assert_eq!(client_sees.is_ok(), should_connect, "client at {now}");
         let server_sees =
             handshake(side(2, NOW).client_config(NodeId(1)).unwrap(), side(1, now).server_config().unwrap());
-        assert_eq!(server_sees.is_ok(), connected, "server at {now}");
+        assert_eq!(server_sees.is_ok(), should_connect, "server at {now}");
         let joins =
             handshake(join_client_config(ca.pin(), &clock_at(now)).unwrap(), side(1, NOW).server_config().unwrap());
-        assert_eq!(joins.is_ok(), connected, "joining at {now}");
+        assert_eq!(joins.is_ok(), should_connect, "joining at {now}");
     }
 }
 
@@ -279,8 +281,8 @@ fn a_renewed_certificate_is_presented_without_restart() {
         )
         .unwrap()
     };
-    let (one, two) = (side(1), side(2));
-    let (client, server) = (two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
+    let (node1, node2) = (side(1), side(2));
+    let (client, server) = (node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap());
     assert!(handshake(Arc::clone(&client), Arc::clone(&server)).is_ok());
 
     let later = NOW.plus_ms(NODE_LIFETIME_MS + 1000);
@@ -289,12 +291,15 @@ fn a_renewed_certificate_is_presented_without_restart() {
     assert!(matches!(expect_certificate_error(expired), CertificateError::ExpiredContext { .. }));
 
     let renewed = [testing::node(&ca, 1, 1, later), testing::node(&ca, 1, 2, later)];
-    one.replace_identity(&renewed[0]).unwrap();
-    two.replace_identity(&renewed[1]).unwrap();
+    node1.replace_identity(&renewed[0]).unwrap();
+    node2.replace_identity(&renewed[1]).unwrap();
     let connected = handshake(client, server).unwrap();
     assert_eq!(connected.client.peer_certificates().unwrap()[0], renewed[0].chain()[0]);
     assert_eq!(connected.server.peer_certificates().unwrap()[0], renewed[1].chain()[0]);
-    assert!(matches!(one.replace_identity(&renewed[1]), Err(PeerTlsError::IdentityMismatch { .. })), "another node's");
+    assert!(
+        matches!(node1.replace_identity(&renewed[1]), Err(PeerTlsError::IdentityMismatch { .. })),
+        "another node's identity must be rejected"
+    );
 }
 
 #[test]
@@ -354,25 +359,32 @@ fn garbage_closes_the_connection() {
 fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     // Both CAs have the same name: that of the cluster.
     let (old, new) = (testing::ca(1), ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap());
-    let of = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
+    let identity_from = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
     let both = [new.certificate().clone(), old.certificate().clone()];
-    let (one, two) = (member_tls(&old, 1, 1), member_tls(&old, 1, 2));
-    let meet =
-        |one: &PeerTls, two: &PeerTls| handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
-    let connected = meet(&one, &two).unwrap();
+    let (node1, node2) = (member_tls(&old, 1, 1), member_tls(&old, 1, 2));
+    let connect = |node1: &PeerTls, node2: &PeerTls| {
+        handshake(node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap())
+    };
+    let connected = connect(&node1, &node2).unwrap();
     let presented = connected.server.peer_certificates().unwrap().to_vec();
 
-    one.set_trusted_cas(&both).unwrap();
-    assert!(meet(&one, &two).is_ok() && one.is_still_trusted(&presented), "only one of them has heard of it");
-    two.set_trusted_cas(&both).unwrap();
-    two.replace_identity(&of(&new, 2)).unwrap();
-    assert_eq!(two.issuer_pin(), Some(new.pin()));
-    assert!(meet(&one, &two).is_ok(), "one presents the new, one the old");
-    one.replace_identity(&of(&new, 1)).unwrap();
-    let changes = one.trust_version();
-    one.set_trusted_cas(&both[..1]).unwrap();
-    assert!(meet(&one, &two).is_ok());
-    assert!(one.trust_version() != changes && !one.is_still_trusted(&presented), "what the old one proved ends");
-    assert!(meet(&one, &member_tls(&old, 1, 3)).is_err());
-    assert!(one.trusts_exactly(&both[..1]) && !one.trusts_exactly(&both));
+    node1.set_trusted_cas(&both).unwrap();
+    assert!(
+        connect(&node1, &node2).is_ok() && node1.is_still_trusted(&presented),
+        "the handshake works while only one node trusts the new CA"
+    );
+    node2.set_trusted_cas(&both).unwrap();
+    node2.replace_identity(&identity_from(&new, 2)).unwrap();
+    assert_eq!(node2.issuer_pin(), Some(new.pin()));
+    assert!(connect(&node1, &node2).is_ok(), "the handshake works between certificates from the old and the new CA");
+    node1.replace_identity(&identity_from(&new, 1)).unwrap();
+    let changes = node1.trust_version();
+    node1.set_trusted_cas(&both[..1]).unwrap();
+    assert!(connect(&node1, &node2).is_ok());
+    assert!(
+        node1.trust_version() != changes && !node1.is_still_trusted(&presented),
+        "certificates from the old CA are no longer trusted"
+    );
+    assert!(connect(&node1, &member_tls(&old, 1, 3)).is_err());
+    assert!(node1.trusts_exactly(&both[..1]) && !node1.trusts_exactly(&both));
 }

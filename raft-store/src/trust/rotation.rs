@@ -1,5 +1,5 @@
-//! Rotation of the cluster key and the CA, modelled as desired state (store.md 22). Rows describe the target, every
-//! member confirms its progress, and the leader advances once all have confirmed.
+//! Rotation of the cluster key and the CA, modelled as desired state (docs/internals/store.md, rule 22). Rows describe
+//! the target, every member confirms its progress, and the leader advances once all have confirmed.
 //!
 //! Cluster key: every data key is wrapped with both the old and the new key. Each member stores the new key in its file
 //! and confirms that. Once all have, the old wrappings are removed and a new data key is used for sealing. CA: both CAs

@@ -76,8 +76,8 @@ impl KeyringSealer {
     /// # Errors
     /// Inner error: a [`KeyringError`]. Outer error: when storage fails.
     pub fn unseal(&self, cluster_key: ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
-        let opened = self.load_keyring(&cluster_key, view)?;
-        Ok(opened.map(|()| self.cluster_key.store(Some(Arc::new(cluster_key)))))
+        let load_result = self.load_keyring(&cluster_key, view)?;
+        Ok(load_result.map(|()| self.cluster_key.store(Some(Arc::new(cluster_key)))))
     }
 
     /// Reloads the keyring from a view after it has changed. A sealed node stays sealed. On failure, nothing changes.
@@ -93,7 +93,7 @@ impl KeyringSealer {
 
     fn load_keyring(&self, key: &ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
         let ring = keyring::open(view, key)?.and_then(|keys| {
-            OpenKeyring::from_keys(view.revision(), keys.iter().map(|opened| (&opened.key, opened.is_active)))
+            OpenKeyring::from_keys(view.revision(), keys.iter().map(|data_key| (&data_key.key, data_key.is_active)))
         });
         Ok(ring.map(|ring| {
             let ring = Arc::new(ring);
@@ -185,10 +185,11 @@ mod tests {
     #[test]
     fn sealed_field_opens_only_in_its_own_record() {
         let (sealer, ..) = new_sealer();
-        let (one, two) = (sealer.seal(b"row 1", b"secret").unwrap(), sealer.seal(b"row 2", b"other").unwrap());
-        assert_eq!(sealer.open(b"row 1", &one).unwrap().as_slice(), b"secret");
-        assert_eq!(sealer.open(b"row 1", &two), Err(SealError::InvalidCiphertext), "swapped");
-        assert_eq!(sealer.open(b"row 2", &one), Err(SealError::InvalidCiphertext), "swapped");
+        let (first_value, second_value) =
+            (sealer.seal(b"row 1", b"secret").unwrap(), sealer.seal(b"row 2", b"other").unwrap());
+        assert_eq!(sealer.open(b"row 1", &first_value).unwrap().as_slice(), b"secret");
+        assert_eq!(sealer.open(b"row 1", &second_value), Err(SealError::InvalidCiphertext), "swapped");
+        assert_eq!(sealer.open(b"row 2", &first_value), Err(SealError::InvalidCiphertext), "swapped");
         let empty = sealer.seal(b"row 3", b"").unwrap();
         assert!(sealer.open(b"row 3", &empty).unwrap().is_empty());
     }
@@ -239,7 +240,7 @@ mod tests {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         add_data_key(&store, &data, &key);
         with_view(&store, |view| sealer.reload(view).unwrap().unwrap());
-        assert!(sealer.is_sealed(), "reading the keyring again doesn't unseal");
+        assert!(sealer.is_sealed(), "reloading the keyring does not unseal");
         with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap().unwrap());
         assert_eq!(sealer.open(b"row", &field).unwrap().as_slice(), b"secret");
         assert_eq!(sealer.cluster_key().unwrap().id(), key.id());
@@ -286,7 +287,11 @@ mod tests {
         assert_eq!(sealer.open(b"row", &new), Err(SealError::NodeSealed), "before reload");
         with_view(&store, |view| sealer.reload(view).unwrap().unwrap());
         View::open(&earlier, &PlainSealer, NOW).map(|view| sealer.reload(&view).unwrap().unwrap()).unwrap();
-        assert_eq!(sealer.open(b"row", &new).unwrap().as_slice(), b"new", "an earlier reading doesn't take it away");
+        assert_eq!(
+            sealer.open(b"row", &new).unwrap().as_slice(),
+            b"new",
+            "reloading from an older view must not remove the new key"
+        );
         assert_eq!(sealer.open(b"row", &old).unwrap().as_slice(), b"old");
     }
 }

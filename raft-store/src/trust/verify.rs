@@ -97,7 +97,7 @@ pub(super) fn is_issued_by(
 /// see.
 fn check_same_cluster(end_entity: &CertificateDer<'_>, cluster: ClusterId) -> Result<(), Error> {
     match PeerIdentity::from_certificate(end_entity) {
-        Ok(found) if found.cluster != cluster => Err(PeerCertificateError::ForeignCluster(found).into()),
+        Ok(peer) if peer.cluster != cluster => Err(PeerCertificateError::ForeignCluster(peer).into()),
         _ => Ok(()),
     }
 }

@@ -53,13 +53,13 @@ fn corrupt_block(member: &TestMember) {
     };
     let path = dir.join(file.name.trim_start_matches('/'));
     let mut bytes = [0; 64];
-    let mut opened = fs::OpenOptions::new().read(true).write(true).open(path).unwrap();
+    let mut writable_file = fs::OpenOptions::new().read(true).write(true).open(path).unwrap();
     let at = SeekFrom::Start(file.size as u64 / 3);
-    opened.seek(at).unwrap();
-    opened.read_exact(&mut bytes).unwrap();
-    opened.seek(at).unwrap();
-    opened.write_all(&bytes.map(|byte| byte ^ 0x55)).unwrap();
-    opened.sync_all().unwrap();
+    writable_file.seek(at).unwrap();
+    writable_file.read_exact(&mut bytes).unwrap();
+    writable_file.seek(at).unwrap();
+    writable_file.write_all(&bytes.map(|byte| byte ^ 0x55)).unwrap();
+    writable_file.sync_all().unwrap();
 }
 
 /// Waits until every replica has the item locally, because Raft's metrics may lag behind the writes.
@@ -160,7 +160,7 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
     wait_until("it leaves", || is_quarantined(&members[altered])).await;
     assert!(
         get(&members[altered].store(), Freshness::Local, 2).await.is_err(),
-        "what it has is wrong: it says nothing"
+        "a quarantined node must not serve reads"
     );
     for (at, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
         assert!(!is_quarantined(member));
@@ -168,7 +168,7 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
     }
     members[altered].stop().await;
     members[altered].start().await;
-    assert!(is_quarantined(&members[altered]), "a restart changes nothing");
+    assert!(is_quarantined(&members[altered]), "the quarantine survives a restart");
     // Its log is intact, so it still votes: with one other member it forms a quorum.
     let leader = wait_for_leader(&members).await;
     let other = (0..3).find(|at| *at != altered && *at != leader).unwrap();
@@ -211,7 +211,7 @@ async fn when_all_replicas_differ_all_alarm_and_none_is_quarantined() {
     wait_until("all alarm", || members.iter().all(has_mismatch_alarm)).await;
     assert!(members.iter().all(|member| !is_quarantined(member)));
     for member in &members {
-        assert!(get(&member.store(), Freshness::Linearizable, 1).await.unwrap().is_some(), "all serve on");
+        assert!(get(&member.store(), Freshness::Linearizable, 1).await.unwrap().is_some(), "all members keep serving");
     }
     stop_all(members).await;
 }
@@ -243,8 +243,8 @@ async fn node_that_receives_the_round_in_a_snapshot_is_still_compared() {
 
 fn has_mismatch_alarm(member: &TestMember) -> bool {
     let families = member.node().collectors().iter().flat_map(|part| part.collect()).collect::<Vec<_>>();
-    let found = families.iter().find(|family| family.name() == "woad_state_hash_mismatch").unwrap();
-    found.get_metric()[0].get_gauge().get_value() > 0.5
+    let mismatch_metric = families.iter().find(|family| family.name() == "woad_state_hash_mismatch").unwrap();
+    mismatch_metric.get_metric()[0].get_gauge().get_value() > 0.5
 }
 
 #[tokio::test(flavor = "multi_thread")]

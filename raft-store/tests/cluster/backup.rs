@@ -117,7 +117,7 @@ async fn cluster_is_restored_to_a_log_index_and_others_join_it() {
     copies.replay(&mut rebuilt, ReplayLimit::Index(index.0));
     assert_eq!((rebuilt.position().0, rebuilt.digest().unwrap()), (index, digest));
     drop((rebuilt, session));
-    assert!(!scratch.path().join("restore").exists(), "a restore that is given up leaves nothing");
+    assert!(!scratch.path().join("restore").exists(), "an abandoned restore leaves no files");
 
     // These handles keep the store open.
     drop((source, store));
@@ -139,8 +139,8 @@ async fn cluster_is_restored_to_a_log_index_and_others_join_it() {
     let mut five = [join_member(&members[0], |_| {}).await, join_member(&members[0], |_| {}).await];
     let store = five[0].store();
     for id in 1..60 {
-        let found = get(&store, Freshness::Linearizable, id).await.unwrap();
-        assert_eq!(found, (id < 40).then(|| new_item(id)), "{id}");
+        let restored_item = get(&store, Freshness::Linearizable, id).await.unwrap();
+        assert_eq!(restored_item, (id < 40).then(|| new_item(id)), "{id}");
     }
     assert!(insert(&store, 99, new_item(99)).await.unwrap());
     // A member of the old incarnation is rejected, and the new cluster records the address that it calls from.
@@ -203,9 +203,9 @@ async fn log_needed_by_backups_is_retained_up_to_a_limit() {
     let status = || member.node().control().status();
     let store = member.store();
     let mut id = 0;
-    let mut write_until = async |description: &str, done: &dyn Fn() -> bool| {
+    let mut write_until = async |description: &str, condition: &dyn Fn() -> bool| {
         for _ in 0..2000 {
-            if done() {
+            if condition() {
                 return;
             }
             id += 1;

@@ -102,7 +102,7 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
     assert!(get(&members[out].store(), Freshness::Linearizable, 1).await.is_err());
     let status = members[out].node().control().status();
     assert!(status.trust.certificate_expires < now() && status.sealed);
-    assert_eq!(members[out].node().health().quorum_age, None, "it hears from no peer");
+    assert_eq!(members[out].node().health().quorum_age, None, "the node must have no contact with its peers");
     let term = members[leader].node().control().status().term;
 
     fs::rename(&aside, &key).unwrap();
@@ -111,7 +111,7 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
     wait_until("it hears the leader", || members[out].node().control().status().leader.is_some()).await;
     assert!(insert(&store, 2, new_item(2)).await.unwrap());
     assert_eq!(get(&store, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
-    assert_eq!(members[leader].node().control().status().term, term, "it caused no election");
+    assert_eq!(members[leader].node().control().status().term, term, "the node must not cause an election");
     for member in &mut members {
         member.stop().await;
     }

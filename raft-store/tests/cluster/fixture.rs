@@ -184,10 +184,10 @@ pub(crate) async fn start_cluster(configure: impl Fn(&mut NodeOptions)) -> Vec<T
 pub(crate) async fn start_cluster_with_bundle(
     configure: impl Fn(&mut NodeOptions),
 ) -> (Vec<TestMember>, RecoveryBundle) {
-    let (one, bundle) = init_member_with_bundle(&configure).await;
-    let two = join_member(&one, &configure).await;
-    let three = join_member(&one, &configure).await;
-    let members = vec![one, two, three];
+    let (first_member, bundle) = init_member_with_bundle(&configure).await;
+    let second_member = join_member(&first_member, &configure).await;
+    let third_member = join_member(&first_member, &configure).await;
+    let members = vec![first_member, second_member, third_member];
     wait_until("three voters", || {
         members.iter().all(|member| {
             let status = member.node.as_ref().unwrap().control().status();

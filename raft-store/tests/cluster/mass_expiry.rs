@@ -22,11 +22,12 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
     let records = record_count();
     // All records expire at the same time, after the last of them has been written.
     let lifetime_ms = 2_000 + records / 2;
-    let done = store.transact(&StoreRequest::new("test"), |tx| Ok(TxDecision::Commit(tx.now().0 + lifetime_ms))).await;
-    let expires_ms = done.unwrap().value;
+    let result =
+        store.transact(&StoreRequest::new("test"), |tx| Ok(TxDecision::Commit(tx.now().0 + lifetime_ms))).await;
+    let expires_ms = result.unwrap().value;
     for start in (0..records).step_by(usize::try_from(RECORDS_PER_TRANSACTION).unwrap()) {
         let request = StoreRequest::new("test");
-        let done = store.transact(&request, |tx| {
+        let result = store.transact(&request, |tx| {
             for id in start..(start + RECORDS_PER_TRANSACTION).min(records) {
                 let mut row = new_item(id);
                 (row.owner, row.expires_ms) = (format!("owner-{start}"), expires_ms);
@@ -34,14 +35,14 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
             }
             Ok(TxDecision::Commit(()))
         });
-        done.await.unwrap();
+        result.await.unwrap();
     }
     let left = async || {
         let counted = store.view(&StoreRequest::new("test"), Freshness::Local, |view| view.count(Items::ID)).await;
         u64::try_from(counted.unwrap().value).unwrap()
     };
-    let all = left().await;
-    while left().await >= all {
+    let initial_count = left().await;
+    while left().await >= initial_count {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let (start, mut slowest, mut writes) = (Instant::now(), Duration::ZERO, 0u64);

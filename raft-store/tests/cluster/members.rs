@@ -14,8 +14,8 @@ async fn a_write_at_any_member_is_read_at_every_other() {
         let id = 100 + at as u64;
         assert!(insert(&writer.store(), id, new_item(id)).await.unwrap());
         for reader in &members {
-            let found = get(&reader.store(), Freshness::Linearizable, id).await.unwrap();
-            assert_eq!(found, Some(new_item(id)));
+            let stored_item = get(&reader.store(), Freshness::Linearizable, id).await.unwrap();
+            assert_eq!(stored_item, Some(new_item(id)));
         }
     }
     for member in &mut members {
@@ -59,8 +59,8 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
         .map(|member| {
             let store = member.store();
             tokio::spawn(async move {
-                let mut done = 0;
-                while done < 20 {
+                let mut completed = 0;
+                while completed < 20 {
                     let result = store
                         .transact(&StoreRequest::new("test"), |tx| {
                             // The local view may not have the record yet. The store then runs this closure again before
@@ -75,8 +75,8 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
                         .await;
                     match result {
                         Ok(committed) => {
-                            assert!(committed.value, "a linearizable answer misses what was acknowledged");
-                            done += 1;
+                            assert!(committed.value, "a linearizable read missed an acknowledged write");
+                            completed += 1;
                         }
                         Err(StoreError::Contended) => {}
                         Err(error) => panic!("{error}"),
@@ -89,8 +89,8 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
         task.await.unwrap();
     }
     for member in &members {
-        let found = get(&member.store(), Freshness::Linearizable, 1).await.unwrap().unwrap();
-        assert_eq!(found.count, 60);
+        let stored_item = get(&member.store(), Freshness::Linearizable, 1).await.unwrap().unwrap();
+        assert_eq!(stored_item.count, 60);
     }
     for member in &mut members {
         member.stop().await;
@@ -145,15 +145,15 @@ async fn leadership_transfer_is_fast_and_a_stopped_leader_is_replaced() {
     eprintln!("writes resumed after {:?}", start.elapsed());
     members[leader].start().await;
     let store = members[leader].store();
-    let mut found = None;
+    let mut stored_item = None;
     for _ in 0..100 {
         if let Ok(Some(row)) = get(&store, Freshness::Linearizable, 8).await {
-            found = Some(row);
+            stored_item = Some(row);
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert_eq!(found, Some(new_item(8)));
+    assert_eq!(stored_item, Some(new_item(8)));
     for member in &mut members {
         member.stop().await;
     }
@@ -231,9 +231,10 @@ async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
     // The installed generation survives a restart.
     node2.stop().await;
     node2.start().await;
-    wait_until("it answers again", || node2.node.as_ref().unwrap().control().status().leader.is_some()).await;
-    let found = get(&node2.store(), Freshness::Local, 3).await.unwrap();
-    assert_eq!(found, Some(new_item(3)));
+    wait_until("the node knows a leader again", || node2.node.as_ref().unwrap().control().status().leader.is_some())
+        .await;
+    let stored_item = get(&node2.store(), Freshness::Local, 3).await.unwrap();
+    assert_eq!(stored_item, Some(new_item(3)));
     node2.stop().await;
     node1.stop().await;
 }
@@ -262,7 +263,7 @@ async fn removed_member_is_rejected_by_the_others() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(!serves, "a removed member issues from what it knew");
+    assert!(!serves, "a removed member serves issuing reads from its stale state");
     for member in &mut members {
         member.stop().await;
     }
@@ -284,9 +285,9 @@ async fn an_expired_record_is_absent_and_then_swept() {
         let expires_ms = written.await.unwrap().value;
         loop {
             let read = store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Items>(&1)?)));
-            let (now, found) = read.await.unwrap().value;
-            assert_eq!(found.is_some(), now < expires_ms, "at {now}, expiring at {expires_ms}");
-            if found.is_none() {
+            let (now, stored_item) = read.await.unwrap().value;
+            assert_eq!(stored_item.is_some(), now < expires_ms, "at {now}, expiring at {expires_ms}");
+            if stored_item.is_none() {
                 break;
             }
             was_present = true;
@@ -307,13 +308,13 @@ async fn an_expired_record_is_absent_and_then_swept() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    panic!("never swept");
+    panic!("the expired record was never swept");
 }
 
 /// Longer than the timeout of a read.
 const SLOW_SYNC: Duration = Duration::from_secs(3);
 
-/// Waits until a node answers a linearizable read, which shows that it has applied every committed entry.
+/// Waits until a node serves a linearizable read, which shows that it has applied every committed entry.
 async fn wait_until_readable(store: &raft_store_core::Store) {
     let read = async {
         while get(store, Freshness::Linearizable, 1).await.is_err() {
@@ -321,7 +322,7 @@ async fn wait_until_readable(store: &raft_store_core::Store) {
         }
     };
     let waited = tokio::time::timeout(Duration::from_secs(60), read).await;
-    assert!(waited.is_ok(), "the node never answered a linearizable read");
+    assert!(waited.is_ok(), "the node never served a linearizable read");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -329,7 +330,7 @@ async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
     // With two slow disks no election can finish, because saving a vote takes longer than the election timeout. The
-    // leader must therefore keep its quorum: a follower restarts only when it is up to date and the other one answers.
+    // leader must therefore keep its quorum: a follower restarts only when it is up to date and the other one responds.
     for member in &members {
         wait_until_readable(&member.store()).await;
     }
@@ -345,11 +346,11 @@ async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
     let write = tokio::spawn(async move {
         // Syncs of earlier writes may come first.
         let request = StoreRequest { timeout: SLOW_SYNC * 6, ..StoreRequest::new("test") };
-        let done = store.transact(&request, |tx| {
+        let transaction = store.transact(&request, |tx| {
             let _ = tx.put::<Items>(1, new_item(1))?;
             Ok(TxDecision::Commit(()))
         });
-        done.await.map(drop)
+        transaction.await.map(drop)
     });
     let mut meanwhile = 0;
     while !write.is_finished() {
@@ -359,7 +360,7 @@ async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     write.await.unwrap().unwrap();
-    assert!(meanwhile > 0, "no read was answered before the write was durable");
+    assert!(meanwhile > 0, "no read was served before the write was durable");
     assert_eq!(get(&follower, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     for member in &mut members {
         member.stop().await;

@@ -135,7 +135,7 @@ async fn grants_transfer(transfer_from: impl Fn(Vote) -> Option<Vote>) -> bool {
             return granted;
         }
     }
-    panic!("no vote was answered within the lease");
+    panic!("no vote request got a response within the lease");
 }
 
 /// Returns `None` if the lease may have expired or the leader has changed, because the response then proves nothing.
@@ -316,11 +316,14 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     assert_eq!(propose(&mut client, vec![send(false), send(true), send(true)]).await, []);
     let read = async |store: raft_store_core::Store| {
         let request = StoreRequest::new("test");
-        let found = store.view(&request, Freshness::Linearizable, |view| view.get::<Items>(&700)).await;
-        found.unwrap().value.unwrap().revision
+        let stored_item = store.view(&request, Freshness::Linearizable, |view| view.get::<Items>(&700)).await;
+        stored_item.unwrap().value.unwrap().revision
     };
     while get(&members[leader].store(), Freshness::Linearizable, 700).await.unwrap().is_none() {
-        assert!(members[leader].node().control().status().clock.0 < attempt.deadline_ms, "never committed");
+        assert!(
+            members[leader].node().control().status().clock.0 < attempt.deadline_ms,
+            "the attempt was not committed before its deadline"
+        );
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let first = read(members[leader].store()).await;
@@ -337,7 +340,7 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     assert_eq!(propose(&mut client, vec![send(true), send(true)]).await, []);
     wait_until("both are in the log", || members[next].node().control().status().applied >= applied + 2).await;
     for member in &members {
-        assert_eq!(read(member.store()).await, first, "written twice");
+        assert_eq!(read(member.store()).await, first, "the attempt was applied twice");
     }
     for member in &mut members {
         member.stop().await;
@@ -430,29 +433,29 @@ async fn anonymous_callers_may_only_join_and_cannot_lock_members_out() {
     assert_eq!(error_code(client.join(JoinRequest::default()).await), Code::PermissionDenied);
 
     // Older connections are evicted for newer ones: eighty can connect, but only a few stay open.
-    let mut held = Vec::new();
+    let mut open_connections = Vec::new();
     for _ in 0..80 {
         let stream = TcpStream::connect(address).await.unwrap();
         let name = ServerName::try_from("peer.invalid").unwrap();
-        held.extend(TlsConnector::from(config.clone()).connect(name, stream).await.ok());
+        open_connections.extend(TlsConnector::from(config.clone()).connect(name, stream).await.ok());
     }
-    assert!(!held.is_empty());
+    assert!(!open_connections.is_empty());
     for _ in 0..500 {
         let mut open = Vec::new();
-        for mut stream in held {
+        for mut stream in open_connections {
             let mut buffer = [0; 256];
             let read = tokio::time::timeout(Duration::from_millis(1), stream.read(&mut buffer)).await;
             if matches!(read, Err(_) | Ok(Ok(1..))) {
                 open.push(stream);
             }
         }
-        held = open;
-        if held.len() <= 32 {
+        open_connections = open;
+        if open_connections.len() <= 32 {
             break;
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    assert!(held.len() <= 32, "{} strangers are held", held.len());
+    assert!(open_connections.len() <= 32, "{} unauthenticated connections are still open", open_connections.len());
     let mut member = connect_peer(&members[1], &members[0]).await;
     assert!(member.append(tokio_stream::pending()).await.is_ok());
     assert_all_accept_writes(&members, 10).await;

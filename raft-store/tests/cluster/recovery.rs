@@ -64,19 +64,21 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
 
     members[0].start().await;
     wait_until_sole_leader(&members[0]).await;
-    let one = members[0].store();
+    let first_store = members[0].store();
     for id in (1..20).chain([99]) {
-        assert_eq!(get(&one, Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
+        assert_eq!(get(&first_store, Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
     }
-    let done =
-        one.view(&StoreRequest::new("test"), Freshness::Linearizable, |_| Ok::<_, AbortError>(())).await.unwrap();
-    assert!(done.revision.0 > SECOND_INCARNATION);
+    let result = first_store
+        .view(&StoreRequest::new("test"), Freshness::Linearizable, |_| Ok::<_, AbortError>(()))
+        .await
+        .unwrap();
+    assert!(result.revision.0 > SECOND_INCARNATION);
     let status = members[0].node().control().status();
     assert!(status.cluster_id != old && status.trust.incarnation == 1 && !status.custody_confirmed);
 
     // An old member finds no peers, and does not disturb the new cluster.
     members[1].start().await;
-    assert!(insert(&one, 20, new_item(20)).await.unwrap());
+    assert!(insert(&first_store, 20, new_item(20)).await.unwrap());
     assert!(insert(&members[1].store(), 21, new_item(21)).await.is_err());
     assert!(get(&members[1].store(), Freshness::Linearizable, 1).await.is_err());
     let now = members[0].node().control().status();
@@ -93,7 +95,7 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
     })
     .await;
     assert_eq!(get(&two.store(), Freshness::Linearizable, 20).await.unwrap(), Some(new_item(20)));
-    assert!(two.node().control().status().node.0 > 3, "ids are never used twice");
+    assert!(two.node().control().status().node.0 > 3, "node IDs are never reused");
     members[0].stop().await;
     assert!(insert(&three.store(), 22, new_item(22)).await.is_ok());
     two.stop().await;
@@ -141,7 +143,7 @@ async fn uncommitted_entries_in_the_survivors_log_are_kept() {
     drop(store);
     members[leader].stop().await;
     let report = survey(members[leader].options.clone()).await.unwrap();
-    assert!(report.has_quorum, "a cluster of one has its quorum");
+    assert!(report.has_quorum, "a single-node cluster has a quorum");
 }
 
 /// Moves the files that are stored next to the database.

@@ -76,7 +76,10 @@ async fn either_of_two_voters_can_be_removed_while_both_respond() {
     remove(&node2, node).await.unwrap();
     wait_until("one voter", || voter_count(&node2) == 1).await;
     assert!(insert(&node2.store(), 2, new_item(2)).await.unwrap());
-    assert!(matches!(remove(&node2, node_id(&node2)).await, Err(ClusterError::Unsafe(_))), "the last one stays");
+    assert!(
+        matches!(remove(&node2, node_id(&node2)).await, Err(ClusterError::Unsafe(_))),
+        "the last voter cannot be removed"
+    );
     assert!(matches!(remove(&node2, NodeId(77)).await, Err(ClusterError::MemberNotFound(_))));
     node1.stop().await;
     node2.stop().await;

@@ -25,7 +25,7 @@ fn pending_nodes(member: &TestMember) -> Vec<Vec<NodeId>> {
 
 async fn wait_until_finished(members: &[TestMember]) {
     let running = || members.iter().filter(|member| member.node.is_some());
-    wait_until("no rotation is under way", || running().all(|member| pending_nodes(member).is_empty())).await;
+    wait_until("no rotation is in progress", || running().all(|member| pending_nodes(member).is_empty())).await;
     wait_until("the files have settled", || {
         running().all(|member| !member.options.data_dir.join("cluster.key.next").exists())
     })
@@ -239,7 +239,7 @@ async fn secrets_of_a_removed_node_are_useless() {
         ..HelloRequest::default()
     };
     let mut before = connect_peer_as(&forged, first.ca.certificate(), &members[leader]).await.unwrap();
-    assert!(before.hello(hello.clone()).await.is_ok(), "until the rotation it passes for the node");
+    assert!(before.hello(hello.clone()).await.is_ok(), "the old certificate is accepted until the rotation");
 
     let text = control(&members[left]).remove(&StoreRequest::new("test"), id, false).await.unwrap().unwrap();
     let bundle = RecoveryBundle::from_text(&text).unwrap();
@@ -267,13 +267,16 @@ async fn secrets_of_a_removed_node_are_useless() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(cut, "the open connection has ended");
+    assert!(cut, "the open connection must be closed");
     if let Ok(mut again) = connect_peer_as(&forged, bundle.ca.certificate(), &members[leader]).await {
         assert!(again.hello(hello).await.is_err());
     }
     let dir = tempfile::tempdir().unwrap();
     let late = test_options(dir.path(), crate::fixture::free_port());
-    assert!(raft_store::join(late, &token.token).await.is_err(), "join tokens of that time are void");
+    assert!(
+        raft_store::join(late, &token.token).await.is_err(),
+        "join tokens from before the rotation must be invalid"
+    );
     assert!(insert(&members[left].store(), 1, new_item(1)).await.unwrap());
     stop_all(&mut members).await;
 }

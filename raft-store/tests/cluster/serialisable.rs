@@ -80,7 +80,7 @@ async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observati
             let (acknowledged, uncertain) = observations.increments.entry(*counter).or_default();
             match &result {
                 Ok(result) => {
-                    assert!(result.value, "what was acknowledged is missing in a linearizable answer");
+                    assert!(result.value, "a linearizable read missed an acknowledged write");
                     *acknowledged += 1;
                 }
                 Err(StoreError::OutcomeUnknown { .. }) => *uncertain += 1,
@@ -114,7 +114,7 @@ async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observati
             match insert(store, 100_000 + id, row).await {
                 Ok(true) => {
                     let before = observations.lock().ids_by_name.insert(*name, id);
-                    assert_eq!(before, None, "the name {name} was given twice");
+                    assert_eq!(before, None, "the name {name} was assigned twice");
                 }
                 Ok(false) => {}
                 Err(error) => record_error(&error, observations),
@@ -150,7 +150,7 @@ async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observati
                 Ok(sum)
             });
             if let Ok(sum) = sum.await {
-                assert_eq!(sum.value, TOTAL_BALANCE, "a view between two halves of a transaction");
+                assert_eq!(sum.value, TOTAL_BALANCE, "a view saw a partly applied transaction");
             }
         }
     }
@@ -194,7 +194,7 @@ async fn assert_replicas_equal(members: &[TestMember]) {
         }
         tokio::time::sleep(Duration::from_millis(25)).await;
     }
-    panic!("the replicas never came to one index");
+    panic!("the replicas never reached the same index");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -251,7 +251,10 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     }
     drop(stores);
 
-    wait_until("it answers", || members.iter().all(|member| member.node().control().status().leader.is_some())).await;
+    wait_until("every member knows a leader", || {
+        members.iter().all(|member| member.node().control().status().leader.is_some())
+    })
+    .await;
     assert_replicas_equal(&members).await;
     let store = members[2].store();
     let observations = std::mem::take(&mut *observations.lock());
@@ -262,29 +265,32 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     }
     assert_eq!(money, TOTAL_BALANCE);
     for counter in COUNTERS {
-        let found = get(&store, Freshness::Local, counter).await.unwrap().unwrap().count;
+        let stored_count = get(&store, Freshness::Local, counter).await.unwrap().unwrap().count;
         let (acknowledged, uncertain) = observations.increments[&counter];
-        assert!((acknowledged..=acknowledged + uncertain).contains(&found), "{found} of {acknowledged} + {uncertain}");
+        assert!(
+            (acknowledged..=acknowledged + uncertain).contains(&stored_count),
+            "{stored_count} of {acknowledged} + {uncertain}"
+        );
     }
-    let (named, owners) = store
+    let (holders_by_name, owners) = store
         .view(&StoreRequest::new("test"), Freshness::Local, |view| {
             let mut owners = Vec::new();
             for owner in 0..4 {
                 owners.push(view.all::<ItemsOfOwner>(&format!("owner-{owner}"))?.len());
             }
-            let mut named = BTreeMap::new();
+            let mut holders_by_name = BTreeMap::new();
             for name in 0..12_u8 {
-                let found = view.find::<crate::fixture::ByName>(&format!("unique-{name}"))?;
-                named.extend(found.map(|stored| (name, stored.key)));
+                let holder = view.find::<crate::fixture::ByName>(&format!("unique-{name}"))?;
+                holders_by_name.extend(holder.map(|stored| (name, stored.key)));
             }
-            Ok((named, owners))
+            Ok((holders_by_name, owners))
         })
         .await
         .unwrap()
         .value;
     assert!(owners.iter().all(|count| *count <= QUOTA), "{owners:?}");
     for (name, id) in &observations.ids_by_name {
-        assert_eq!(named[name], 100_000 + id, "the acknowledged holder of {name}");
+        assert_eq!(holders_by_name[name], 100_000 + id, "the acknowledged holder of {name}");
     }
     drop(store);
     for member in &mut members {

@@ -21,7 +21,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 async fn expect_start_error(member: &TestMember) -> StartError {
     match raft_store::start(member.options.clone()).await {
-        Ok(_) => panic!("it started"),
+        Ok(_) => panic!("the node started, but must fail"),
         Err(error) => error,
     }
 }
@@ -54,8 +54,8 @@ async fn assert_shutdown_waits(member: &mut TestMember, unblock: impl FnOnce()) 
         let mut shutdown = std::pin::pin!(node.shutdown());
         let ended_early = timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();
         unblock();
-        assert!(!ended_early, "the shutdown ended while a task still used the database");
-        assert!(timeout(TIME_LIMIT, shutdown).await.is_ok(), "the shutdown did not end after the task did");
+        assert!(!ended_early, "the shutdown finished while a task still used the database");
+        assert!(timeout(TIME_LIMIT, shutdown).await.is_ok(), "the shutdown did not finish after the task did");
     }
     member.start().await;
     member.stop().await;
@@ -165,12 +165,15 @@ async fn directories_that_mix_nodes_or_clusters_are_rejected() {
         fs::rename(dir(&node1).join("db"), dir(other).join("db")).unwrap();
     }
     let error = expect_start_error(&node1).await;
-    assert!(matches!(error, StartError::Damaged { .. }), "a voter without its votes: {error}");
-    assert!(!dir(&node1).join("db").exists(), "no empty one took its place");
+    assert!(
+        matches!(error, StartError::Damaged { .. }),
+        "a voter without its database must be reported as damaged: {error}"
+    );
+    assert!(!dir(&node1).join("db").exists(), "an empty database must not be created");
     fs::rename(dir(&node1).join("own"), dir(&node1).join("db")).unwrap();
     // The member file no longer identifies the directory's owner.
     let member = fs::read_to_string(dir(&node1).join("member")).unwrap();
-    for nonsense in ["", "1", "x y", "2 nobody"] {
+    for nonsense in ["", "1", "x y", "2 invalid"] {
         fs::write(dir(&node1).join("member"), nonsense).unwrap();
         let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");

@@ -47,7 +47,7 @@ async fn idle_cluster_of_distant_sites_keeps_its_leader_and_serves_reads() {
     }
     let store = members[wait_for_leader(&members).await].store();
     while !insert(&store, 2, new_item(2)).await.is_ok_and(|new| new) {
-        if get(&store, Freshness::Linearizable, 2).await.is_ok_and(|found| found.is_some()) {
+        if get(&store, Freshness::Linearizable, 2).await.is_ok_and(|item| item.is_some()) {
             break;
         }
     }

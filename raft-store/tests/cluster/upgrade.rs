@@ -35,7 +35,7 @@ async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
     three.stop().await;
     let error = control.raise_level(&StoreRequest::new("test")).await;
     assert!(
-        matches!(&error, Err(ClusterError::Unsafe(reason)) if reason.contains("node 3 does not answer")),
+        matches!(&error, Err(ClusterError::Unsafe(reason)) if reason.contains("node 3 does not respond")),
         "{error:?}"
     );
     three.start().await;

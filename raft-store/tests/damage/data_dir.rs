@@ -91,14 +91,14 @@ impl DataDirCopy {
     /// Returns the files in `db/` whose names match, with the largest last.
     pub(crate) fn db_files(&self, matching: impl Fn(&str) -> bool) -> Vec<PathBuf> {
         let entries = fs::read_dir(self.path().join("db")).unwrap().map(|entry| entry.unwrap().path());
-        let mut found: Vec<PathBuf> =
+        let mut matching_files: Vec<PathBuf> =
             entries.filter(|path| matching(&path.file_name().unwrap().to_string_lossy())).collect();
-        found.sort_by_key(|path| fs::metadata(path).unwrap().len());
-        found
+        matching_files.sort_by_key(|path| fs::metadata(path).unwrap().len());
+        matching_files
     }
 
     pub(crate) fn wal(&self) -> PathBuf {
-        self.db_files(|name| name.ends_with(".log")).pop().expect("a write-ahead log")
+        self.db_files(|name| name.ends_with(".log")).pop().expect("no write-ahead log")
     }
 
     pub(crate) fn start(&self) -> Result<RunningNode, StartError> {
@@ -110,7 +110,7 @@ impl DataDirCopy {
     /// Expects the start to fail because of damage, and returns the error message.
     pub(crate) fn expect_rejection(&self) -> String {
         match self.start() {
-            Ok(running) => panic!("it starts, with {} things", running.count_items_and_stop()),
+            Ok(running) => panic!("the node started with {} items, but must fail", running.count_items_and_stop()),
             Err(error @ StartError::Damaged { .. }) => error.to_string(),
             Err(error) => panic!("rejected for another reason: {error:?}"),
         }
@@ -136,15 +136,15 @@ impl RunningNode {
             wait_until_leader(&self.node).await;
             let (store, request) = (self.node.store(), StoreRequest::new("test"));
             let counted = store.view(&request, Freshness::Linearizable, |view| {
-                let mut found = 0;
+                let mut item_count = 0;
                 for id in 0..ITEM_COUNT {
-                    found += u64::from(view.get::<Items>(&id)?.is_some());
+                    item_count += u64::from(view.get::<Items>(&id)?.is_some());
                 }
-                Ok(found)
+                Ok(item_count)
             });
-            let found = counted.await.unwrap().value;
+            let item_count = counted.await.unwrap().value;
             self.node.shutdown().await;
-            found
+            item_count
         })
     }
 }

@@ -8,7 +8,7 @@ use crate::data_dir::{DataDirCopy, flip_bit};
 
 fn start_error_message(copy: &DataDirCopy) -> String {
     match copy.start() {
-        Ok(_) => panic!("it starts"),
+        Ok(_) => panic!("the node started, but must fail"),
         Err(error) => error.to_string(),
     }
 }
@@ -31,7 +31,7 @@ fn damaged_member_file_or_certificate_is_rejected_and_named() {
 
     let copy = DataDirCopy::new();
     fs::write(copy.path().join("ca.der"), "none").unwrap();
-    assert!(copy.start().is_err(), "an authority that is none");
+    assert!(copy.start().is_err(), "an invalid CA file must be rejected");
 }
 
 #[test]

@@ -1,5 +1,5 @@
 //! Tests how RocksDB, its options, the sentinel and the startup checks handle a damaged data directory. Acknowledged
-//! data is never lost silently (store.md 6, 15).
+//! data is never lost silently (docs/internals/store.md, rules 6 and 15).
 
 #![allow(
     clippy::unwrap_used,

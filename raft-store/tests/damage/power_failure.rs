@@ -28,7 +28,8 @@ fn set_sentinel_boot_id(copy: &DataDirCopy, boot: Option<&str>) {
         let mut body = slot[RECORD_OFFSET..RECORD_OFFSET + length].to_vec();
         // Field 8, a string of 36 characters.
         let field = [&[0x42, 36][..], boot_id().as_bytes()].concat();
-        let at = body.windows(field.len()).position(|bytes| bytes == field).expect("the kernel's run is noted");
+        let at =
+            body.windows(field.len()).position(|bytes| bytes == field).expect("the sentinel must record the boot ID");
         let other = boot.map_or_else(Vec::new, |boot| [&[0x42, 36][..], boot.as_bytes()].concat());
         body.splice(at..at + field.len(), other);
         let length = u32::try_from(body.len()).unwrap().to_be_bytes();
@@ -118,7 +119,7 @@ async fn node_with_a_torn_wal_tail_can_be_the_survivor_of_a_lost_quorum() {
 fn without_a_reboot_any_tail_other_than_a_truncated_record_is_corruption() {
     for (case, tear) in &TORN_TAILS[1..] {
         let message = copy_with_torn_tail(*tear).expect_rejection();
-        assert!(message.contains("does not open") && message.contains("woad rejoin"), "{case}: {message}");
+        assert!(message.contains("cannot be opened") && message.contains("woad rejoin"), "{case}: {message}");
     }
 }
 

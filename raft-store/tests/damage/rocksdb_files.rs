@@ -22,7 +22,7 @@ fn flipped_bit_in_the_wal_is_rejected_and_the_file_is_named() {
         let wal = copy.wal();
         flip_bit(&wal, tenth, 10);
         let message = copy.expect_rejection();
-        assert!(message.contains("does not open") && message.contains("checksum"), "{message}");
+        assert!(message.contains("cannot be opened") && message.contains("checksum"), "{message}");
         assert!(
             message.contains(&*wal.file_name().unwrap().to_string_lossy()) && message.contains("woad rejoin"),
             "{message}"
@@ -78,7 +78,7 @@ fn flipped_bit_in_the_manifest_never_loses_a_record_silently() {
             Err(error) => panic!("flipped at {at}/20: {error:?}"),
         }
     }
-    assert!(rejections > 10, "{rejections} of 20 were noticed at the start");
+    assert!(rejections > 10, "only {rejections} of 20 flipped bits were detected at startup");
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn missing_current_file_is_rejected_before_an_empty_database_is_created() {
     let tables = copy.db_files(|name| name.ends_with(".sst"));
     let message = copy.expect_rejection();
     assert!(message.contains("db/CURRENT") && message.contains("woad rejoin"), "{message}");
-    assert!(tables.iter().all(|table| table.exists()), "what there was is still there");
+    assert!(tables.iter().all(|table| table.exists()), "the table files must not be deleted");
 }
 
 #[test]
@@ -145,5 +145,5 @@ fn flipped_bit_in_an_sst_file_never_reads_as_an_absent_record() {
             assert_eq!(absent, 0, "table {number} flipped at {at}/8");
         }
     }
-    assert!(fatal_errors > 0, "no flipped bit was met by a read");
+    assert!(fatal_errors > 0, "no read hit a flipped bit");
 }

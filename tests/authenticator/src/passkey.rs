@@ -110,8 +110,8 @@ impl Passkey {
             }
         };
         let head = [(1, Value::from(kind)), (3, Value::from(algorithm))];
-        let all = head.into_iter().chain([-1, -2, -3].into_iter().zip(rest));
-        to_cbor(&Value::Map(all.map(|(label, value)| (Value::from(label), value)).collect()))
+        let entries = head.into_iter().chain([-1, -2, -3].into_iter().zip(rest));
+        to_cbor(&Value::Map(entries.map(|(label, value)| (Value::from(label), value)).collect()))
     }
 
     /// Registers the passkey, and returns `clientDataJSON` and `attestationObject`.

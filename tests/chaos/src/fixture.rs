@@ -96,15 +96,19 @@ pub(crate) struct ClusterFixture {
 
 impl ClusterFixture {
     /// Starts the nodes, and creates the realm, clients and users that the workload needs.
-    pub(crate) async fn create(lab: &Testbed, setup: ClusterSetup, environment: &[(String, String)]) -> Result<Self> {
+    pub(crate) async fn create(
+        testbed: &Testbed,
+        setup: ClusterSetup,
+        environment: &[(String, String)],
+    ) -> Result<Self> {
         let (running, total) = setup.node_counts();
-        let (mut sites, disks) = lab.create_node_specs(total, environment)?;
+        let (mut sites, disks) = testbed.create_node_specs(total, environment)?;
         for site in &mut sites {
             site.node_settings = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
             site.program = (setup == ClusterSetup::LastRelease).then(released_binary).flatten();
         }
         let proxies = if setup == ClusterSetup::Proxied { start_proxies(&mut sites).await? } else { Vec::new() };
-        let mut cluster = Cluster::start_from_specs(sites, running, lab.dir()).await?;
+        let mut cluster = Cluster::start_from_specs(sites, running, testbed.dir()).await?;
         cluster.hide_info_logs();
         let realm = cluster.create_realm(0, json!({})).await?;
         // Use the node that created the realm: a deliberate bug in reads must fail a scenario, not its set-up.
@@ -121,7 +125,7 @@ impl ClusterFixture {
         let endpoints: Vec<HttpsEndpoint> = cluster.nodes.iter().take(running).map(|node| node.https.clone()).collect();
         let mut users = Vec::new();
         for number in 0..SIGNED_IN_USERS {
-            let user = TestUser::create(admin, &realm, &format!("person{number}")).await?;
+            let user = TestUser::create(admin, &realm, &format!("user{number}")).await?;
             let mut browser = Browser::new(&endpoints, &realm.issuer);
             public_client.obtain_code(&mut browser, &user, SCOPE).await?;
             confidential_client.obtain_code(&mut browser, &user, SCOPE).await?;

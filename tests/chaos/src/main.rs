@@ -64,10 +64,10 @@ fn run(cli: &Cli) -> Result<ExitCode> {
 }
 
 fn select_scenarios(cli: &Cli) -> Result<Vec<&'static Scenario>> {
-    let all = scenarios::all();
+    let all_scenarios = scenarios::all();
     for id in &cli.only {
         ensure!(
-            all.iter().any(|scenario| scenario.fault_ids.contains(&id.as_str())),
+            all_scenarios.iter().any(|scenario| scenario.fault_ids.contains(&id.as_str())),
             "unknown scenario {id}; see --list"
         );
     }
@@ -75,7 +75,7 @@ fn select_scenarios(cli: &Cli) -> Result<Vec<&'static Scenario>> {
         [] => scenario.profile <= cli.profile,
         only => only.iter().any(|id| scenario.fault_ids.contains(&id.as_str())),
     };
-    let mut scenario_list: Vec<&'static Scenario> = all.into_iter().filter(is_selected).collect();
+    let mut scenario_list: Vec<&'static Scenario> = all_scenarios.into_iter().filter(is_selected).collect();
     if let Some((part, parts)) = cli.part {
         let boundary = |part: usize| scenario_list.len() * part / parts;
         scenario_list = scenario_list.iter().copied().take(boundary(part)).skip(boundary(part - 1)).collect();

@@ -47,8 +47,8 @@ pub(crate) struct ScenarioRunner {
 }
 
 impl ScenarioRunner {
-    pub(crate) fn new(lab: Testbed, environment: Vec<(String, String)>) -> Self {
-        Self { testbed: Arc::new(lab), environment, fixtures: BTreeMap::new() }
+    pub(crate) fn new(testbed: Testbed, environment: Vec<(String, String)>) -> Self {
+        Self { testbed: Arc::new(testbed), environment, fixtures: BTreeMap::new() }
     }
 
     async fn take_or_create_fixture(&mut self, setup: ClusterSetup) -> Result<ClusterFixture> {

@@ -9,18 +9,18 @@ use anyhow::{Context as _, Result, ensure};
 /// Runs one part of the scenarios. The error names the failed scenarios, because CI may keep only the end of the
 /// output.
 fn run_part(part: &str) -> Result<()> {
-    let mut lab = Command::new(env!("CARGO_BIN_EXE_woad-chaos"))
+    let mut fault_lab = Command::new(env!("CARGO_BIN_EXE_woad-chaos"))
         .args(["--profile", woad_tests::quick_or_full("gate", "quick"), "--part", part])
         .stdout(Stdio::piped())
         .spawn()?;
     let mut failures = Vec::new();
-    for line in BufReader::new(lab.stdout.take().context("no standard output")?).lines() {
+    for line in BufReader::new(fault_lab.stdout.take().context("no standard output")?).lines() {
         let line = line?;
         writeln!(std::io::stdout(), "{line}")?;
         failures.extend(line.strip_prefix("failed: ").map(str::to_owned));
     }
-    let status = lab.wait()?;
-    ensure!(status.success(), "the fault lab ended with {status}\n{}", failures.join("\n"));
+    let status = fault_lab.wait()?;
+    ensure!(status.success(), "the fault lab exited with {status}\n{}", failures.join("\n"));
     Ok(())
 }
 

@@ -19,8 +19,8 @@ impl Replica {
     /// Opens a replica as a starting node does, reading everything from the stored state.
     pub(crate) fn open(kv: MemoryKv) -> Self {
         let snapshot = kv.snapshot();
-        let outcomes = Outcomes::load(&snapshot).expect("what was applied can be read");
-        let position = ApplyPosition::read(&snapshot).expect("what was applied can be read");
+        let outcomes = Outcomes::load(&snapshot).expect("the applied outcomes must be readable");
+        let position = ApplyPosition::read(&snapshot).expect("the applied outcomes must be readable");
         Self { kv, outcomes, position }
     }
 

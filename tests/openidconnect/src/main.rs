@@ -29,7 +29,7 @@ async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpRespon
 
 /// Opens the URL in the user's browser, signs in if prompted, and gives consent.
 async fn sign_in_and_approve(browser: &mut Browser, url: &str, input: &TestInput) -> Result<BrowserPage> {
-    let path = url.strip_prefix(input.text("issuer")?).context("not the issuer's")?;
+    let path = url.strip_prefix(input.text("issuer")?).context("the URL is not under the issuer")?;
     let page = browser.open(path).await?;
     let page = browser.log_in(page, input.text("user")?, input.text("password")?).await?;
     browser.approve_consent(page).await
@@ -79,7 +79,7 @@ async fn main() -> Result<()> {
     let (url, state, nonce) = request.url();
     let callback = sign_in_and_approve(&mut browser, url.as_str(), &input).await?;
     ensure!(callback.redirect_url()?.starts_with(input.text("redirect_uri")?), "the browser is at {callback:?}");
-    ensure!(callback.parameter("state") == *state.secret(), "another state: {callback:?}");
+    ensure!(callback.parameter("state") == *state.secret(), "the state differs: {callback:?}");
 
     let code = AuthorizationCode::new(callback.parameter("code"));
     let tokens = client.exchange_code(code)?.set_pkce_verifier(verifier).request_async(&http).await?;
@@ -91,21 +91,25 @@ async fn main() -> Result<()> {
 
     let refresh = tokens.refresh_token().context("no refresh token")?;
     let refreshed = client.exchange_refresh_token(refresh)?.request_async(&http).await?;
-    ensure!(refreshed.access_token().secret() != tokens.access_token().secret(), "the same access token again");
+    ensure!(
+        refreshed.access_token().secret() != tokens.access_token().secret(),
+        "the refresh returned the same access token"
+    );
     let refreshed_userinfo: CoreUserInfoClaims = client
         .user_info(refreshed.access_token().clone(), Some(subject))
         .context("no userinfo")?
         .request_async(&http)
         .await?;
-    ensure!(refreshed_userinfo.subject() == userinfo.subject(), "another user after the refresh");
+    ensure!(refreshed_userinfo.subject() == userinfo.subject(), "the subject changed after the refresh");
 
     let post_logout_uri = input.text("post_logout_redirect_uri")?;
     let logout_url = LogoutRequest::from(end_session_endpoint)
         .set_id_token_hint(id_token)
         .set_post_logout_redirect_uri(PostLogoutRedirectUrl::new(post_logout_uri.to_owned())?)
         .http_get_url();
-    let logout_page = browser.open(logout_url.as_str().strip_prefix(issuer).context("not the issuer's")?).await?;
-    ensure!(logout_page.redirect_url()?.starts_with(post_logout_uri), "logout ends at {logout_page:?}");
+    let logout_page =
+        browser.open(logout_url.as_str().strip_prefix(issuer).context("the URL is not under the issuer")?).await?;
+    ensure!(logout_page.redirect_url()?.starts_with(post_logout_uri), "logout redirected to {logout_page:?}");
 
     println!("{DONE}\n{}", json!({"claims": claims, "userinfo": userinfo}));
     Ok(())

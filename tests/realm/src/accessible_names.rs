@@ -43,9 +43,9 @@ fn accessible_name(html: &str, start_tag: &str, content: &str) -> String {
 /// Returns the accessible names of links, buttons and fields that are empty, or shared by controls that do different
 /// things.
 pub fn find_ambiguous_names(html: &str) -> Vec<String> {
-    let mut all: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut by_name: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut add = |name: String, action: String| {
-        let actions = all.entry(name).or_default();
+        let actions = by_name.entry(name).or_default();
         if !actions.contains(&action) {
             actions.push(action);
         }
@@ -82,7 +82,8 @@ pub fn find_ambiguous_names(html: &str) -> Vec<String> {
             }
         }
     }
-    all.into_iter()
+    by_name
+        .into_iter()
         .filter(|(name, action)| name.is_empty() || action.len() > 1)
         .map(|control| format!("{control:?}"))
         .collect()

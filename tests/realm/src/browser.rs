@@ -139,11 +139,11 @@ impl<'a> Browser<'a> {
         let hidden: Vec<(&str, &str)> =
             hidden.map(|element| (element.get("name").unwrap(), element.get("value").unwrap())).collect();
         let action = elements.get(first).and_then(|form| form.get("action")).unwrap_or(path);
-        let all: Vec<_> = hidden
+        let form_fields: Vec<_> = hidden
             .into_iter()
             .filter(|(name, _)| !fields.iter().any(|(key, _)| key == name))
             .chain(fields.iter().copied())
             .collect();
-        self.post(action, &all).await
+        self.post(action, &form_fields).await
     }
 }

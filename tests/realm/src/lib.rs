@@ -12,7 +12,7 @@
     clippy::missing_panics_doc,
     reason = "a test fails by a panic"
 )]
-#![expect(clippy::must_use_candidate, reason = "a test may do without an answer")]
+#![expect(clippy::must_use_candidate, reason = "a test may ignore a response")]
 
 pub mod accessible_names;
 mod browser;
@@ -70,7 +70,7 @@ fn signing_keys() -> &'static [GeneratedKey] {
     const KEYSTORE: &str = include_str!("../../../api/domain/identity/testdata/signing.jwks");
     static KEYS: OnceLock<Vec<GeneratedKey>> = OnceLock::new();
     KEYS.get_or_init(|| {
-        let named = KEYSTORE.replace("\"es1\"", "\"ES256\"").replace("\"rsa1\"", "\"RS256\"");
-        read_keystore(&named).unwrap()
+        let renamed_keystore = KEYSTORE.replace("\"es1\"", "\"ES256\"").replace("\"rsa1\"", "\"RS256\"");
+        read_keystore(&renamed_keystore).unwrap()
     })
 }

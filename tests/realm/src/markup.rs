@@ -47,26 +47,26 @@ pub fn parse(html: &str) -> Vec<HtmlElement> {
         }
         rest = &rest[start + 1..];
         if let Some(after) = rest.strip_prefix('/') {
-            let (name, after) = after.split_once('>').expect("an end");
-            assert_eq!(open.pop().as_deref(), Some(name), "ends in their order");
+            let (name, after) = after.split_once('>').expect("an end tag is not closed");
+            assert_eq!(open.pop().as_deref(), Some(name), "end tags must match their start tags");
             rest = after;
             continue;
         }
         let (element, after) = parse_start_tag(rest);
-        assert!(ALLOWED_ELEMENTS.contains(&element.name.as_str()), "<{}> is none of ours", element.name);
+        assert!(ALLOWED_ELEMENTS.contains(&element.name.as_str()), "<{}> is not an allowed element", element.name);
         if !VOID_ELEMENTS.contains(&element.name.as_str()) {
             open.push(element.name.clone());
         }
         out.push(element);
         rest = after;
     }
-    assert!(open.is_empty(), "left open: {open:?}");
-    assert!(rest.trim().is_empty(), "after the end: {rest:?}");
+    assert!(open.is_empty(), "unclosed elements: {open:?}");
+    assert!(rest.trim().is_empty(), "text after the last tag: {rest:?}");
     out
 }
 
 fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
-    let end = text.find(|c: char| c.is_ascii_whitespace() || c == '>').expect("a tag that ends");
+    let end = text.find(|c: char| c.is_ascii_whitespace() || c == '>').expect("a start tag is not closed");
     let name = text[..end].to_owned();
     let (mut attributes, mut rest) = (Vec::<(String, String)>::new(), &text[end..]);
     loop {
@@ -74,15 +74,17 @@ fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
         if let Some(after) = rest.strip_prefix('>') {
             return (HtmlElement { name, attributes }, after);
         }
-        let end = rest.find(|c: char| c.is_ascii_whitespace() || matches!(c, '=' | '>')).expect("an attribute");
+        let end = rest
+            .find(|c: char| c.is_ascii_whitespace() || matches!(c, '=' | '>'))
+            .expect("an attribute is not terminated");
         let attribute = rest[..end].to_owned();
         let is_name = attribute == "viewBox" || attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-');
         assert!(!attribute.is_empty() && is_name, "{attribute}");
-        assert!(!attributes.iter().any(|(key, _)| *key == attribute), "{attribute} stands twice");
+        assert!(!attributes.iter().any(|(key, _)| *key == attribute), "{attribute} occurs twice");
         assert!(!attribute.starts_with("on") && attribute != "style", "{attribute} acts");
         rest = &rest[end..];
         let value = rest.strip_prefix("=\"").map_or(String::new(), |after| {
-            let (value, after) = after.split_once('"').expect("a quoted value");
+            let (value, after) = after.split_once('"').expect("an attribute value has no closing quote");
             assert!(!value.contains('<'), "an unescaped '<' in {value:?}");
             rest = after;
             unescape(value)
@@ -94,30 +96,30 @@ fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
 /// Checks the rules that apply to every page, and returns its elements.
 pub fn check(html: &str) -> Vec<HtmlElement> {
     let elements = parse(html);
-    let named = |name: &'static str| elements.iter().filter(move |element| element.name == name);
-    assert_eq!(named("h1").count(), 1, "one h1");
-    assert_eq!(named("main").count(), 1, "one main");
-    assert_eq!(named("title").count(), 1, "one title");
-    assert!(!html.contains("<title></title>") && !html.contains("<title> "), "a title that says something");
-    let lang = named("html").next().and_then(|html| html.get("lang").map(str::to_owned));
+    let elements_named = |name: &'static str| elements.iter().filter(move |element| element.name == name);
+    assert_eq!(elements_named("h1").count(), 1, "a page must have exactly one h1");
+    assert_eq!(elements_named("main").count(), 1, "a page must have exactly one main");
+    assert_eq!(elements_named("title").count(), 1, "a page must have exactly one title");
+    assert!(!html.contains("<title></title>") && !html.contains("<title> "), "the title must not be empty");
+    let lang = elements_named("html").next().and_then(|html| html.get("lang").map(str::to_owned));
     assert!(matches!(lang.as_deref(), Some("en" | "de" | "fr" | "it")), "a language: {lang:?}");
-    for script in named("script") {
-        assert!(script.get("src").is_some_and(|src| src.starts_with("/woad/")), "a script is a file of ours");
+    for script in elements_named("script") {
+        assert!(script.get("src").is_some_and(|src| src.starts_with("/woad/")), "scripts must be served from /woad/");
     }
-    assert!(!html.contains("<script>"), "no script stands in the page");
+    assert!(!html.contains("<script>"), "inline scripts are not allowed");
     let ids: Vec<&str> = elements.iter().filter_map(|element| element.get("id")).collect();
-    assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "ids stand once: {ids:?}");
-    let labelled: Vec<&str> = named("label").filter_map(|label| label.get("for")).collect();
-    for field in named("select").chain(named("textarea")) {
-        assert!(field.get("id").is_some_and(|id| labelled.contains(&id)), "a choice or text has a label");
+    assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "IDs must be unique: {ids:?}");
+    let labelled: Vec<&str> = elements_named("label").filter_map(|label| label.get("for")).collect();
+    for field in elements_named("select").chain(elements_named("textarea")) {
+        assert!(field.get("id").is_some_and(|id| labelled.contains(&id)), "a select or textarea must have a label");
     }
-    for input in named("input") {
-        let kind = input.get("type").expect("an input has a type");
+    for input in elements_named("input") {
+        let kind = input.get("type").expect("an input must have a type");
         let is_visible = !matches!(kind, "hidden" | "radio") && input.get("hidden").is_none();
         if is_visible {
-            let id = input.get("id").expect("a shown input has an id");
-            assert!(labelled.contains(&id), "{id} has a label");
-            assert!(input.get("autocomplete").is_some(), "{id} says what completes it");
+            let id = input.get("id").expect("a visible input must have an ID");
+            assert!(labelled.contains(&id), "{id} must have a label");
+            assert!(input.get("autocomplete").is_some(), "{id} must have an autocomplete attribute");
         }
     }
     for element in &elements {
@@ -130,13 +132,13 @@ pub fn check(html: &str) -> Vec<HtmlElement> {
             let is_local = url.starts_with('/') && !url.starts_with("//") || url.starts_with('#');
             let external_schemes = ["https://", "http://", "mailto:"];
             let link = element.name == "a" && external_schemes.iter().any(|scheme| url.starts_with(scheme));
-            assert!(is_local || link, "{url} is ours, or a link");
+            assert!(is_local || link, "{url} must be local, or the target of a link");
         }
         if let Some(fragment) = element.get("href").and_then(|href| href.strip_prefix('#')) {
-            assert!(ids.contains(&fragment), "#{fragment} is there");
+            assert!(ids.contains(&fragment), "#{fragment} must exist in the page");
         }
         if element.name == "img" {
-            assert!(element.get("alt").is_some_and(|alt| !alt.is_empty()), "pictures say what they show");
+            assert!(element.get("alt").is_some_and(|alt| !alt.is_empty()), "images must have alt text");
         }
     }
     elements
@@ -144,6 +146,6 @@ pub fn check(html: &str) -> Vec<HtmlElement> {
 
 /// Returns the value of the input with this name, whether hidden or not.
 pub fn input_value(elements: &[HtmlElement], name: &str) -> Option<String> {
-    let found = elements.iter().find(|element| element.name == "input" && element.get("name") == Some(name))?;
-    Some(found.get("value").unwrap_or_default().to_owned())
+    let input_element = elements.iter().find(|element| element.name == "input" && element.get("name") == Some(name))?;
+    Some(input_element.get("value").unwrap_or_default().to_owned())
 }

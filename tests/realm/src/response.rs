@@ -24,7 +24,7 @@ pub struct TestResponse {
 impl TestResponse {
     /// Parses the body as JSON.
     pub fn json(&self) -> Value {
-        serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
+        serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("not JSON: {}", self.text))
     }
 
     /// Returns the value of a header, or an empty string if it is missing.
@@ -42,7 +42,7 @@ impl TestResponse {
 
     /// Returns a query parameter of the redirect target.
     pub fn redirect_parameter(&self, name: &str) -> Option<String> {
-        assert!(!self.location().is_empty(), "sent nowhere: {} {}", self.status, self.text);
+        assert!(!self.location().is_empty(), "not a redirect: {} {}", self.status, self.text);
         let base = Url::parse(&format!("https://{HOST_NAME}/")).unwrap();
         let url = base.join(self.location()).unwrap();
         url.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned())

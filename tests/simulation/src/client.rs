@@ -44,9 +44,9 @@ pub(crate) struct ClientPool {
 impl ClientPool {
     pub(crate) fn new(max_think_ticks: u64, uses_max_timeout: bool) -> Self {
         let secrets = [0; FAMILY_COUNT as usize];
-        let all = vec![SimulatedClient::default(); CLIENT_COUNT];
+        let client_states = vec![SimulatedClient::default(); CLIENT_COUNT];
         Self {
-            clients: all,
+            clients: client_states,
             call_count: 0,
             codes: Vec::new(),
             secrets,

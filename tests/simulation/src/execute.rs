@@ -61,30 +61,30 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             Err(_) => TxDecision::NoWrite(NO_VALUE),
         },
         WriteOperation::ConsumeCode { code } => match tx.get::<Codes>(&code)? {
-            Some(found) => {
+            Some(record) => {
                 tx.delete::<Codes>(&code)?;
-                TxDecision::Commit(found.row.a)
+                TxDecision::Commit(record.row.a)
             }
             None => TxDecision::NoWrite(NO_VALUE),
         },
-        WriteOperation::Rotate { family, presented } => match tx.get::<Families>(&family)?.map(|found| found.row) {
+        WriteOperation::Rotate { family, presented } => match tx.get::<Families>(&family)?.map(|record| record.row) {
             None => put::<Families>(tx, family, row(id, 0), id)?,
             Some(Row { b: 1, .. }) => TxDecision::NoWrite(NO_VALUE),
             Some(existing) if existing.a == presented => put::<Families>(tx, family, row(id, 0), id)?,
             Some(existing) => put::<Families>(tx, family, row(existing.a, 1), FAMILY_REVOKED)?,
         },
         WriteOperation::Increment { counter } => {
-            let next = tx.get::<Counters>(&counter)?.map_or(0, |found| found.row.a) + 1;
+            let next = tx.get::<Counters>(&counter)?.map_or(0, |record| record.row.a) + 1;
             put::<Counters>(tx, counter, row(next, id), next)?
         }
         WriteOperation::TakeSlot { slot } => match tx.get::<Slots>(&slot)? {
             None => put::<Slots>(tx, slot, row(id, 0), id)?,
-            Some(held) => TxDecision::NoWrite(held.row.a),
+            Some(existing_record) => TxDecision::NoWrite(existing_record.row.a),
         },
         WriteOperation::ReleaseSlot { slot } => match tx.get::<Slots>(&slot)? {
-            Some(held) => {
+            Some(existing_record) => {
                 tx.delete::<Slots>(&slot)?;
-                TxDecision::Commit(held.row.a)
+                TxDecision::Commit(existing_record.row.a)
             }
             None => TxDecision::NoWrite(NO_VALUE),
         },
@@ -93,8 +93,8 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             TxDecision::Commit(id)
         }
         WriteOperation::AcquireLease { lease, duration_ms: ms } => {
-            if let Some(held) = tx.get::<Leases>(&lease)? {
-                TxDecision::NoWrite(held.row.a)
+            if let Some(existing_record) = tx.get::<Leases>(&lease)? {
+                TxDecision::NoWrite(existing_record.row.a)
             } else {
                 let expires_ms = tx.now().plus_ms(ms).0;
                 put::<Leases>(tx, lease, Row { a: id, b: 0, expires_ms }, id)?
@@ -108,7 +108,7 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
                 put::<Members>(tx, (group, id), row(0, 0), members.len() as u64 + 1)?
             }
         }
-        WriteOperation::Leave { group } => match tx.all::<MembersByGroup>(&group)?.first().map(|found| found.key) {
+        WriteOperation::Leave { group } => match tx.all::<MembersByGroup>(&group)?.first().map(|record| record.key) {
             Some(key) => {
                 tx.delete::<Members>(&key)?;
                 TxDecision::Commit(key.1)
@@ -119,7 +119,7 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             Ok(()) => TxDecision::Commit(id),
             Err(_) => TxDecision::NoWrite(NO_VALUE),
         },
-        WriteOperation::Remove { name } => match tx.find::<UsersByName>(&name)?.map(|found| found.key) {
+        WriteOperation::Remove { name } => match tx.find::<UsersByName>(&name)?.map(|record| record.key) {
             Some(user) => {
                 tx.delete::<Users>(&user)?;
                 TxDecision::Commit(user)
@@ -144,20 +144,22 @@ fn put<T: raft_store_core::Table<Row = Row>>(
     Ok(TxDecision::Commit(value))
 }
 
-/// Answers a read from a view.
+/// Serves a read from a view.
 pub(crate) fn run_query(view: &View<'_>, read: ReadOperation) -> Result<u64, AbortError> {
     Ok(match read {
-        ReadOperation::Code { code } => view.get::<Codes>(&code)?.map_or(NO_VALUE, |found| found.row.a),
-        ReadOperation::Counter { counter } => view.get::<Counters>(&counter)?.map_or(0, |found| found.row.a),
-        ReadOperation::Slot { slot } => view.get::<Slots>(&slot)?.map_or(NO_VALUE, |found| found.row.a),
-        ReadOperation::Register { register } => view.get::<Registers>(&register)?.map_or(NO_VALUE, |found| found.row.a),
-        ReadOperation::Lease { lease } => view.get::<Leases>(&lease)?.map_or(NO_VALUE, |found| found.row.a),
+        ReadOperation::Code { code } => view.get::<Codes>(&code)?.map_or(NO_VALUE, |record| record.row.a),
+        ReadOperation::Counter { counter } => view.get::<Counters>(&counter)?.map_or(0, |record| record.row.a),
+        ReadOperation::Slot { slot } => view.get::<Slots>(&slot)?.map_or(NO_VALUE, |record| record.row.a),
+        ReadOperation::Register { register } => {
+            view.get::<Registers>(&register)?.map_or(NO_VALUE, |record| record.row.a)
+        }
+        ReadOperation::Lease { lease } => view.get::<Leases>(&lease)?.map_or(NO_VALUE, |record| record.row.a),
         ReadOperation::Group { group } => view.all::<MembersByGroup>(&group)?.len() as u64,
-        ReadOperation::Name { name } => view.find::<UsersByName>(&name)?.map_or(NO_VALUE, |found| found.key),
-        ReadOperation::CanIssue { client } => view.get::<Clients>(&client)?.map_or(1, |found| found.row.a),
+        ReadOperation::Name { name } => view.find::<UsersByName>(&name)?.map_or(NO_VALUE, |record| record.key),
+        ReadOperation::CanIssue { client } => view.get::<Clients>(&client)?.map_or(1, |record| record.row.a),
         ReadOperation::Introspect { client, .. } => view.marker::<NotBefore>(&client)?.map_or(0, |at| at.0),
         ReadOperation::Receipt { transaction_id: of } => {
-            view.get::<Receipts>(&of)?.map_or(NO_VALUE, |found| found.revision.0)
+            view.get::<Receipts>(&of)?.map_or(NO_VALUE, |record| record.revision.0)
         }
     })
 }
@@ -169,8 +171,11 @@ pub(crate) async fn read_receipts(
 ) -> Result<Vec<(u64, Revision, u64, u64)>, StoreError> {
     let request = StoreRequest { id: String::new(), timeout };
     let response = store.view(&request, Freshness::Linearizable, |view| {
-        let all = view.scan::<Receipts>(&(), None, usize::MAX)?;
-        Ok(all.into_iter().map(|record| (record.key, record.revision, record.row.a, record.row.b)).collect::<Vec<_>>())
+        let receipts = view.scan::<Receipts>(&(), None, usize::MAX)?;
+        Ok(receipts
+            .into_iter()
+            .map(|record| (record.key, record.revision, record.row.a, record.row.b))
+            .collect::<Vec<_>>())
     });
     Ok(response.await?.value)
 }

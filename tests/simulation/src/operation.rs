@@ -128,7 +128,7 @@ pub(crate) struct ClientCall {
 pub(crate) enum CallOutcome {
     /// Committed at `revision` with this result, after being evaluated at the time `now`.
     Committed { revision: Revision, result: u64, now: u64 },
-    /// Answered without a write from a view at this revision.
+    /// Served without a write from a view at this revision.
     ReadOnly { revision: Revision, result: u64, now: u64, age: Duration },
     /// The operation certainly had no effect.
     NotApplied,

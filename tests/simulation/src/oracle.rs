@@ -159,7 +159,7 @@ impl Oracle {
             Operation::Read(_, Freshness::Local) => 0,
             Operation::Read(_, Freshness::Issuing { grace }) => {
                 if age > grace {
-                    return Err(format!("{call:?} was answered from a view of age {age:?}"));
+                    return Err(format!("{call:?} was served from a view of age {age:?}"));
                 }
                 if age.is_zero() {
                     min_revision
@@ -174,26 +174,28 @@ impl Oracle {
         let required = required.max(aged.map_or(0, |earlier| self.highest_revision_at(earlier)));
         if at < required {
             return Err(format!(
-                "stale: {call:?} was answered from revision {at} with age {age:?}, but must reflect revision {required}"
+                "stale: {call:?} was served from revision {at} with age {age:?}, but must reflect revision {required}"
             ));
         }
         Ok(())
     }
 
     /// Checks a receipt that was read against the known status of its transaction.
-    fn check_receipt(&self, call: &ClientCall, at: u64, found: u64) -> Result<(), Violation> {
+    fn check_receipt(&self, call: &ClientCall, at: u64, receipt_rev: u64) -> Result<(), Violation> {
         let Operation::Read(ReadOperation::Receipt { transaction_id: call_id }, _) = call.operation else {
             return Ok(());
         };
         match self.transactions.get(&call_id).map(|(_, status)| *status) {
-            Some(TransactionStatus::Committed { revision, .. }) if revision <= at && found != revision => Err(format!(
-                "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {found}"
-            )),
-            Some(TransactionStatus::NotApplied | TransactionStatus::ReadOnly) if found != NO_VALUE => {
-                Err(format!("phantom: transaction {call_id} was reported as not done, but is committed at {found}"))
+            Some(TransactionStatus::Committed { revision, .. }) if revision <= at && receipt_rev != revision => {
+                Err(format!(
+                    "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {receipt_rev}"
+                ))
             }
-            None if found != NO_VALUE => {
-                Err(format!("phantom: transaction {call_id} was never requested, but is committed at {found}"))
+            Some(TransactionStatus::NotApplied | TransactionStatus::ReadOnly) if receipt_rev != NO_VALUE => Err(
+                format!("phantom: transaction {call_id} was reported as not done, but is committed at {receipt_rev}"),
+            ),
+            None if receipt_rev != NO_VALUE => {
+                Err(format!("phantom: transaction {call_id} was never requested, but is committed at {receipt_rev}"))
             }
             _ => Ok(()),
         }
@@ -205,10 +207,10 @@ impl Oracle {
         receipts: &[(u64, u64, u64, u64)],
         stamps: &BTreeMap<u64, u64>,
     ) -> Result<(), Violation> {
-        let found: BTreeMap<u64, (u64, u64, u64)> =
+        let stored_receipts: BTreeMap<u64, (u64, u64, u64)> =
             receipts.iter().map(|(id, revision, result, now)| (*id, (*revision, *result, *now))).collect();
         let mut order: BTreeMap<u64, (u64, WriteOperation, u64, u64)> = BTreeMap::new();
-        for (id, (revision, result, now)) in &found {
+        for (id, (revision, result, now)) in &stored_receipts {
             let Some((write, status)) = self.transactions.get(id) else { return Err(format!("phantom: {id}")) };
             match status {
                 TransactionStatus::NotApplied | TransactionStatus::ReadOnly => {
@@ -232,7 +234,7 @@ impl Oracle {
             }
         }
         for (id, (write, status)) in &self.transactions {
-            if matches!(status, TransactionStatus::Committed { .. }) && !found.contains_key(id) {
+            if matches!(status, TransactionStatus::Committed { .. }) && !stored_receipts.contains_key(id) {
                 return Err(format!("lost: {id} {write:?} {status:?}"));
             }
         }
@@ -255,7 +257,7 @@ impl Oracle {
                 };
                 if expected != Some(observation.result) {
                     return Err(format!(
-                        "{} {:?} was answered {} at {}; in the order of revisions it is {expected:?}",
+                        "{} {:?} returned {} at {}; in the order of revisions it is {expected:?}",
                         observation.id, observation.operation, observation.result, observation.revision
                     ));
                 }

@@ -43,7 +43,7 @@ pub(crate) struct RaftSafetyChecker {
     committed: BTreeMap<u64, EntryFingerprint>,
     /// The state digest at each applied index, and the first node that had it.
     digests: BTreeMap<u64, ([u8; 32], u64)>,
-    /// The highest vote that each node has answered.
+    /// The highest vote that each node has acknowledged.
     granted_votes: BTreeMap<u64, (u64, u64, bool)>,
     pub(crate) elections: u64,
     newest_leader: Option<u64>,
@@ -109,10 +109,12 @@ impl RaftSafetyChecker {
         }
         Self::check_index_order(id, &status)?;
         if restarted {
-            let answered = self.granted_votes.get(&id).copied().unwrap_or_default();
+            let acknowledged_vote = self.granted_votes.get(&id).copied().unwrap_or_default();
             let stored = poll_ready(node.stored_vote()).map_err(|error| format!("node {id}: vote: {error}"))?;
-            if stored.unwrap_or_default() < answered {
-                return Err(format!("vote: node {id} had answered {answered:?}, but its disk has {stored:?}"));
+            if stored.unwrap_or_default() < acknowledged_vote {
+                return Err(format!(
+                    "vote: node {id} had acknowledged {acknowledged_vote:?}, but its disk has {stored:?}"
+                ));
             }
         } else if status.vote < before.vote {
             return Err(format!("vote: node {id} went back from {:?} to {:?}", before.vote, status.vote));

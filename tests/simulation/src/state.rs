@@ -169,7 +169,7 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             }
         }
         HostJob::Admit { host } => {
-            let _done = MembershipChangeGuard(Rc::clone(&shared));
+            let _change_guard = MembershipChangeGuard(Rc::clone(&shared));
             let address = format!("n{}:{}", host + 1, crate::host_env::PORT);
             let admitted = simulation::admit(&node, &address).await;
             let mut state = shared.borrow_mut();
@@ -181,7 +181,7 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             }
         }
         HostJob::Remove { host } => {
-            let _done = MembershipChangeGuard(Rc::clone(&shared));
+            let _change_guard = MembershipChangeGuard(Rc::clone(&shared));
             let id = {
                 let mut state = shared.borrow_mut();
                 state.hosts[host].is_leaving = true;
@@ -200,9 +200,10 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             shared.borrow_mut().final_checks.is_live.insert(at, is_live);
         }
         HostJob::ReadReceipts => {
-            if let Ok(found) = read_receipts(&node.store(), Duration::from_secs(2)).await {
-                let found = found.into_iter().map(|(id, at, value, now)| (id, at.0, value, now)).collect();
-                shared.borrow_mut().final_checks.receipts = Some(found);
+            if let Ok(stored_receipts) = read_receipts(&node.store(), Duration::from_secs(2)).await {
+                let stored_receipts =
+                    stored_receipts.into_iter().map(|(id, at, value, now)| (id, at.0, value, now)).collect();
+                shared.borrow_mut().final_checks.receipts = Some(stored_receipts);
             }
         }
     }
@@ -225,11 +226,11 @@ async fn check_liveness(node: &Node, at: usize) -> bool {
     let key = 1_000_000 + at as u64;
     let store = node.store();
     let written = store.transact(&request, |tx| {
-        let next = tx.get::<Registers>(&key)?.map_or(0, |found| found.row.a) + 1;
+        let next = tx.get::<Registers>(&key)?.map_or(0, |record| record.row.a) + 1;
         let _ = tx.put::<Registers>(key, row(next, 0))?;
         Ok(TxDecision::Commit(next))
     });
     let Ok(written) = written.await else { return false };
     let read = store.view(&request, Freshness::Linearizable, |view| view.get::<Registers>(&key));
-    matches!(read.await, Ok(done) if done.value.as_ref().is_some_and(|found| found.row.a >= written.value))
+    matches!(read.await, Ok(done) if done.value.as_ref().is_some_and(|record| record.row.a >= written.value))
 }

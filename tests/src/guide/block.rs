@@ -24,9 +24,9 @@ fn parse_attributes(attribute_text: &str) -> BTreeMap<&str, &str> {
 }
 
 fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
-    let named = parse_attributes(attribute_text);
-    let text = |name: &str| named.get(name).map(|value| (*value).to_owned());
-    let on = named.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
+    let attributes = parse_attributes(attribute_text);
+    let text = |name: &str| attributes.get(name).map(|value| (*value).to_owned());
+    let on = attributes.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
     CommandBlock {
         line,
         hosts: on.unwrap_or_default(),
@@ -66,29 +66,29 @@ pub fn extract_section(page: &str, heading: &str) -> Result<String> {
 /// # Errors
 /// When a comment refers to a block that does not exist.
 pub fn parse(page: &str) -> Result<Vec<CommandBlock>> {
-    let mut named: BTreeMap<String, CommandBlock> = BTreeMap::new();
+    let mut blocks_by_name: BTreeMap<String, CommandBlock> = BTreeMap::new();
     let mut blocks = Vec::new();
     let mut lines = page.lines().enumerate();
     while let Some((number, line)) = lines.next() {
         if let Some(attribute_text) = line.strip_prefix("```sh test") {
-            let mut found = new_block(number + 1, attribute_text);
+            let mut parsed_block = new_block(number + 1, attribute_text);
             let text: Vec<&str> = lines.by_ref().map(|(_, line)| line).take_while(|line| *line != "```").collect();
-            found.text = text.join("\n");
+            parsed_block.text = text.join("\n");
             if let Some(name) = parse_attributes(attribute_text).get("name") {
-                named.insert((*name).to_owned(), found.clone());
+                blocks_by_name.insert((*name).to_owned(), parsed_block.clone());
             }
-            blocks.push(found);
+            blocks.push(parsed_block);
         } else if let Some(attribute_text) =
             line.strip_prefix("<!-- test ").filter(|attribute_text| !attribute_text.contains("-->"))
         {
-            let mut found = new_block(number + 1, attribute_text);
+            let mut parsed_block = new_block(number + 1, attribute_text);
             let text: Vec<&str> = lines.by_ref().map(|(_, line)| line).take_while(|line| *line != "-->").collect();
-            found.text = text.join("\n");
-            blocks.push(found);
+            parsed_block.text = text.join("\n");
+            blocks.push(parsed_block);
         } else if let Some(attribute_text) = line.strip_prefix("<!-- test ") {
             let attribute_text = attribute_text.trim_end_matches("-->");
             let name = parse_attributes(attribute_text).get("run").copied().context("a comment names no block")?;
-            let referenced = named.get(name).with_context(|| format!("no block is called {name}"))?;
+            let referenced = blocks_by_name.get(name).with_context(|| format!("no block is called {name}"))?;
             blocks.push(CommandBlock {
                 line: number + 1,
                 hosts: new_block(0, attribute_text).hosts,
@@ -96,7 +96,7 @@ pub fn parse(page: &str) -> Result<Vec<CommandBlock>> {
             });
         }
     }
-    ensure!(!page.contains("```shell test"), "blocks to be run begin with sh");
+    ensure!(!page.contains("```shell test"), "a block that is to be run must use the language sh");
     Ok(blocks)
 }
 

@@ -22,7 +22,7 @@ pub fn repository_root() -> PathBuf {
 /// Reads a page, given its path in the repository.
 ///
 /// # Errors
-/// When the page can't be read.
+/// When the page cannot be read.
 pub fn read_page(path: &str) -> Result<String> {
     let path = repository_root().join(path);
     fs::read_to_string(&path).with_context(|| path.display().to_string())
@@ -31,7 +31,7 @@ pub fn read_page(path: &str) -> Result<String> {
 /// Returns the blocks of `docs/operate/manual-install.md`, which set up a cluster of three voters.
 ///
 /// # Errors
-/// When the page can't be read.
+/// When the page cannot be read.
 pub fn cluster_setup_blocks() -> Result<Vec<CommandBlock>> {
     block::parse(&read_page("docs/operate/manual-install.md")?)
 }

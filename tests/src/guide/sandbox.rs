@@ -46,7 +46,7 @@ impl GuideSandbox {
     /// Creates the hosts. Each has a server certificate and, in `/root`, an expired certificate and a renewed one.
     ///
     /// # Errors
-    /// When the files can't be created.
+    /// When the files cannot be created.
     pub fn new() -> Result<Self> {
         let dir = TempDir::with_prefix("woad-guide-")?;
         let ca = TestCa::new()?;

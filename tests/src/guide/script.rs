@@ -9,7 +9,7 @@ use super::block::CommandBlock;
 use super::sandbox::{GuideSandbox, SandboxHost};
 use crate::skip_test;
 
-/// Shell code that stands in for host names and for the programs of a real host that a test can't use.
+/// Shell code that stands in for host names and for the programs of a real host that a test cannot use.
 const PRELUDE: &str = include_str!("prelude.sh");
 /// Removes the programs under test from `PATH`, so that they are found only through the demo's environment file.
 const DEMO_PRELUDE: &str = "set -euo pipefail\nPATH=${PATH#*:}";

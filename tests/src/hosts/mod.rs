@@ -47,7 +47,7 @@ fn find_missing_requirement() -> Option<String> {
         return Some("root is needed to make hosts".to_owned());
     }
     let missing = find_missing(&REQUIRED_TOOLS);
-    (!missing.is_empty()).then(|| format!("hosts can't be made without {}", missing.join(", ")))
+    (!missing.is_empty()).then(|| format!("cannot create hosts without {}", missing.join(", ")))
 }
 
 impl HostNetwork {
@@ -72,13 +72,13 @@ impl HostNetwork {
             .args(args)
             .env(DIR_VARIABLE, dir.path())
             .status()?;
-        ensure!(status.success(), "it failed on its hosts: {status}");
+        ensure!(status.success(), "the test failed inside its hosts: {status}");
         Ok(None)
     }
 
     fn create_in_namespace(dir: PathBuf) -> Result<Self> {
         let links = run_line("ip -o link")?;
-        ensure!(links.lines().all(|link| link.contains(": lo:")), "this network is not a new one: {links}");
+        ensure!(links.lines().all(|link| link.contains(": lo:")), "this network namespace is not new: {links}");
         run_line("mount --make-rprivate /")?;
         fs::create_dir_all("/run/netns")?;
         run_line("mount -t tmpfs tmpfs /run/netns")?;
@@ -166,7 +166,7 @@ impl HostNetwork {
         self.ca.issue(&names, &certificate)?;
         host.run(&format!("mv /srv/{}/server.* /root/ && rmdir /srv/{}", host.name, host.name))?;
         self.running.push(host);
-        self.running.last().context("it was pushed")
+        self.running.last().context("the host that was just added is missing")
     }
 
     fn read_log(&self, name: &str) -> String {
@@ -214,7 +214,7 @@ impl SystemdHost {
     /// Runs a script as root on the host and returns its output, regardless of the exit status.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn output(&self, script: &str) -> Result<Output> {
         Ok(self.command(script).output()?)
     }
@@ -233,7 +233,7 @@ impl SystemdHost {
     /// Starts a script on the host without waiting for it.
     ///
     /// # Errors
-    /// When the process can't be started.
+    /// When the process cannot be started.
     pub fn spawn(&self, script: &str) -> Result<Child> {
         Ok(self.command(script).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?)
     }

@@ -65,10 +65,18 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
         for role in roles {
             fixture.woadctl(&format!("app-role grant main todo/{role} --user {name}"))?;
         }
-        let (own, other, any) = (todo_resource(name), todo_resource("helen"), json!({ "type": "todo", "id": "1" }));
-        let reads = [("can_read_user", &json!({ "type": "user", "id": "ben@example.org" })), ("can_read_todos", &any)];
+        let (own_todo, other_todo, any_todo) =
+            (todo_resource(name), todo_resource("helen"), json!({ "type": "todo", "id": "1" }));
+        let reads =
+            [("can_read_user", &json!({ "type": "user", "id": "ben@example.org" })), ("can_read_todos", &any_todo)];
         let (update, delete) = ("can_update_todo", "can_delete_todo");
-        let changes = [("can_create_todo", &any), (update, &other), (update, &own), (delete, &other), (delete, &own)];
+        let changes = [
+            ("can_create_todo", &any_todo),
+            (update, &other_todo),
+            (update, &own_todo),
+            (delete, &other_todo),
+            (delete, &own_todo),
+        ];
         for ((action, resource), expected) in
             reads.into_iter().chain(changes).zip([true; 2].into_iter().chain(expected))
         {
@@ -78,8 +86,8 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
                 "{name} {action}: {response}"
             );
         }
-        let mut batch = evaluation_request(&user, update, &other);
-        batch["evaluations"] = json!([{}, { "resource": own }]);
+        let mut batch = evaluation_request(&user, update, &other_todo);
+        batch["evaluations"] = json!([{}, { "resource": own_todo }]);
         let responses = post("evaluations", &batch).await?;
         ensure!(
             (0..2).all(|index| responses["evaluations"][index]["decision"] == expected[index + 1]),
@@ -102,15 +110,18 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     }
     ensure!(found.len() == 2 && [0, 2].iter().all(|index| found.contains(&json!(users[*index].id))), "{found:?}");
 
-    let other = fixture.cluster.create_client(0, &fixture.realm, "other").await?;
-    let other = post_authzen(
+    let other_client = fixture.cluster.create_client(0, &fixture.realm, "other").await?;
+    let denial = post_authzen(
         &fixture,
         0,
-        (&fixture.cluster.nodes[0].https.obtain_token(&other).await?, "evaluation"),
+        (&fixture.cluster.nodes[0].https.obtain_token(&other_client).await?, "evaluation"),
         &deleting,
     )
     .await?;
-    ensure!(other.json()?["context"]["reason"] == "no_policies" && other.header("x-request-id") == "r 1", "{other:?}");
+    ensure!(
+        denial.json()?["context"]["reason"] == "no_policies" && denial.header("x-request-id") == "r 1",
+        "{denial:?}"
+    );
     post_authzen(&fixture, 0, ("none", "evaluation"), &deleting).await?.expect_status(401)?;
     post_authzen(&fixture, 0, (&token, "evaluation"), &json!({ "subject": deleting["subject"] }))
         .await?

@@ -107,7 +107,7 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
         ("{file: todo.secret}", "{env: WOAD_NOT_SET}", "WOAD_NOT_SET is not set"),
         ("[client_credentials]", "[magic]", "grant_types"),
         ("roles:", "rolls:", "unknown section rolls; the sections are"),
-        ("groups: [lab/editors]", "groups: [lab/nobody]", "lab/nobody"),
+        ("groups: [lab/editors]", "groups: [lab/missing-group]", "lab/missing-group"),
         ("  lab: {", "  lab/editors: {", "duplicate"),
     ] {
         fixture.assert_config_rejected("plan main", &changed.replace(old, new), expected_error)?;
@@ -364,8 +364,8 @@ async fn change_above_the_usual_request_size_is_validated_as_a_whole() -> Result
     // Each client is about 20 kB.
     let uris = json!((0..20).map(|number| format!("https://a.example/{number:0>1000}")).collect::<Vec<_>>());
     let before = fixture.woadctl("config export main")?;
-    for (clients, expected_error) in [(60, "nobody"), (420, "larger than 8 MiB")] {
-        let mut text = "roles: {c0/editor: {groups: [nobody]}}\nclients:\n".to_owned();
+    for (clients, expected_error) in [(60, "missing-group"), (420, "larger than 8 MiB")] {
+        let mut text = "roles: {c0/editor: {groups: [missing-group]}}\nclients:\n".to_owned();
         for number in 0..clients {
             writeln!(
                 text,
@@ -382,15 +382,15 @@ async fn change_above_the_usual_request_size_is_validated_as_a_whole() -> Result
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_plan_and_a_dry_run_reject_a_policy_that_names_a_missing_group() -> Result<()> {
     let fixture = setup_realm_with_member().await?;
-    let expected_error = r#"p.cedar: line 1: Group::"nobody" does not exist"#;
+    let expected_error = r#"p.cedar: line 1: Group::"missing-group" does not exist"#;
     fixture.assert_config_rejected(
         "plan main",
-        &CMS_CONFIG.replace(r#"Group::"cms/prod""#, r#"Group::"nobody""#),
+        &CMS_CONFIG.replace(r#"Group::"cms/prod""#, r#"Group::"missing-group""#),
         expected_error,
     )?;
-    let file = fixture.write_file("p.cedar", r#"forbid (principal in Group::"nobody", action, resource);"#)?;
+    let file = fixture.write_file("p.cedar", r#"forbid (principal in Group::"missing-group", action, resource);"#)?;
     let dry_run = fixture.woadctl(&format!("app-policy update main todo --dry-run --file {}", file.display()));
-    let error = dry_run.err().context("the dry run passes")?.to_string();
+    let error = dry_run.err().context("the dry run was not rejected")?.to_string();
     ensure!(error.contains(expected_error), "{error}");
     fixture.cluster.finish().await
 }

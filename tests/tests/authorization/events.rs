@@ -29,8 +29,8 @@ async fn wait_for_subscriptions(
     condition: impl Fn(&Value) -> bool,
 ) -> Result<()> {
     let check = async || {
-        let all = fixture.admin_request("GET", "/receivers", &Value::Null).await.ok()?.json().ok()?;
-        all["receivers"].as_array()?.iter().all(&condition).then_some(())
+        let subscriptions = fixture.admin_request("GET", "/receivers", &Value::Null).await.ok()?.json().ok()?;
+        subscriptions["receivers"].as_array()?.iter().all(&condition).then_some(())
     };
     eventually(description, TIMEOUT, check).await.map(drop)
 }
@@ -54,8 +54,14 @@ async fn verify_webhooks(fixture: &Fixture, hook: &WebhookServer, key: &str) -> 
 /// Returns the name and the active flag of each user at the SCIM target.
 async fn list_scim_users((client, address): &(reqwest::Client, SocketAddr)) -> Option<BTreeSet<String>> {
     let request = client.get(format!("https://{address}/v2/Users?count=1000")).bearer_auth("t0ken-of-the-service");
-    let all: Value = serde_json::from_slice(&request.send().await.ok()?.bytes().await.ok()?).ok()?;
-    Some(all["Resources"].as_array()?.iter().map(|item| format!("{} {}", item["userName"], item["active"])).collect())
+    let list_response: Value = serde_json::from_slice(&request.send().await.ok()?.bytes().await.ok()?).ok()?;
+    Some(
+        list_response["Resources"]
+            .as_array()?
+            .iter()
+            .map(|item| format!("{} {}", item["userName"], item["active"]))
+            .collect(),
+    )
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -114,7 +120,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     fixture.woadctl("subscription enable main hr")?;
     let mut expected: BTreeSet<String> = (0..count).map(|number| format!("\"p{number}\" true")).collect();
     eventually("the service has the members", TIMEOUT, async || {
-        list_scim_users(&service).await.filter(|all| *all == expected)
+        list_scim_users(&service).await.filter(|users| *users == expected)
     })
     .await?;
 
@@ -123,7 +129,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     expected.retain(|item| !["\"p0\" true", "\"p1\" true"].contains(&item.as_str()));
     expected.insert("\"p0\" false".to_owned());
     eventually("who left is switched off", TIMEOUT, async || {
-        list_scim_users(&service).await.filter(|all| *all == expected)
+        list_scim_users(&service).await.filter(|users| *users == expected)
     })
     .await?;
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;

@@ -41,9 +41,12 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
     let input = json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });
     let result = run_script(&fixture, "rucio_server.py", input).await?;
     ensure!(result["answers"] == json!([200, 401]), "{}", result["answers"]);
-    let own =
-        node.https.introspect(&fixture.todo, result["own"].as_str().context("no token of its own")?).await?.json()?;
-    ensure!(own["scope"] == "storage.read:/data", "{own}");
+    let own_introspection = node
+        .https
+        .introspect(&fixture.todo, result["own"].as_str().context("the service has no token of its own")?)
+        .await?
+        .json()?;
+    ensure!(own_introspection["scope"] == "storage.read:/data", "{own_introspection}");
     fixture.cluster.finish().await
 }
 

@@ -24,7 +24,7 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
     let first = portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access_token;
     ensure!(decode_claims(&first)?.get("roles").is_none());
 
-    let mut all = Vec::new();
+    let mut included_roles = Vec::new();
     for number in 0..quick_or_full(3, 50) {
         let id = if number == 0 {
             "portal".to_owned()
@@ -36,11 +36,11 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
                 .admin_request("PUT", &format!("/application-roles?role={role}"), &json!({}))
                 .await?
                 .expect_status(204)?;
-            all.push(role);
+            included_roles.push(role);
         }
     }
     fixture
-        .admin_request("PUT", "/application-roles?role=staff", &json!({ "includes": all }))
+        .admin_request("PUT", "/application-roles?role=staff", &json!({ "includes": included_roles }))
         .await?
         .expect_status(204)?;
     fixture.woadctl("app-role grant main staff --user mira")?;

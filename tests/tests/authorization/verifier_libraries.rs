@@ -155,13 +155,16 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     let (first, run_woadctl) =
         (&fixture.cluster.nodes[0], async |command_line: &str| fixture.woadctl(command_line).map(drop));
     let robot = fixture.cluster.create_client(0, &fixture.realm, "robot").await?;
-    let (one, other) = (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
+    let (first_token, second_token) =
+        (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
     verifiers
-        .assert_revoked_after(&one, "revoked", async {
-            first.https.revoke(&robot, &one).await?.expect_status(200).map(drop)
+        .assert_revoked_after(&first_token, "revoked", async {
+            first.https.revoke(&robot, &first_token).await?.expect_status(200).map(drop)
         })
         .await?;
-    verifiers.assert_revoked_after(&other, "its client is disabled", run_woadctl("client disable main robot")).await?;
+    verifiers
+        .assert_revoked_after(&second_token, "its client is disabled", run_woadctl("client disable main robot"))
+        .await?;
     run_woadctl("client enable main robot").await?;
     verifiers
         .assert_revoked_after(
@@ -196,9 +199,11 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
         first.https.revoke(&fixture.todo, &extra[extra.len() - 1]).await?.expect_status(200)?;
     }
     let mut fresh_verifiers = VerifierPair::new(fixture, &find_python().context("no Python")?)?;
-    fresh_verifiers.assert_result(&one, "stale", json!({})).await?;
+    fresh_verifiers.assert_result(&first_token, "stale", json!({})).await?;
     fresh_verifiers.refresh(true).await?;
-    for token in extra.iter().chain([&one, &other, &mira.access_token, &ben.access_token, &zoe.access_token]) {
+    for token in
+        extra.iter().chain([&first_token, &second_token, &mira.access_token, &ben.access_token, &zoe.access_token])
+    {
         fresh_verifiers.assert_result(token, "revoked", json!({})).await?;
     }
     first.https.post_as_client("/revocations", &portal.client, &[]).await?.expect_status(403)?;

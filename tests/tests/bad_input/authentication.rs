@@ -80,7 +80,7 @@ pub(crate) async fn unauthenticated_clients_are_rejected(fixture: &mut Fixture) 
             fixture.check_response(&name, &response, status, error);
             let has_challenge = status != 401 || response.header("www-authenticate").starts_with("Basic ");
             fixture.check(&name, has_challenge, "401 without a challenge");
-            fixture.check(&name, !response.body.contains(&secret), "the answer holds the secret");
+            fixture.check(&name, !response.body.contains(&secret), "the response contains the secret");
         }
     }
     Ok(())

@@ -98,7 +98,7 @@ pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: 
     let valid_request = application.authorization_url("openid", &[]);
     requests.push(("two of them".into(), format!("{valid_request}&redirect_uri=https%3A%2F%2Frp.example%2Fcb")));
     requests.push(("no client".into(), application.authorization_url("openid", &[("client_id", "")])));
-    requests.push(("an unknown client".into(), application.authorization_url("openid", &[("client_id", "nobody")])));
+    requests.push(("an unknown client".into(), application.authorization_url("openid", &[("client_id", "unknown")])));
     requests.push(("two clients".into(), format!("{valid_request}&client_id=rp")));
     for (name, is_expected) in LOOPBACK_REDIRECT_URIS {
         let path = local.authorization_url("openid", &[("redirect_uri", name)]);
@@ -155,7 +155,7 @@ pub(crate) async fn invalid_requests_redirect_back_with_an_error_and_no_code(fix
         ("no user is signed in", vec![("prompt", "none")], "login_required"),
         ("deep claims", vec![("claims", &deep)], "invalid_request"),
         ("quoted scope", vec![("scope", "openid \"x\"")], "invalid_scope"),
-        ("signed answer", vec![("response_mode", "form_post.jwt")], "invalid_request"),
+        ("signed response", vec![("response_mode", "form_post.jwt")], "invalid_request"),
         ("fragment", vec![("response_mode", "fragment")], "invalid_request"),
         ("request", vec![("request", "eyJhbGciOiJub25lIn0.e30.")], "invalid_request_object"),
         ("request_uri", vec![("request_uri", "http://169.254.169.254/")], "request_uri_not_supported"),

@@ -28,7 +28,10 @@ async fn assert_start_fails(node: &mut Node, case: &str, expected_message: &str)
     ensure!(!status.success(), "{case}: {status}");
     let log = node.log();
     let last_run_log = log.rsplit("---- start").next().unwrap_or_default();
-    ensure!(last_run_log.contains(expected_message), "{case}: it does not say {expected_message:?}: {last_run_log}");
+    ensure!(
+        last_run_log.contains(expected_message),
+        "{case}: the log does not contain {expected_message:?}: {last_run_log}"
+    );
     Ok(())
 }
 
@@ -46,7 +49,10 @@ async fn second_process_on_a_data_directory_exits_with_an_explanation() -> Resul
     // An identical configuration must fail too.
     fs::copy(cluster.node(0)?.config_path(), cluster.node(1)?.config_path())?;
     cluster.node_mut(1)?.start(None)?;
-    ensure!(!cluster.node_mut(1)?.wait_for_exit().await?.success(), "two processes with one configuration");
+    ensure!(
+        !cluster.node_mut(1)?.wait_for_exit().await?.success(),
+        "a second process with the same configuration must fail"
+    );
     cluster.node(0)?.admin.get("/readyz").await?.expect_status(200)?;
     cluster.finish().await
 }

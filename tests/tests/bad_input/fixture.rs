@@ -90,12 +90,16 @@ impl Fixture {
 
     /// Checks after a table that no row failed, and that every node issues tokens that all nodes accept.
     pub(crate) async fn assert_table_passed(&mut self, table: &str) -> Result<()> {
-        ensure!(self.failures.is_empty(), "{table}: wrong answers:\n{}", self.failures.join("\n"));
+        ensure!(self.failures.is_empty(), "{table}: wrong responses:\n{}", self.failures.join("\n"));
         for node in &self.cluster.nodes {
             let token = node.https.obtain_token(&self.client).await?;
             for other in &self.cluster.nodes {
                 let response = other.https.introspect(&self.client, &token).await?;
-                ensure!(response.active() == Some(true), "after the table: {}", response.body);
+                ensure!(
+                    response.active() == Some(true),
+                    "a valid token is not active after the test cases: {}",
+                    response.body
+                );
             }
         }
         Ok(())

@@ -87,7 +87,7 @@ fn ambiguous_requests(host: &str) -> Vec<TestCase> {
         test_case("an unknown version", &[400, 505], true, format!("GET /jwk HTTP/9.9\r\nhost: {host}\r\n\r\n")),
         test_case("no request", &[400, 0], true, "\u{1}\u{2}\u{3}\r\n\r\n"),
         test_case(
-            "two authorisations",
+            "two Authorization headers",
             BAD_REQUEST,
             false,
             post("authorization: Basic YTpi\r\nauthorization: Basic YTpi\r\ncontent-length: 3", "a=b"),
@@ -175,7 +175,7 @@ async fn caller_who_sends_no_http_or_an_endless_body_is_disconnected_without_blo
         let mut response = Vec::new();
         let read = tokio::time::timeout(Duration::from_secs(5), tcp.read_to_end(&mut response)).await;
         ensure!(read.is_ok(), "plaintext on a TLS port is not rejected");
-        ensure!(!response.starts_with(b"HTTP/1.1 200"), "plain HTTP is answered at a TLS port");
+        ensure!(!response.starts_with(b"HTTP/1.1 200"), "plain HTTP is served on a TLS port");
     }
     for _ in 0..20 {
         fixture.target().https.obtain_token(&fixture.client).await?;
@@ -187,6 +187,11 @@ async fn caller_who_sends_no_http_or_an_endless_body_is_disconnected_without_blo
             Err(error) => ensure!(started.elapsed() < Duration::from_secs(15), "{error:#}"),
         }
     };
-    ensure!([408, 0].contains(&response.status), "a body without end: {} {}", response.status, response.body);
+    ensure!(
+        [408, 0].contains(&response.status),
+        "an unfinished body must time out: {} {}",
+        response.status,
+        response.body
+    );
     fixture.finish().await
 }

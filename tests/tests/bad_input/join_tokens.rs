@@ -52,8 +52,8 @@ async fn wrong_used_expired_and_foreign_join_tokens_are_rejected() -> Result<()>
         let status = cluster.node_mut(2)?.wait_for_exit().await.with_context(|| format!("join token: {name}"))?;
         ensure!(!status.success(), "{name}: {status}");
         let log = last_run_log(&cluster, 2)?;
-        ensure!(log.contains("token"), "{name}: it does not say why: {log}");
-        ensure!(!cluster.node(2)?.data_dir().join("member").exists(), "{name}: it believes to be a member");
+        ensure!(log.contains("token"), "{name}: the log does not mention the token: {log}");
+        ensure!(!cluster.node(2)?.data_dir().join("member").exists(), "{name}: the node recorded itself as a member");
     }
     // A token that pins another cluster is valid only for that cluster.
     let pinned: Vec<&str> = valid.split('.').collect();
@@ -62,7 +62,7 @@ async fn wrong_used_expired_and_foreign_join_tokens_are_rejected() -> Result<()>
         *to = from;
     }
     cluster.node_mut(2)?.start(Some(&crossed.join(".")))?;
-    ensure!(!cluster.node_mut(2)?.wait_for_exit().await?.success(), "a token with another cluster's pin");
+    ensure!(!cluster.node_mut(2)?.wait_for_exit().await?.success(), "a token with another cluster's pin was accepted");
 
     cluster.node_mut(2)?.start(Some(&valid))?;
     cluster.node_mut(2)?.wait_until_ready().await?;

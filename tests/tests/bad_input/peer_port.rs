@@ -72,8 +72,9 @@ pub(crate) async fn peer_calls_are_accepted_only_from_members_under_their_own_id
     let hello = peer::encode_hello(&cluster, id);
 
     let hello_outcome = peer::call(target, Some(&member), "Hello", &hello).await?;
-    ensure!(hello_outcome == CallOutcome::GrpcStatus(0), "a member is not heard: {hello_outcome:?}");
-    for (caller, identity) in [("nobody", None), ("self-signed", Some(&forged)), ("of another cluster", Some(&foreign))]
+    ensure!(hello_outcome == CallOutcome::GrpcStatus(0), "a member's call was rejected: {hello_outcome:?}");
+    for (caller, identity) in
+        [("anonymous", None), ("self-signed", Some(&forged)), ("of another cluster", Some(&foreign))]
     {
         for method in MEMBER_ONLY_METHODS {
             let outcome = peer::call(target, identity, method, &[]).await.context(caller)?;

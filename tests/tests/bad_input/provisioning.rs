@@ -65,7 +65,7 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mu
     let secret = search_users(&scim, "password sw \"a\"").await?;
     fixture.check("password", matches!(secret.status, 400 | 403), &secret.body);
     for (name, filter) in
-        [("depth 32", deep(31)), ("64 terms", terms(64)), ("by name", "userName eq \"nobody\"".into())]
+        [("depth 32", deep(31)), ("64 terms", terms(64)), ("by name", "userName eq \"unknown\"".into())]
     {
         fixture.check_response(name, &search_users(&scim, &filter).await?, 200, "");
     }
@@ -115,7 +115,7 @@ pub(crate) async fn invalid_user_bodies_are_rejected_with_a_scim_error_type(fixt
         ("a common password", with("password", json!("password123")), 400, "invalidValue"),
         ("a password of 1 025 bytes", with("password", json!("p".repeat(1_025))), 400, "invalidValue"),
         ("no schemas", with("schemas", json!([])), 400, "invalidSyntax"),
-        ("a foreign schema", with("schemas", json!(["urn:nobody"])), 400, "invalidSyntax"),
+        ("a foreign schema", with("schemas", json!(["urn:unknown"])), 400, "invalidSyntax"),
         ("active in words", with("active", json!("maybe")), 400, "invalidValue"),
     ];
     for (name, body, status, scim_type) in rows {
@@ -187,7 +187,7 @@ pub(crate) async fn malformed_json_and_unauthorized_tokens_are_rejected(fixture:
     let client_token = https.obtain_token(&fixture.client).await?;
     let user = format!("/scim/v2/Users/{}", test_user.id);
     for (name, token, status) in [
-        ("nobody", "", 401),
+        ("anonymous", "", 401),
         ("nonsense", "nonsense", 401),
         ("a user", &tokens.access_token, 403),
         ("a client", &client_token, 403),

@@ -35,7 +35,7 @@ pub(crate) async fn sign_in_replaces_a_planted_session_id(fixture: &mut Fixture)
     let page = application.run_authorization_flow(&mut browser, &user, SCOPE).await?;
     ensure!(!page.parameter("code").is_empty(), "{page:?}");
     let first = browser.cookie(SESSION_COOKIE).to_owned();
-    ensure!(!first.is_empty() && first != planted, "the planted session signs in");
+    ensure!(!first.is_empty() && first != planted, "the planted session cookie was kept at sign-in");
     for index in 0..3 {
         let mut other = Browser::for_node(&fixture.cluster.nodes[index].https, &fixture.realm.issuer);
         other.set_cookie(SESSION_COOKIE, planted);

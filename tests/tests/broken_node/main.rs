@@ -38,7 +38,7 @@ fn a_node_that_forgets_acknowledged_writes_fails_the_demo() -> Result<()> {
     demo.args(["demo", "--check", "--node-binary"]).arg(write_broken_node_script(dir.path())?);
     let output = demo.env("TMPDIR", dir.path()).output()?;
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    ensure!(output.status.code() == Some(1), "the demo ended with {}\n{stdout}\n{stderr}", output.status);
+    ensure!(output.status.code() == Some(1), "the demo exited with {}\n{stdout}\n{stderr}", output.status);
     let expected_messages = ["acknowledged writes are lost", "reports a revoked token as active"];
     ensure!(
         expected_messages.iter().any(|error| stderr.contains(error)),

@@ -30,7 +30,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
         fixture.woadctl_json(&["group", "delete", "main", group, "--yes"]).await?;
     }
     fixture.woadctl_json(&["user", "delete", "main", "ben", "--yes"]).await?;
-    let all_users = fixture.dir.path().join("everybody.jsonl").display().to_string();
+    let all_users = fixture.dir.path().join("all-users.jsonl").display().to_string();
     fixture.woadctl_json(&["export", "--realm", "main", "--out", &all_users]).await?;
     fixture.woadctl_json(&["user", "erase", "main", "carl", "--yes"]).await?;
     fixture.create_backup().await?;
@@ -46,7 +46,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
         fixture.woadctl_on_backups(&["backup", "extract", "--group", "physics", "--to", &path], &until).await?;
     let report = String::from_utf8_lossy(&output.stderr).into_owned();
     parse_output(&output)?;
-    ensure!(report.contains("2 groups, 1 users") && report.contains("1 members were deleted later"), "{report}");
+    ensure!(report.contains("2 groups, 1 user,") && report.contains("omitted 1 member deleted later"), "{report}");
     ensure!(report.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{report}");
     ensure!(
         report.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben (not in the file)")),
@@ -93,7 +93,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
     let output = fixture.woadctl_on_backups(&["backup", "extract"], &["--group", "chemistry", "--to", &to]).await?;
     let report = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && report.contains("no group chemistry") && !path.exists(), "{report}");
-    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "an extraction has left something");
+    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "the extraction left temporary files");
     let records: Vec<Value> =
         fs::read_to_string(&file)?.lines().map(serde_json::from_str).collect::<Result<_, _>>().context("records")?;
     ensure!(records.iter().all(|record| record.get("password").is_none()));

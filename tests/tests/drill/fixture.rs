@@ -73,8 +73,9 @@ impl Fixture {
         let node = fixture.node()?;
         let bundle = fixture.bundle.display().to_string();
         parse_output(&fixture.woadctl(&["cluster", "rotate-key", "--bundle", &bundle]).await?)?;
-        let is_rotated =
-            async || Some(node.status().await.ok()?.get("rotations")?.as_array()?.is_empty()).filter(|done| *done);
+        let is_rotated = async || {
+            Some(node.status().await.ok()?.get("rotations")?.as_array()?.is_empty()).filter(|is_empty| *is_empty)
+        };
         eventually("the cluster key is rotated", ROTATION_TIMEOUT, is_rotated).await?;
         let cluster_key = serde_json::from_slice::<Value>(&fs::read(&fixture.bundle)?)?;
         fixture

@@ -63,7 +63,7 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
     ensure!(checks.len() == 5 && checks.iter().all(|check| check["verdict"] == json!("holds")), "{report:#}");
     ensure!(report["proven"]["digest"].as_str().is_some_and(|digest| digest.len() == 64), "{report:#}");
     ensure!(read_all_files(&fixture.backup_dir)? == before, "the drill has written to the backups");
-    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "the drill has left something");
+    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "the drill left temporary files");
     fixture.cluster.finish().await
 }
 
@@ -83,7 +83,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     let skipped =
         report["checks"].as_array().context("no checks")?.iter().filter(|check| check["verdict"] == "skipped");
     ensure!(report["restorable"] == json!(true) && skipped.count() == 1, "{report:#}");
-    ensure!(fs::read(copy.join("woad.log"))?.len() > 100 && copy.join("data/db").is_dir(), "the copy is not there");
+    ensure!(fs::read(copy.join("woad.log"))?.len() > 100 && copy.join("data/db").is_dir(), "the copy is missing");
     let config = copy.join("woad.toml");
     let mut node = tokio::process::Command::new(woad_tests::find_program("woad")?);
     node.arg("--config").arg(&config).stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
@@ -110,7 +110,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     let source = fixture.source_args();
     let args: Vec<&str> = ["backup", "drill"].into_iter().chain(source.iter().map(String::as_str)).collect();
     let has_leftovers = || Some(fs::read_dir(&fixture.temp_dir).ok()?.next().is_some());
-    // A killed process can't clean up, so another process does.
+    // A killed process cannot clean up, so another process does.
     for (signal, code) in [(Signal::INT, Some(1)), (Signal::KILL, None)] {
         let mut drill = woadctl_command(fixture.node()?, &args)?;
         let mut drill = drill.env("TMPDIR", &fixture.temp_dir).stderr(Stdio::piped()).spawn()?;
@@ -120,10 +120,14 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
             (code.is_some() || scratch.join("data/restore/point").exists()).then_some(())
         };
         eventually("a scratch directory exists", RESTORE_TIMEOUT, has_started).await?;
-        let pid = drill.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw).context("it has ended")?;
+        let pid = drill
+            .id()
+            .and_then(|id| i32::try_from(id).ok())
+            .and_then(Pid::from_raw)
+            .context("the drill has already exited")?;
         kill_process(pid, signal)?;
         ensure!(drill.wait().await?.code() == code);
-        ensure!(code.is_none() || has_leftovers() == Some(false), "an interrupted drill has left something");
+        ensure!(code.is_none() || has_leftovers() == Some(false), "an interrupted drill left temporary files");
         eventually("nothing is left", RESTORE_TIMEOUT, async || has_leftovers().filter(|has_leftovers| !has_leftovers))
             .await?;
     }
@@ -139,13 +143,13 @@ async fn drill_fails_and_names_a_damaged_backup() -> Result<()> {
         .find(|(path, _)| path.to_string_lossy().contains("state"))
         .context("no part")?;
     let middle = content.len() / 2;
-    *content.get_mut(middle).context("it is empty")? ^= 1;
+    *content.get_mut(middle).context("the file is empty")? ^= 1;
     fs::write(&path, content)?;
     let output = fixture.woadctl_on_backups(&["backup", "drill"], &[]).await?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     let name = path.file_name().context("no name")?.to_string_lossy();
     ensure!(output.status.code() == Some(1) && stderr.contains(&*name), "{stderr}");
-    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "a failed drill has left something");
+    ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "a failed drill left temporary files");
 
     // A time without a time zone is rejected, and the error for a scratch directory that is too small names it.
     let output = fixture.woadctl_on_backups(&["backup", "drill"], &["--until", "2026-12-18 10:00:04"]).await?;
@@ -165,7 +169,7 @@ async fn drill_started_by_the_cluster_ignores_termination_signals() -> Result<()
     let mut drill = tokio::process::Command::new(woad_tests::find_program("woad")?);
     drill.arg("restore-drill").stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true);
     let mut drill = drill.spawn()?;
-    let id = drill.id().context("it has ended")?;
+    let id = drill.id().context("the drill has already exited")?;
     let has_started = async || {
         let first_to_end = fs::read_to_string(format!("/proc/{id}/oom_score_adj")).ok()?;
         (first_to_end.trim() == "1000").then_some(())
@@ -179,8 +183,11 @@ async fn drill_started_by_the_cluster_ignores_termination_signals() -> Result<()
     let (mut orders, mut response) = (drill.stdin.take().context("no input")?, String::new());
     orders.write_all(format!("{order}\n").as_bytes()).await?;
     drill.stdout.take().context("no output")?.read_to_string(&mut response).await?;
-    let response: Value = serde_json::from_str(&response).context("it gave no answer")?;
-    ensure!(response["fault"].as_str().is_some_and(|error| !error.is_empty()), "there is no backup: {response}");
+    let response: Value = serde_json::from_str(&response).context("the drill's output is not JSON")?;
+    ensure!(
+        response["fault"].as_str().is_some_and(|error| !error.is_empty()),
+        "expected an error, because there is no backup: {response}"
+    );
     ensure!(drill.wait().await?.success() && !dir.path().join("drill").exists());
     Ok(())
 }

@@ -47,17 +47,21 @@ async fn assert_interrupted_restore_cleans_up(fixture: &Fixture) -> Result<()> {
         let mut child = restore_command(fixture, &name)?.args(["--scrub", "--yes"]).stdout(Stdio::null()).spawn()?;
         let has_started = async || data.join("restore/first-life").exists().then_some(());
         eventually("the copy is being made", Duration::from_secs(30), has_started).await?;
-        let pid = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw).context("it has ended")?;
+        let pid = child
+            .id()
+            .and_then(|id| i32::try_from(id).ok())
+            .and_then(Pid::from_raw)
+            .context("the process has already exited")?;
         kill_process(pid, Signal::INT)?;
         if child.wait().await?.code() == Some(1) {
             ensure!(
                 read_all_files(&data)?.values().all(|content| !contains_personal_data(content)),
-                "a copy that was given up is still there"
+                "an abandoned copy still contains personal data"
             );
             return Ok(());
         }
     }
-    bail!("no copy was given up")
+    bail!("no copy was abandoned")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -93,7 +97,7 @@ async fn scrubbed_copy_is_anonymous_and_its_users_can_sign_in() -> Result<()> {
     let old: Value = serde_json::from_slice(&fs::read(&fixture.bundle)?)?;
     ensure!(
         !bundle.to_string().contains(old["cluster_key"].as_str().context("no cluster key")?),
-        "the old key is there"
+        "the new bundle contains the old cluster key"
     );
     fixture.cluster.finish().await?;
 

@@ -22,13 +22,16 @@ fn run_woadctl(node: &Node, args: &[&str]) -> Result<(String, Option<i32>)> {
 /// their exit codes.
 fn check_verdict(node: &Node, verdict: &str, exit_code: i32) -> Result<()> {
     let (text, code) = run_woadctl(node, &["cluster", "status"])?;
-    ensure!(text.starts_with(verdict) && code == Some(exit_code), "the status says {text}, exit status {code:?}");
+    ensure!(
+        text.starts_with(verdict) && code == Some(exit_code),
+        "cluster status printed {text}, exit status {code:?}"
+    );
     let (json, _) = run_woadctl(node, &["--output", "json", "cluster", "status"])?;
     let status: Value = serde_json::from_str(&json)?;
     let summary = status["health"]["summary"].as_str().context("no summary")?;
-    ensure!(summary.starts_with(verdict), "in JSON: {summary}");
+    ensure!(summary.starts_with(verdict), "unexpected summary in JSON: {summary}");
     let (advice, code) = run_woadctl(node, &["cluster", "doctor"])?;
-    ensure!(advice.starts_with(verdict) && code == Some(1), "the doctor says {advice}, exit status {code:?}");
+    ensure!(advice.starts_with(verdict) && code == Some(1), "cluster doctor printed {advice}, exit status {code:?}");
     Ok(())
 }
 

@@ -34,7 +34,7 @@ async fn restart_with_fake_clock(fixture: &mut Fixture, clock: &FakeClock) -> Re
 
 async fn is_active(fixture: &Fixture, index: usize, client: &Client, token: &str) -> Result<bool> {
     let response = fixture.node(index).https.introspect(client, token).await?.expect_status(200)?;
-    response.active().context("an answer that says whether it is active")
+    response.active().context("the response has no `active` field")
 }
 
 /// The last log entry has a timestamp from before the outage, and no monotonic clock covers the gap. The nodes' own
@@ -44,15 +44,19 @@ async fn is_active(fixture: &Fixture, index: usize, client: &Client, token: &str
 async fn token_that_expired_while_all_nodes_were_down_is_inactive_in_the_first_response() -> Result<()> {
     let mut fixture = Fixture::new().await?;
     let token = fixture.node(0).https.obtain_token(&fixture.client).await?;
-    ensure!(is_active(&fixture, 1, &fixture.client, &token).await?, "it is good at first");
+    ensure!(is_active(&fixture, 1, &fixture.client, &token).await?, "the token must be active at first");
     if !restart_with_fake_clock(&mut fixture, &FakeClock::OffsetSeconds(DOWNTIME_SECONDS)).await? {
         skip_test("no libfaketime")?;
         return fixture.cluster.finish().await;
     }
     for index in 0..3 {
-        ensure!(!is_active(&fixture, index, &fixture.client, &token).await?, "node {} calls it active", index + 1);
+        ensure!(
+            !is_active(&fixture, index, &fixture.client, &token).await?,
+            "node {} still reports the token as active",
+            index + 1
+        );
         let fresh = fixture.node(index).https.obtain_token(&fixture.client).await?;
-        ensure!(is_active(&fixture, (index + 1) % 3, &fixture.client, &fresh).await?, "a fresh one is good");
+        ensure!(is_active(&fixture, (index + 1) % 3, &fixture.client, &fresh).await?, "a new token must be active");
     }
     fixture.cluster.finish().await
 }
@@ -82,7 +86,13 @@ async fn while_cluster_time_stands_still_no_node_runs_ahead_and_revocations_are_
         fixture.node(index).https.revoke(&short_lived_client, &token).await?.expect_status(200)?;
         for other in 0..3 {
             let active = is_active(&fixture, other, &short_lived_client, &token).await?;
-            ensure!(!active, "revoked at node {}, active at {} ({} leads)", index + 1, other + 1, leader + 1);
+            ensure!(
+                !active,
+                "revoked at node {}, but active at node {} (the leader is node {})",
+                index + 1,
+                other + 1,
+                leader + 1
+            );
         }
     }
     fixture.cluster.register_secret(&short_lived_client.secret);

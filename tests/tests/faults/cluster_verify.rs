@@ -36,12 +36,16 @@ async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed()
     wrong_client.secret = "not its secret".to_owned();
     ensure!(
         fixture.node(follower).https.request_token(&wrong_client, "").await?.status == 401,
-        "a wrong secret was right"
+        "a wrong secret was accepted"
     );
     fixture.cluster.nodes[leader].kill().await?;
     fixture.cluster.wait_for_leader(&[follower, (leader + 2) % 3]).await?;
     let missing = woadctl(fixture.node(follower), &["cluster", "verify", "--within", "2"]).await?;
-    ensure!(missing.status.code() == Some(1), "one was not compared: {}", missing.status);
+    ensure!(
+        missing.status.code() == Some(1),
+        "expected exit status 1, because a node was not compared: {}",
+        missing.status
+    );
     fixture.cluster.nodes[leader].start(None)?;
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     // A graceful shutdown writes the pending counts.

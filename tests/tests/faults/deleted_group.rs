@@ -29,7 +29,7 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
     let mut users = Vec::new();
     for number in 0..MEMBERS {
         // The users have no password, because hashing so many would dominate the test's run time.
-        let mut body = ScimClient::user_body(&format!("person{number}"));
+        let mut body = ScimClient::user_body(&format!("user{number}"));
         body.as_object_mut().context("body")?.remove("password");
         let created = scim.send(Method::POST, "/Users", Some(&body)).await?.expect_status(201)?.json()?;
         users.push(created.get("id").and_then(Value::as_str).context("no id")?.to_owned());
@@ -56,15 +56,18 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
     // The group stays deleted, even if some of its rows remain.
     for &index in &survivors {
         let scim = scim.with_endpoint(&fixture.node(index).https);
-        ensure!(scim.send(Method::GET, &format!("/Groups/{group}"), None).await?.status == 404, "it is back");
+        ensure!(
+            scim.send(Method::GET, &format!("/Groups/{group}"), None).await?.status == 404,
+            "the deleted group exists again"
+        );
         let fetched_user =
             scim.send(Method::GET, &format!("/Users/{}", users[0]), None).await?.expect_status(200)?.json()?;
         ensure!(
             fetched_user.get("groups").and_then(Value::as_array).is_none_or(Vec::is_empty),
-            "a member of nothing: {fetched_user}"
+            "the user must have no groups: {fetched_user}"
         );
     }
-    scim.create_group("physics").await.context("its name is free")?;
+    scim.create_group("physics").await.context("the deleted group's name must be available")?;
     let is_finished = async || {
         let next = fixture.cluster.wait_for_leader(&survivors).await.ok()?;
         count_job_steps(&fixture, next).await.filter(|steps| *steps > 0)

@@ -32,9 +32,17 @@ async fn after_a_client_is_disabled_no_replica_issues_tokens_or_reports_them_act
         fixture.node((admin_node + 2) % 3).admin.post_empty(&enable).await?.expect_status(200)?;
         let again = fixture.node((admin_node + 1) % 3).https.obtain_token(&client).await?;
         let response = fixture.node(admin_node).https.introspect(&fixture.client, &again).await?;
-        ensure!(response.active() == Some(true), "a token issued after enable: {}", response.body);
+        ensure!(
+            response.active() == Some(true),
+            "a token issued after enabling the client is not active: {}",
+            response.body
+        );
         let response = fixture.node(admin_node).https.introspect(&fixture.client, &token).await?;
-        ensure!(response.active() == Some(false), "a token from before disable came back: {}", response.body);
+        ensure!(
+            response.active() == Some(false),
+            "a token issued before disabling the client is active again: {}",
+            response.body
+        );
     }
     fixture.cluster.finish().await
 }

@@ -107,7 +107,7 @@ async fn node_whose_flush_fails_exits_and_keeps_acknowledged_writes() -> Result<
     retry_create_client("the others go on", fixture.node(other), &fixture.realm, "after").await?;
     let status = fixture.cluster.nodes[leader].wait_for_exit().await?;
     drop(flush_fault);
-    ensure!(status.code() == Some(DISK_FAILURE_EXIT_CODE), "it ended with {status}");
+    ensure!(status.code() == Some(DISK_FAILURE_EXIT_CODE), "the node exited with {status}");
     fixture.cluster.nodes[leader].start(None)?;
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     for name in ["before", "after"] {
@@ -127,12 +127,12 @@ async fn leader_whose_flush_hangs_forever_hands_over_and_exits() -> Result<()> {
     let flush_fault = FlushFault::inject(fixture.node(leader), "delay_enter=600000000").await?;
     let check = async || {
         let _ = try_create_client(fixture.node(others[0]), &fixture.realm, "pushed").await;
-        let named = fixture.node(others[0]).status_number("leader").await.ok()?;
-        (named != fixture.node(leader).status_number("node").await.ok()?).then_some(())
+        let reported_leader = fixture.node(others[0]).status_number("leader").await.ok()?;
+        (reported_leader != fixture.node(leader).status_number("node").await.ok()?).then_some(())
     };
     let elapsed = eventually("another leads", TIMEOUT, check).await?.1;
     println!("another leads {elapsed:?} after the flush began to hang");
-    ensure!(try_create_client(fixture.node(others[1]), &fixture.realm, "later").await? == 201, "writes go on");
+    ensure!(try_create_client(fixture.node(others[1]), &fixture.realm, "later").await? == 201, "writes must continue");
     let unready =
         async || fixture.node(leader).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
     eventually("the hung node is unready", TIMEOUT, unready).await?;
@@ -146,7 +146,7 @@ async fn leader_whose_flush_hangs_forever_hands_over_and_exits() -> Result<()> {
     drop(flush_fault);
     let status = fixture.cluster.nodes[leader].wait_for_exit().await?;
     let aborted = std::os::unix::process::ExitStatusExt::signal(&status) == Some(SIGABRT);
-    ensure!(status.code() == Some(DISK_FAILURE_EXIT_CODE) || aborted, "it ended with {status}");
+    ensure!(status.code() == Some(DISK_FAILURE_EXIT_CODE) || aborted, "the node exited with {status}");
     fixture.cluster.nodes[leader].start(None)?;
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     fixture.cluster.finish().await
@@ -191,23 +191,23 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     let realm = cluster.create_realm(1, json!({})).await?;
     let client = cluster.create_client(2, &realm, "stream").await?;
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (one, two) = ((leader + 1) % 3, (leader + 2) % 3);
+    let (follower1, follower2) = ((leader + 1) % 3, (leader + 2) % 3);
     let token = cluster.node(leader)?.https.obtain_token(&client).await?;
 
     // A follower past its hard watermark leaves service, and the cluster keeps working.
-    disks[one].fill(8 * 1024)?;
-    let node = cluster.node(one)?;
+    disks[follower1].fill(8 * 1024)?;
+    let node = cluster.node(follower1)?;
     let unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
     let readiness = eventually("the full follower is unready", TIMEOUT, unready).await?.0;
     ensure!(readiness.body.contains("exhausted"), "{}", readiness.body);
     ensure!(
-        try_create_client(cluster.node(two)?, &realm, "one-full").await? == 201,
+        try_create_client(cluster.node(follower2)?, &realm, "one-full").await? == 201,
         "one full disk of three must not block writes"
     );
 
     // With a majority of disks full, every node rejects writes that create records, but still accepts revocations and
     // deletions.
-    disks[two].fill(20 * 1024)?;
+    disks[follower2].fill(20 * 1024)?;
     let attempts = std::sync::atomic::AtomicU32::new(0);
     let check = async || {
         let name = format!("most-full-{}", attempts.fetch_add(1, std::sync::atomic::Ordering::Relaxed));
@@ -216,14 +216,14 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     eventually("growth is rejected", TIMEOUT, check).await?;
     cluster.node(leader)?.https.revoke(&client, &token).await?.expect_status(200)?;
     let deleted_path = realm.client_path("one-full");
-    cluster.node(two)?.admin.send("DELETE", &deleted_path, "", bytes::Bytes::new()).await?.expect_status(204)?;
+    cluster.node(follower2)?.admin.send("DELETE", &deleted_path, "", bytes::Bytes::new()).await?.expect_status(204)?;
 
     // A leader whose own disk is full gives up leadership.
-    disks[two].free();
+    disks[follower2].free();
     disks[leader].fill(8 * 1024)?;
     let check = async || {
-        let named = cluster.node(two).ok()?.status_number("leader").await.ok()?;
-        (named == cluster.node(two).ok()?.status_number("node").await.ok()?).then_some(())
+        let reported_leader = cluster.node(follower2).ok()?.status_number("leader").await.ok()?;
+        (reported_leader == cluster.node(follower2).ok()?.status_number("node").await.ok()?).then_some(())
     };
     eventually("the only node with room leads", TIMEOUT, check).await?;
 

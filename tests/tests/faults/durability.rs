@@ -15,7 +15,7 @@ const MAX_CONCURRENT_READS: usize = 16;
 impl Fixture {
     /// Checks that every acknowledged write is visible on every node.
     pub(crate) async fn assert_writes_durable(&self, acknowledged: &AcknowledgedWrites) -> Result<()> {
-        ensure!(!acknowledged.clients.is_empty() && !acknowledged.revoked.is_empty(), "nothing was promised");
+        ensure!(!acknowledged.clients.is_empty() && !acknowledged.revoked.is_empty(), "no writes were acknowledged");
         let permits = Arc::new(Semaphore::new(MAX_CONCURRENT_READS));
         let mut reads: JoinSet<Result<()>> = JoinSet::new();
         for node in &self.cluster.nodes {
@@ -26,7 +26,10 @@ impl Fixture {
                 reads.spawn(async move {
                     let _turn = permits.acquire().await?;
                     let status = admin.get(&path).await?.status;
-                    ensure!(status == 200, "node {node_number}: client {id} was acknowledged and reads {status}");
+                    ensure!(
+                        status == 200,
+                        "node {node_number}: client {id} was acknowledged, but reading it returns {status}"
+                    );
                     Ok(())
                 });
             }
@@ -36,7 +39,11 @@ impl Fixture {
                 reads.spawn(async move {
                     let _turn = permits.acquire().await?;
                     let response = https.introspect(&client, &token).await?;
-                    ensure!(response.active() == Some(false), "node {node_number}: a revoked token: {}", response.body);
+                    ensure!(
+                        response.active() == Some(false),
+                        "node {node_number}: a revoked token is not inactive: {}",
+                        response.body
+                    );
                     Ok(())
                 });
             }

@@ -11,6 +11,6 @@ async fn learner_that_joins_after_compaction_has_the_same_data_in_every_table() 
     fixture.assert_writes_durable(&acknowledged).await?;
     let token = fixture.node(3).https.obtain_token(&fixture.client).await?;
     let response = fixture.node(0).https.introspect(&fixture.client, &token).await?;
-    ensure!(response.active() == Some(true), "a token of the new node: {}", response.body);
+    ensure!(response.active() == Some(true), "a token issued by the new node is not active: {}", response.body);
     fixture.cluster.finish().await
 }

@@ -55,7 +55,11 @@ async fn without_a_quorum_only_requests_that_need_one_are_rejected() -> Result<(
         response.status,
         response.body
     );
-    ensure!(lost.elapsed() >= Duration::from_millis(GRACE_MS * 9 / 10), "the grace ended after {:?}", lost.elapsed());
+    ensure!(
+        lost.elapsed() >= Duration::from_millis(GRACE_MS * 9 / 10),
+        "the grace period was over after {:?}",
+        lost.elapsed()
+    );
     let start = Instant::now();
     let response = survivor.https.request_token(&fixture.client, "storage.read:/").await?;
     assert_unavailable("a token after the grace", &response, start.elapsed())?;

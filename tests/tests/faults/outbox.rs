@@ -79,20 +79,20 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
             let waiting = list_messages(&cluster, kind, &["waiting"]).await.ok()?;
             waiting.iter().any(|message| message["answer"] != "").then_some(())
         };
-        eventually("it is said that the receiver can't be reached", TIMEOUT, tried).await?;
+        eventually("the receiver is reported as unreachable", TIMEOUT, tried).await?;
     }
     // Now they are up, but slow.
     let sink = SmtpSink::start(smtp_address, RESPONSE_DELAY).await?;
     let hook = WebhookServer::start(hook_address, &ca, dir.path(), RESPONSE_DELAY).await?;
     for round in 0..kills {
         let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-        eventually("the last round's emails are answered", TIMEOUT, async || {
+        eventually("the last round's emails are acknowledged", TIMEOUT, async || {
             (sink.unacknowledged_count() == 0).then_some(())
         })
         .await?;
         sink.hold_responses(true);
         enqueue_batch(&cluster, (leader + round) % 3, &hook_url).await?;
-        eventually("a mail is there whose sender does not know it", TIMEOUT, async || {
+        eventually("an email is received but not yet acknowledged", TIMEOUT, async || {
             (sink.unacknowledged_count() > 0).then_some(())
         })
         .await?;
@@ -112,7 +112,7 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
 
     let written = BATCH_SIZE * (kills + 1);
     let in_doubt = list_messages(&cluster, "mail", &["in-doubt"]).await?;
-    ensure!(!in_doubt.is_empty(), "no kill left anything unknown");
+    ensure!(!in_doubt.is_empty(), "no kill left an email in doubt");
     // The operator resolves the messages in doubt: those that did not arrive are sent again.
     let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
     for message in &in_doubt {
@@ -124,17 +124,17 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
         }
     }
     let all_received = async || (sink.emails().len() >= written).then_some(());
-    eventually("each mail has arrived", TIMEOUT, all_received).await?;
+    eventually("every email has arrived", TIMEOUT, all_received).await?;
     let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
     ensure!(
         received.len() == written && received.values().all(|times| *times == 1),
-        "a mail came twice, or not: {received:?}"
+        "an email arrived twice, or not at all: {received:?}"
     );
 
     let hooks = count_by_id(hook.header_values("webhook-id")?);
     let again: usize = hooks.values().map(|times| times - 1).sum();
-    ensure!(hooks.len() == written, "{} of {written} webhooks came", hooks.len());
-    ensure!(again <= kills * WEBHOOK_CONCURRENCY, "{again} webhooks came twice after {kills} kills");
+    ensure!(hooks.len() == written, "only {} of {written} webhooks arrived", hooks.len());
+    ensure!(again <= kills * WEBHOOK_CONCURRENCY, "{again} webhooks arrived twice after {kills} kills");
     println!("{kills} kills: {written} mails, {} in doubt; {written} webhooks, {again} again", in_doubt.len());
     cluster.finish().await
 }
@@ -170,8 +170,9 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     for server in &hanging {
         send("webhook", format!("https://{}/", server.local_addr()?)).await?;
     }
-    let all_hang =
-        async || list_messages(&cluster, "webhook", &["under-way"]).await.ok().filter(|all| all.len() == hanging.len());
+    let all_hang = async || {
+        list_messages(&cluster, "webhook", &["under-way"]).await.ok().filter(|messages| messages.len() == hanging.len())
+    };
     eventually("each server has an attempt", TIMEOUT, all_hang).await?;
     send("webhook", format!("https://127.0.0.1:{}/", hook_address.port())).await?;
     eventually("the healthy webhook has arrived", TIMEOUT, async || hook.requests().pop()).await?;
@@ -216,8 +217,8 @@ async fn each_email_reaches_exim_once() -> Result<()> {
         (received.len() + in_doubt.iter().filter(|id| !received.contains_key(*id)).count() == emails)
             .then_some(received)
     };
-    let (received, _) = eventually("each mail is there, or named", TIMEOUT, delivered).await?;
-    ensure!(received.values().all(|times| *times == 1), "a mail came twice: {received:?}");
+    let (received, _) = eventually("every email has arrived or is listed as in doubt", TIMEOUT, delivered).await?;
+    ensure!(received.values().all(|times| *times == 1), "an email arrived twice: {received:?}");
     println!("{kills} kills: {} of {emails} mails came, {} are named as in doubt", received.len(), in_doubt.len());
     cluster.finish().await
 }

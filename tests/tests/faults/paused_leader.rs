@@ -28,7 +28,7 @@ async fn introspect_repeatedly(
         for token in &tokens {
             match https.introspect(&client, token).await {
                 Ok(response) => match response.active() {
-                    Some(true) => anyhow::bail!("the woken node calls a revoked token active"),
+                    Some(true) => anyhow::bail!("the resumed node reports a revoked token as active"),
                     Some(false) => inactive += 1,
                     None => failed += 1,
                 },
@@ -52,7 +52,7 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
     let resumed = fixture.node(leader).https.clone();
     ensure!(
         resumed.introspect(&fixture.client, &tokens[0]).await?.active() == Some(true),
-        "the token is good at first"
+        "the token must be active at first"
     );
 
     let stopped = Instant::now();
@@ -83,7 +83,7 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
         failed += counts.1;
     }
     println!("first revocation {after:?} after the stop; at the resumed node {inactive} inactive, {failed} failed");
-    ensure!(inactive > 0, "the woken node never answered");
+    ensure!(inactive > 0, "the resumed node never responded");
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     fixture.cluster.finish().await
 }

@@ -30,7 +30,10 @@ impl Fixture {
         .await?;
         read_node.admin.get(&self.realm.client_path(id)).await?.expect_status(200)?;
         let token = write_node.https.obtain_token(&self.client).await?;
-        ensure!(read_node.https.introspect(&self.client, &token).await?.active() == Some(true), "{id}: its token");
+        ensure!(
+            read_node.https.introspect(&self.client, &token).await?.active() == Some(true),
+            "{id}: the token is not active at the read replica"
+        );
         write_node.https.revoke(&self.client, &token).await?.expect_status(200)?;
         ensure!(read_node.https.introspect(&self.client, &token).await?.active() == Some(false), "{id}: revoked");
         Ok(())
@@ -79,8 +82,8 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     fixture.cluster.node_mut(READ_REPLICA)?.kill().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.node_mut(leader)?.kill().await?;
-    let (one, other) = ((leader + 1) % 3, (leader + 2) % 3);
-    fixture.assert_writes_replicate(one, other, "without-both").await?;
+    let (follower1, follower2) = ((leader + 1) % 3, (leader + 2) % 3);
+    fixture.assert_writes_replicate(follower1, follower2, "without-both").await?;
     fixture.cluster.node_mut(leader)?.start(None)?;
     fixture.cluster.node_mut(READ_REPLICA)?.start(None)?;
     fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
@@ -88,27 +91,27 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
 
     // Once promoted, it can replace another voter.
     let promote = format!("/v1/cluster/members/{id}/promote");
-    fixture.node(one).admin.post_empty(&promote).await?.expect_status(200)?;
-    let is_voter = async || fixture.find_member(one, id).await.filter(|member| member["voter"] == true);
+    fixture.node(follower1).admin.post_empty(&promote).await?.expect_status(200)?;
+    let is_voter = async || fixture.find_member(follower1, id).await.filter(|member| member["voter"] == true);
     let member = eventually("it votes", TIMEOUT, is_voter).await?.0;
     ensure!(member["reader"] == false, "{member}");
-    let removed_id = fixture.node(one).status_number("node").await?;
+    let removed_id = fixture.node(follower1).status_number("node").await?;
     let removed = format!("/v1/cluster/members/{removed_id}?destroyed=true");
-    fixture.cluster.node_mut(one)?.kill().await?;
+    fixture.cluster.node_mut(follower1)?.kill().await?;
     eventually("the dead voter is removed", TIMEOUT, async || {
-        let response = fixture.node(other).admin.send("DELETE", &removed, "", bytes::Bytes::new()).await.ok()?;
+        let response = fixture.node(follower2).admin.send("DELETE", &removed, "", bytes::Bytes::new()).await.ok()?;
         [204, 404].contains(&response.status).then_some(())
     })
     .await?;
-    fixture.assert_writes_replicate(READ_REPLICA, other, "as-a-voter").await?;
+    fixture.assert_writes_replicate(READ_REPLICA, follower2, "as-a-voter").await?;
 
     // Two voters tolerate no failure, so the operator must confirm the demotion explicitly.
     let demote = format!("/v1/cluster/members/{id}/demote");
-    let rejection = fixture.node(other).admin.post_empty(&demote).await?;
+    let rejection = fixture.node(follower2).admin.post_empty(&demote).await?;
     ensure!(rejection.status == 409 && rejection.body.contains("tolerates-less"), "{rejection:?}");
-    fixture.node(other).admin.post_empty(&format!("{demote}?anyway=true")).await?.expect_status(200)?;
-    let member = fixture.find_member(other, id).await.context("no such member")?;
+    fixture.node(follower2).admin.post_empty(&format!("{demote}?anyway=true")).await?.expect_status(200)?;
+    let member = fixture.find_member(follower2, id).await.context("no such member")?;
     ensure!(member["reader"] == true && member["voter"] == false, "{member}");
-    fixture.assert_writes_replicate(READ_REPLICA, other, "a-reader-again").await?;
+    fixture.assert_writes_replicate(READ_REPLICA, follower2, "a-reader-again").await?;
     fixture.cluster.finish().await
 }

@@ -53,7 +53,10 @@ async fn follower_rebuilt_from_a_snapshot_has_the_same_data_in_every_table() -> 
     fixture.cluster.assert_replicas_equal().await?;
     let metrics = fixture.node(follower).admin.get("/metrics").await?.expect_status(200)?.body;
     let installs = metrics.lines().find(|line| line.starts_with("woad_snapshot_installs"));
-    ensure!(installs.is_some_and(|line| !line.ends_with(" 0")), "it caught up without a snapshot: {installs:?}");
+    ensure!(
+        installs.is_some_and(|line| !line.ends_with(" 0")),
+        "the follower caught up without a snapshot: {installs:?}"
+    );
     println!("ready {ready:?} after its start");
     fixture.assert_writes_durable(&acknowledged).await?;
     fixture.cluster.finish().await

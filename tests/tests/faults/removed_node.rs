@@ -22,7 +22,7 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
     let hello = peer::encode_hello(&cluster, u8::try_from(id)?);
     let identity = PeerIdentity::from_data_dir(&fixture.node(removed_index).data_dir())?;
     let before = peer::call(fixture.node(admin_node).peer_address, Some(&identity), "Hello", &hello).await?;
-    ensure!(before == CallOutcome::GrpcStatus(0), "a member is heard: {before:?}");
+    ensure!(before == CallOutcome::GrpcStatus(0), "a member's call must be accepted: {before:?}");
 
     let path = format!("/v1/cluster/members/{id}");
     let removed =
@@ -49,12 +49,12 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
 
     let path = format!("/v1/realms/{}/clients", fixture.realm.id);
     let written = fixture.node(removed_index).admin.post(&path, &Realm::client_body("ghost")).await?;
-    ensure!(written.status == 503, "a write at the removed node: {} {}", written.status, written.body);
+    ensure!(written.status == 503, "a write at the removed node must return 503: {} {}", written.status, written.body);
     let read = fixture.node(removed_index).https.introspect(&fixture.client, &token).await?;
-    ensure!(read.active().is_none(), "the removed node introspects: {}", read.body);
+    ensure!(read.active().is_none(), "the removed node still serves introspection: {}", read.body);
     for index in [leader, admin_node] {
         let response = fixture.node(index).admin.get(&fixture.realm.client_path("ghost")).await?;
-        ensure!(response.status == 404, "node {} sees its write: {}", index + 1, response.body);
+        ensure!(response.status == 404, "node {} sees the removed node's write: {}", index + 1, response.body);
         let token = fixture.node(index).https.obtain_token(&fixture.client).await?;
         fixture.node(index).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
     }

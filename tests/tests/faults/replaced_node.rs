@@ -42,11 +42,11 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     let mut interrupted = spawn_replace_command(fixture.node(admin_node), old, &file)?;
     let written = async || fs::read_to_string(&file).ok().filter(|token| token.ends_with('\n'));
     let token = eventually("the token is in its file", TIMEOUT, written).await?.0;
-    ensure!(fs::metadata(&file)?.permissions().mode() & 0o777 == 0o600, "others can read the token");
+    ensure!(fs::metadata(&file)?.permissions().mode() & 0o777 == 0o600, "other users can read the token file");
     fixture.cluster.register_secret(token.split('.').nth(2).context("no secret")?);
     interrupted.kill().await?;
     let members = fixture.node(admin_node).status().await?["members"].as_array().map_or(0, Vec::len);
-    ensure!(members == 3, "the old member was given up before there was a new one");
+    ensure!(members == 3, "the old member was removed before the new one joined");
 
     fixture.cluster.node_mut(3)?.start(Some(token.trim()))?;
     fixture.cluster.node_mut(3)?.wait_until_ready().await?;
@@ -55,7 +55,7 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
             .await??;
     let stderr = String::from_utf8(output.stderr)?;
     ensure!(output.status.success() && stderr.contains("node 4 has taken over"), "{stderr}");
-    ensure!(fs::read_to_string(&file)? == token, "another token was made, although the new node had joined");
+    ensure!(fs::read_to_string(&file)? == token, "another token was created, although the new node had joined");
 
     // The leader has committed the new membership; this node may be the last to receive it.
     let without_old = async || {
@@ -67,6 +67,6 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     let again =
         tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output())
             .await??;
-    ensure!(again.status.success(), "said again, it is done: {}", String::from_utf8(again.stderr)?);
+    ensure!(again.status.success(), "repeating the command must succeed: {}", String::from_utf8(again.stderr)?);
     fixture.cluster.finish().await
 }

@@ -64,7 +64,7 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     fixture.cluster.nodes[follower].terminate().await?;
     ensure!(
         fixture.cluster.wait_for_leader(&[leader, (leader + 2) % 3]).await? == leader,
-        "the leader is still the same"
+        "the leader must not change"
     );
     fs::remove_dir_all(&data)?;
     fs::rename(&older, &data)?;
@@ -79,15 +79,18 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     ensure!(message.contains("join again"), "{message}");
     let is_behind = async || find_member(fixture.node(leader), id).await.filter(|member| member["behind"] == true);
     eventually("the leader shows that the node is behind", TIMEOUT, is_behind).await?;
-    ensure!(node.status().await?["fault"].as_str().is_some_and(|error| error.contains("join again")), "it shows it");
+    ensure!(
+        node.status().await?["fault"].as_str().is_some_and(|error| error.contains("join again")),
+        "the status must show the fatal error"
+    );
     let response = node.https.introspect(&fixture.client, &token).await?;
-    ensure!(response.active().is_none(), "it introspects: {}", response.body);
+    ensure!(response.active().is_none(), "the node still serves introspection: {}", response.body);
 
     fixture.cluster.nodes[follower].terminate().await?;
     fixture.cluster.nodes[follower].start(None)?;
     let status = fixture.cluster.nodes[follower].wait_for_exit().await?;
-    ensure!(status.code() == Some(REJOIN_EXIT_CODE), "started again: {status}");
-    ensure!(fixture.node(follower).log().contains("woad rejoin"), "it says what to do");
+    ensure!(status.code() == Some(REJOIN_EXIT_CODE), "unexpected exit status after a restart: {status}");
+    ensure!(fixture.node(follower).log().contains("woad rejoin"), "the log must name the remedy");
 
     let path = format!("/v1/cluster/members/{id}?destroyed=true");
     fixture.node(leader).admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect_status(204)?;
@@ -97,7 +100,7 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     // The test run's environment variables must not reach the program.
     command.env_clear().stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped());
     let mut child = command.spawn()?;
-    let mut typed = child.stdin.take().context("standard input")?;
+    let mut typed = child.stdin.take().context("no standard input")?;
     tokio::io::AsyncWriteExt::write_all(&mut typed, token.as_bytes()).await?;
     drop(typed);
     let output = child.wait_with_output().await?;
@@ -106,6 +109,6 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
 
     fixture.cluster.nodes[follower].start(None)?;
     fixture.cluster.nodes[follower].wait_until_ready().await?;
-    ensure!(fixture.node(follower).status_number("node").await? != id, "a new id");
+    ensure!(fixture.node(follower).status_number("node").await? != id, "the node must have a new ID");
     fixture.cluster.finish().await
 }

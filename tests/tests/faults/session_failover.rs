@@ -20,13 +20,13 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
     let others: Vec<_> = fixture.other_nodes(leader).map(|node| node.https.clone()).collect();
     let other_indices: Vec<usize> = fixture.other_nodes(leader).map(|node| node.index).collect();
     fixture.cluster.wait_for_leader(&other_indices).await?;
-    for (one, other) in [(&others[0], &others[1]), (&others[1], &others[0])] {
-        let mut browser = Browser::for_node(one, &fixture.realm.issuer);
+    for (first_node, second_node) in [(&others[0], &others[1]), (&others[1], &others[0])] {
+        let mut browser = Browser::for_node(first_node, &fixture.realm.issuer);
         browser.set_cookie("__Host-woad", leader_browser.cookie("__Host-woad"));
         let page = browser.open(&application.authorization_url(SCOPE, &[("prompt", "none")])).await?;
         ensure!(!page.parameter("code").is_empty(), "not signed in: {page:?}");
-        let again = TokenSet::from_response(application.redeem_code(other, &page.parameter("code")).await?)?;
-        other.get_with_bearer("/userinfo", &again.access_token).await?.expect_status(200)?;
+        let again = TokenSet::from_response(application.redeem_code(second_node, &page.parameter("code")).await?)?;
+        second_node.get_with_bearer("/userinfo", &again.access_token).await?.expect_status(200)?;
     }
     // The code and refresh token that the killed node issued are valid, but only once.
     let redeemed = TokenSet::from_response(application.redeem_code(&others[0], &code).await?)?;
@@ -36,7 +36,11 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
     let restarted = &fixture.node(leader).https;
     for token in [&redeemed.access_token, &refreshed.access_token] {
         let introspection = restarted.introspect(&fixture.client, token).await?;
-        ensure!(introspection.active() == Some(true), "at the node that is back: {}", introspection.body);
+        ensure!(
+            introspection.active() == Some(true),
+            "the token is not active at the restarted node: {}",
+            introspection.body
+        );
     }
     let used = application.redeem_code(restarted, &code).await?;
     ensure!(used.status == 400 && used.error() == "invalid_grant", "{} {}", used.status, used.body);

@@ -39,11 +39,11 @@ async fn wrong_credentials_are_throttled_by_client_or_ip_without_affecting_other
     ensure!(throttled >= 60.0, "{throttled}");
     // Only this client is throttled, because a whole institution may share the IP address.
     let response = endpoint.request_token(&other, "storage.read:/").await?;
-    ensure!(response.status == 200, "a neighbour of whom nothing was known here: {}", response.status);
+    ensure!(response.status == 200, "a valid client at the same address was rejected: {}", response.status);
 
     // Unknown client IDs count against the IP address, and don't block existing clients.
     for number in 0..40 {
-        let unknown_client = Client { id: format!("nobody-{number}"), secret: "guess".to_owned() };
+        let unknown_client = Client { id: format!("unknown-{number}"), secret: "guess".to_owned() };
         ensure!([401, 429].contains(&try_introspect(&endpoint, &unknown_client).await?.0));
     }
     let mut response = endpoint.get_with_bearer("/userinfo", "not.a.token").await?;

@@ -54,11 +54,11 @@ async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_sta
 
     // Opens more connections than the node has descriptors for. This process keeps as many open as its own limit
     // allows.
-    let mut held = std::collections::VecDeque::new();
+    let mut held_streams = std::collections::VecDeque::new();
     for number in 0..3_000u32 {
-        held.push_back(connect_from(source_ip(u8::try_from(number % 200)?), target_address).await?);
-        if held.len() > 1_200 {
-            held.pop_front();
+        held_streams.push_back(connect_from(source_ip(u8::try_from(number % 200)?), target_address).await?);
+        if held_streams.len() > 1_200 {
+            held_streams.pop_front();
         }
     }
     let open = fs::read_dir(format!("/proc/{pid}/fd"))?.count();
@@ -72,7 +72,7 @@ async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_sta
     fixture.target().https.obtain_token(&fixture.client).await?;
     eventually("writes continue", TIMEOUT, async || (writers.count() > before).then_some(())).await?;
     println!("processor time of the node: {} s", cpu_seconds(&pid)? - cpu_before);
-    drop(held);
+    drop(held_streams);
     drop(writers.stop().await);
 
     let mut command = Command::new("prlimit");

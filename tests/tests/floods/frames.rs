@@ -108,6 +108,6 @@ async fn frame_floods_close_their_connection_and_leak_no_memory() -> Result<()> 
     println!("{flooded} floods counted; {} MiB before, {} after", before / 1_048_576.0, after / 1_048_576.0);
     ensure!(open.is_empty(), "the connection stays open: {open:?}");
     ensure!(flooded >= 4.0, "{flooded}");
-    ensure!(after - before < MAX_MEMORY_GROWTH_BYTES, "from {before} to {after} bytes");
+    ensure!(after - before < MAX_MEMORY_GROWTH_BYTES, "memory grew from {before} to {after} bytes");
     fixture.finish().await
 }

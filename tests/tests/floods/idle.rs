@@ -31,9 +31,10 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     let single_source = open_idle_connections(CONNECTIONS, |_| [127, 0, 0, 1].into(), target_address).await?;
     let fresh = [("listener", "https"), ("reason", "fresh")];
     fixture.wait_for_metric("the flood replaces itself", "woad_connections_closed_total", &fresh, 3_900.0).await?;
-    let held = async |max: f64| fixture.metric("woad_connections_open", &https).await.ok().filter(|open| *open <= max);
+    let open_at_most =
+        async |max: f64| fixture.metric("woad_connections_open", &https).await.ok().filter(|open| *open <= max);
     // A connection that is evicted for a new one takes a moment to close.
-    let open = eventually("one address has its share", TIMEOUT, async || held(MAX_PER_SOURCE).await).await?.0;
+    let open = eventually("one address has its share", TIMEOUT, async || open_at_most(MAX_PER_SOURCE).await).await?.0;
     println!("one address: {open} of {CONNECTIONS} connections are held");
     endpoint.obtain_token(&fixture.client).await?;
 
@@ -43,7 +44,7 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
         target_address,
     )
     .await?;
-    let open = eventually("all have theirs", TIMEOUT, async || held(MAX_TOTAL).await).await?.0;
+    let open = eventually("all have theirs", TIMEOUT, async || open_at_most(MAX_TOTAL).await).await?.0;
     println!("two hundred addresses: {open} of {} connections are held", 2 * CONNECTIONS);
     for _ in 0..20 {
         endpoint.obtain_token(&fixture.client).await?;
@@ -62,10 +63,10 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     let writers = BackgroundWriters::start(&fixture.cluster.nodes, &fixture.realm, &fixture.client, 1);
 
     let flood = async {
-        let mut all = Vec::new();
+        let mut connections = Vec::new();
         for node in &fixture.cluster.nodes {
             let target_address = node.peer_address;
-            all.push(
+            connections.push(
                 open_idle_connections(
                     CONNECTIONS / 3,
                     |number| source_ip(u8::try_from(number % 100).unwrap_or_default()),
@@ -74,7 +75,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
                 .await?,
             );
         }
-        anyhow::Ok(all)
+        anyhow::Ok(connections)
     };
     // The limit holds at every instant, so it is checked throughout the flood and once more after it.
     let within_limit = async || {
@@ -92,8 +93,8 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
-    let held = tokio::select! {
-        held = flood => held?,
+    let flood_connections = tokio::select! {
+        flood_connections = flood => flood_connections?,
         error = watch => return Err(error),
     };
     within_limit().await?;
@@ -102,43 +103,43 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
 
     // A member restarts during the flood, and its connections must get through.
     let stop = Arc::new(AtomicBool::new(false));
-    let opened = Arc::new(AtomicUsize::new(0));
+    let opened_count = Arc::new(AtomicUsize::new(0));
     let mut floods = Vec::new();
     for node in &fixture.cluster.nodes {
-        let (target_address, stop, opened) = (node.peer_address, Arc::clone(&stop), Arc::clone(&opened));
+        let (target_address, stop, opened_count) = (node.peer_address, Arc::clone(&stop), Arc::clone(&opened_count));
         floods.push(tokio::spawn(async move {
-            let mut kept = std::collections::VecDeque::new();
+            let mut open_connections = std::collections::VecDeque::new();
             for number in 0..u64::MAX {
                 if stop.load(Ordering::Relaxed) {
                     return;
                 }
                 let from = source_ip(u8::try_from(number % 100).unwrap_or_default());
                 if let Ok(stream) = connect_from(from, target_address).await {
-                    kept.push_back(stream);
-                    opened.fetch_add(1, Ordering::Relaxed);
+                    open_connections.push_back(stream);
+                    opened_count.fetch_add(1, Ordering::Relaxed);
                 }
-                if kept.len() > 500 {
-                    kept.pop_front();
+                if open_connections.len() > 500 {
+                    open_connections.pop_front();
                 }
                 tokio::time::sleep(std::time::Duration::from_millis(2)).await;
             }
         }));
     }
-    let others = (0..3).filter(|place| *place != leader).collect::<Vec<_>>();
+    let others = (0..3).filter(|node_index| *node_index != leader).collect::<Vec<_>>();
     let back = if others.contains(&TARGET) { TARGET } else { others[0] };
     fixture.cluster.node_mut(back)?.terminate().await?;
     fixture.cluster.node_mut(back)?.start(None)?;
     let elapsed = fixture.cluster.node_mut(back)?.wait_until_ready().await?;
-    println!("a member is back after {elapsed:?} while {} connections were made", opened.load(Ordering::Relaxed));
+    println!("a member is back after {elapsed:?} while {} connections were made", opened_count.load(Ordering::Relaxed));
     eventually("writes continue", TIMEOUT, async || (writers.count() > before).then_some(())).await?;
     stop.store(true, Ordering::Relaxed);
     for flood in floods {
         flood.await?;
     }
-    drop(held);
+    drop(flood_connections);
     let written = writers.stop().await.timestamps.len();
     println!("{written} writes, {before} of them before the member left");
     let now = read_metric(&fixture.cluster.nodes[leader], "woad_raft_term", &[]).await?;
-    ensure!(now.total_cmp(&term).is_eq(), "the flood made an election: term {term} to {now}");
+    ensure!(now.total_cmp(&term).is_eq(), "the flood caused an election: term {term} to {now}");
     fixture.finish().await
 }

@@ -45,7 +45,7 @@ impl Drop for MemoryCgroup {
 /// Returns the path of this process's memory cgroup.
 fn current_cgroup() -> Result<PathBuf> {
     let groups = fs::read_to_string("/proc/self/cgroup")?;
-    let line = groups.lines().find(|line| line.contains(":memory:")).context("no memory controller of version 1")?;
+    let line = groups.lines().find(|line| line.contains(":memory:")).context("no cgroup v1 memory controller")?;
     let path = line.rsplit(':').next().unwrap_or_default();
     Ok(Path::new("/sys/fs/cgroup/memory").join(path.trim_start_matches('/')))
 }
@@ -65,7 +65,7 @@ async fn node_limited_to_256_mib_sheds_load_and_survives() -> Result<()> {
     started?;
     node.wait_until_ready().await?;
     let limit = fixture.metric("woad_memory_limit_bytes", &[]).await?;
-    ensure!(limit <= 268_435_456.0, "the limit was not found: {limit}");
+    ensure!(limit <= 268_435_456.0, "the node did not detect its memory limit: {limit}");
 
     // Sends all of the form except its last byte, so that the node keeps what it has read in memory.
     let (target_address, ca_pem) = (fixture.target().https_address, fixture.cluster.ca.pem().to_owned());
@@ -84,8 +84,8 @@ async fn node_limited_to_256_mib_sheds_load_and_survives() -> Result<()> {
         });
     }
     let (mut shed, mut others) = (0, 0);
-    while let Some(done) = requests.join_next().await {
-        match done? {
+    while let Some(result) = requests.join_next().await {
+        match result? {
             Ok((503, _)) => shed += 1,
             _ => others += 1,
         }
@@ -93,7 +93,7 @@ async fn node_limited_to_256_mib_sheds_load_and_survives() -> Result<()> {
     let used = fixture.metric("woad_memory_used_bytes", &[]).await?;
     let counted = fixture.metric("woad_requests_shed_total", &[]).await?;
     println!(
-        "{shed} of {REQUESTS} answered 503, {others} otherwise; {counted} shed; {} MiB used, at most {} in the group",
+        "{shed} of {REQUESTS} returned 503, {others} otherwise; {counted} shed; {} MiB used, at most {} in the group",
         used / 1_048_576.0,
         cgroup.peak_usage()? / (1024 * 1024)
     );

@@ -40,11 +40,11 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
     let mut forms = Vec::new();
     for number in 0..LOGINS {
         if number < 20 {
-            TestUser::create(admin, &fixture.realm, &format!("person-{number}")).await?;
+            TestUser::create(admin, &fixture.realm, &format!("user-{number}")).await?;
         }
         let mut browser = Browser::for_node(&node, &fixture.realm.issuer);
         let page = browser.open(&portal.authorization_url("openid", &[])).await?;
-        let name = format!("person-{}", number % 20);
+        let name = format!("user-{}", number % 20);
         let form = page.form("password")?.with("username", &name).with("password", PASSWORD);
         forms.push((browser, form));
     }
@@ -61,9 +61,11 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
         }
         status_counts
     });
-    let (beside, asked) = measure_introspection_p99(&fixture, &token, || statuses.is_finished()).await?;
+    let (under_load, request_count) = measure_introspection_p99(&fixture, &token, || statuses.is_finished()).await?;
     let statuses = statuses.await?;
-    println!("p99 of introspection: {alone:?} alone, {beside:?} of {asked} beside {LOGINS} logins: {statuses:?}");
+    println!(
+        "p99 of introspection: {alone:?} alone, {under_load:?} of {request_count} beside {LOGINS} logins: {statuses:?}"
+    );
     let name = "woad_password_hashes_total";
     let computed = fixture.metric(name, &[("outcome", "computed")]).await?;
     let rejected = fixture.metric(name, &[("outcome", "refused")]).await?;
@@ -72,7 +74,7 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
         statuses.keys().all(|status| matches!(status, 0 | 200 | 303 | 400 | 401 | 403 | 429 | 503)),
         "{statuses:?}"
     );
-    ensure!(computed > 0.0 && asked >= 100, "{computed} {asked}");
+    ensure!(computed > 0.0 && request_count >= 100, "{computed} {request_count}");
     let waiting = fixture.metric("woad_password_queue_length", &[]).await?;
     ensure!(waiting <= 64.0, "{waiting} wait");
     fixture.finish().await

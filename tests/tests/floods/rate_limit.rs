@@ -37,7 +37,7 @@ async fn client_requests_on_one_node_count_towards_the_limit_on_all_nodes() -> R
     for node in &nodes[..2] {
         ensure!(
             node.https.request_token(&calm, "storage.read:/").await?.status == 200,
-            "another client is as free as before"
+            "another client must not be rate limited"
         );
     }
     let client_override = json!({ "client": { "requests_per_minute": 100_000 } }).to_string();

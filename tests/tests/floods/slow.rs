@@ -54,14 +54,14 @@ async fn slow_clients_are_disconnected_without_delaying_others() -> Result<()> {
     let loaded_p99 = fixture.measure_token_p99().await?;
     println!("p99 of a token: {baseline_p99:?} alone, {loaded_p99:?} beside {} slow clients", 3 * SLOW_CLIENTS);
 
-    anyhow::ensure!(drip_bodies.await? == SLOW_CLIENTS, "a slow body was waited for");
+    anyhow::ensure!(drip_bodies.await? == SLOW_CLIENTS, "the node kept waiting for a slow body");
     let handshake = [("listener", "https"), ("reason", "handshake")];
     let closed = "woad_connections_closed_total";
     #[expect(clippy::cast_precision_loss, reason = "a hundred")]
-    let all = SLOW_CLIENTS as f64;
-    fixture.wait_for_metric("slow handshakes are cut off", closed, &handshake, all).await?;
+    let client_count = SLOW_CLIENTS as f64;
+    fixture.wait_for_metric("slow handshakes are cut off", closed, &handshake, client_count).await?;
     let slow = [("listener", "https"), ("reason", "slow")];
-    fixture.wait_for_metric("slow heads are cut off", closed, &slow, all).await?;
+    fixture.wait_for_metric("slow heads are cut off", closed, &slow, client_count).await?;
     drip.abort();
     let mut disconnected = 0;
     for mut stream in silent {

@@ -64,7 +64,7 @@ fn run_guides(stage: &GuideSandbox) -> Result<()> {
     let mut blocks = Vec::new();
     for name in GUIDES {
         let page_blocks = block::parse(&read_page(name)?)?;
-        ensure!(!page_blocks.is_empty(), "{name} has lost its blocks");
+        ensure!(!page_blocks.is_empty(), "{name} has no command blocks");
         blocks.extend(page_blocks);
     }
     stage.run(&render_for_demo(stage, &blocks)?)
@@ -97,7 +97,7 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
                 return Ok(output);
             }
         }
-        anyhow::bail!("the demo ended without {needle:?}:\n{output}")
+        anyhow::bail!("the demo exited without printing {needle:?}:\n{output}")
     };
 
     let banner = read_until("Ctrl-C")?;
@@ -118,7 +118,7 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
 
     demo.interrupt()?;
     let status = demo.0.wait()?;
-    ensure!(status.success(), "the demo ended with {status}");
+    ensure!(status.success(), "the demo exited with {status}");
     let leftovers = fs::read_dir(dir.path())?.count();
     ensure!(leftovers == 0 && !file.exists(), "{leftovers} files are left behind");
     Ok(())

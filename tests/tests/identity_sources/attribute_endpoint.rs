@@ -40,7 +40,7 @@ async fn endpoint_decides_the_groups_and_is_queried_again_before_a_token_is_issu
     let before = provider.requests_to("/people").len();
     futures::future::try_join_all((0..8).map(|_| fixture.portal.refresh(fixture.endpoint(), &tokens.refresh_token)))
         .await?;
-    ensure!(provider.requests_to("/people").len() == before + 1, "not once for many requests");
+    ensure!(provider.requests_to("/people").len() == before + 1, "many requests must cause only one lookup");
     fixture.cluster.finish().await
 }
 

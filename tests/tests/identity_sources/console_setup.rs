@@ -135,8 +135,11 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
         )
     };
     let (alice, jo, mira) = (redeem("alice").await?, redeem("jo").await?, redeem("mira").await?);
-    let all = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
-    ensure!(all == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"], "{all:?}");
+    let groups_by_user = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
+    ensure!(
+        groups_by_user == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"],
+        "{groups_by_user:?}"
+    );
 
     fixture.woadctl("source update lab --max-age 0")?;
     slapd.modify(&format!(

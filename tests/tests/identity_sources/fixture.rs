@@ -48,10 +48,10 @@ pub(crate) fn decode_claims(token: &str) -> Result<Value> {
 
 /// Returns the groups in the access token, sorted and separated by spaces.
 pub(crate) fn token_groups(tokens: &TokenSet) -> Result<String> {
-    let mut all: Vec<String> =
+    let mut names: Vec<String> =
         serde_json::from_value(decode_claims(&tokens.access_token)?["wlcg.groups"].clone()).unwrap_or_default();
-    all.sort();
-    Ok(all.join(" "))
+    names.sort();
+    Ok(names.join(" "))
 }
 
 /// Returns whether a page is displayed and contains the given text.

@@ -49,11 +49,11 @@ async fn directory_users_sign_in_with_their_groups_and_removals_apply_to_the_nex
     ensure!(fixture.failed_login_status("mueller", "another password").await? == 403);
     let tokens = fixture.sign_in("alice@lab.example").await?;
     ensure!(decode_claims(&tokens.access_token)?["sub"] == fixture.get_user("alice").await?["id"]);
-    ensure!(fixture.sync("lab").await?["changed"] == 0, "a synchronisation finds other groups than a sign-in");
+    ensure!(fixture.sync("lab").await?["changed"] == 0, "a synchronisation and a sign-in yield different groups");
 
     slapd.modify(&remove_member_ldif("cms", "alice"))?;
     let tokens = fixture.refresh(&tokens).await?;
-    ensure!(token_groups(&tokens)?.contains("/lab/cms"), "the directory was asked within max_age");
+    ensure!(token_groups(&tokens)?.contains("/lab/cms"), "the directory was queried within max_age");
     fixture.update_source("lab", &json!({ "max_age": "0" })).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.node_mut(leader)?.kill().await?;
@@ -188,7 +188,7 @@ async fn next_server_is_used_when_the_first_one_hangs() -> Result<()> {
     first.hang().await?;
     let start = Instant::now();
     ensure!(!token_groups(&fixture.refresh(&tokens).await?)?.contains("cms"));
-    println!("the second server had answered after {:?}", start.elapsed());
+    println!("the second server responded after {:?}", start.elapsed());
     fixture.cluster.finish().await
 }
 
@@ -202,7 +202,7 @@ async fn settings_are_tested_before_saving_and_can_be_previewed_on_a_real_user()
         (json!({ "bind_password": "another" }), "wrong bind_dn or bind_password"),
         (json!({ "base": "ou=nowhere,dc=lab" }), "no such entry"),
         (json!({ "certificate": fixture.cluster.ca.pem() }), "certificate"),
-        (json!({ "filter": "(uid)" }), "filter can't be read"),
+        (json!({ "filter": "(uid)" }), "filter cannot be parsed"),
     ] {
         let body = json!({ "id": "new-one", "preset": "openldap", "settings": merge(&slapd.source_settings(), &bad_settings) });
         let response = fixture.call("POST", "/identity-managers", &body).await?.expect_status(409)?;
@@ -213,7 +213,7 @@ async fn settings_are_tested_before_saving_and_can_be_previewed_on_a_real_user()
     let output = fixture
         .woadctl("source preview lab --user alice --groups-exclude atlas|production --attributes surname=sn|upper")?;
     ensure!(output.contains("lab lab/cms") && output.contains("ALICE") && !output.contains("lab/atlas"), "{output}");
-    ensure!(fixture.get_user("alice").await.is_err(), "a preview has written something");
+    ensure!(fixture.get_user("alice").await.is_err(), "a preview created a user");
     let output = fixture.woadctl("source show lab")?;
     ensure!(output.contains("(set)") && !output.contains(Slapd::BIND_PASSWORD), "{output}");
     fixture.cluster.finish().await
@@ -231,11 +231,14 @@ async fn users_keep_their_sub_when_moved_between_identity_sources() -> Result<()
         "dn: {}\nchangetype: modify\nreplace: userPassword\nuserPassword: {password}\n",
         Slapd::user_dn("alice")
     ))?;
-    ensure!(fixture.failed_login_status("alice", password).await? == 403, "an equal name has opened a local account");
+    ensure!(
+        fixture.failed_login_status("alice", password).await? == 403,
+        "a matching user name gave access to a local account"
+    );
     let tokens = fixture.sign_in("alice").await?;
 
     fixture.woadctl("source move --user alice --to lab --yes")?;
-    ensure!(fixture.failed_login_status("alice", PASSWORD).await? == 403, "the old password still counts");
+    ensure!(fixture.failed_login_status("alice", PASSWORD).await? == 403, "the old password still works");
     let mut browser = fixture.browser();
     let page = fixture.log_in(&mut browser, "alice", password).await?;
     ensure!(decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access_token)?["sub"] == local.id);

@@ -90,7 +90,7 @@ async fn serve(request: Request<Incoming>, state: Arc<Mutex<MockState>>) -> Resu
         parameters: url.query_pairs().into_owned().collect(),
     };
     let mut state = state.lock().unwrap_or_else(PoisonError::into_inner);
-    anyhow::ensure!(!state.is_down, "it is down");
+    anyhow::ensure!(!state.is_down, "the provider is down");
     let (status, body) = state.respond(recorded);
     Ok(Response::builder().status(status).body(body.to_string().into())?)
 }

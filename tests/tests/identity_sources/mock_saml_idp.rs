@@ -26,7 +26,7 @@ pub(crate) fn decode_message(page: &BrowserPage, parameter: &str) -> Result<Stri
 
 pub(crate) fn text_between<'a>(text: &'a str, before: &str, after: &str) -> Result<&'a str> {
     let rest = text.split_once(before).with_context(|| format!("no {before} in {text}"))?.1;
-    Ok(rest.split_once(after).map_or(rest, |(found, _)| found))
+    Ok(rest.split_once(after).map_or(rest, |(between, _)| between))
 }
 
 /// Builds the IdP's response to the request with which the browser was redirected to it.

@@ -140,9 +140,12 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
         &federation.intermediate,
         &metadata_policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })),
     )?;
-    let named = json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": unix_now() + 12 });
+    let with_client_name = json!({
+        "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } },
+        "exp": unix_now() + 12,
+    });
     let below = metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
-    federation.intermediate.publish_subordinate(&federation.relying_party, &merge(&named, &below))?;
+    federation.intermediate.publish_subordinate(&federation.relying_party, &merge(&with_client_name, &below))?;
     federation.relying_party.publish(&[&federation.intermediate], &federation.build_metadata(&NULL))?;
 
     let mut browser = federation.fixture.browser();
@@ -195,13 +198,13 @@ async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are
     let forbid = metadata_policy(&json!({ "token_endpoint_auth_method": { "one_of": ["private_key_jwt"] } }));
     let with_secret = federation.build_metadata(&json!({ "token_endpoint_auth_method": "client_secret_basic" }));
     federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
-    federation.assert_rejected(&with_secret, "token_endpoint_auth_method: it is not in one_of").await?;
+    federation.assert_rejected(&with_secret, "token_endpoint_auth_method: the value is not in one_of").await?;
     federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
     federation.intermediate.publish_subordinate(
         &federation.relying_party,
         &metadata_policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })),
     )?;
-    federation.assert_rejected(&NULL, "can't be used: token_endpoint_auth_method: value is not in one_of").await?;
+    federation.assert_rejected(&NULL, "cannot be used: token_endpoint_auth_method: value is not in one_of").await?;
 
     federation.strict_anchor.publish_subordinate(&federation.intermediate, &forbid)?;
     federation.fixture.update_realm_settings(&json!({ "federation_anchors": format!("{}\n{}", federation.strict_anchor.to_pinned_anchor(), federation.open_anchor.id) })).await?;
@@ -291,10 +294,10 @@ async fn trust_chain_with_a_forged_expired_or_forbidden_link_registers_no_client
 async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowed_by_its_owner() -> Result<()> {
     let federation = FederationFixture::new(1, "").await?;
     federation.fixture.update_realm_settings(&json!({ "federation_required_marks": SIRTFI })).await?;
-    let about = |subject: &MockEntity| json!({ "sub": subject.id, "trust_mark_type": SIRTFI });
+    let claims_about = |subject: &MockEntity| json!({ "sub": subject.id, "trust_mark_type": SIRTFI });
     let marked = |issuer: &MockEntity, extra: &Value| {
-        let mark = issuer.sign("trust-mark+jwt", &merge(&about(&federation.relying_party), extra))?;
-        anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": mark }] }))
+        let trust_mark = issuer.sign("trust-mark+jwt", &merge(&claims_about(&federation.relying_party), extra))?;
+        anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": trust_mark }] }))
     };
     let issuers = json!({ "trust_mark_issuers": { SIRTFI: [federation.intermediate.id] } });
     let owned = merge(
@@ -302,14 +305,16 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open_anchor.id, "jwks": federation.open_anchor.jwks() } } }),
     );
     let delegated = |by: &MockEntity| {
-        anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.intermediate))? }))
+        anyhow::Ok(
+            json!({ "delegation": by.sign("trust-mark-delegation+jwt", &claims_about(&federation.intermediate))? }),
+        )
     };
     for (anchor, sent) in [
         (&issuers, NULL),
         (&NULL, marked(&federation.intermediate, &NULL)?),
         (&issuers, marked(&federation.relying_party, &NULL)?),
         (&issuers, marked(&MockEntity::new(&federation.server, "network")?, &NULL)?),
-        (&issuers, marked(&federation.intermediate, &about(&federation.open_anchor))?),
+        (&issuers, marked(&federation.intermediate, &claims_about(&federation.open_anchor))?),
         (&issuers, marked(&federation.intermediate, &json!({ "exp": unix_now() - 1 }))?),
         (&owned, marked(&federation.intermediate, &NULL)?),
         (&owned, marked(&federation.intermediate, &delegated(&MockEntity::new(&federation.server, "open")?)?)?),
@@ -358,12 +363,22 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
     let BrowserPage::Rendered { path, .. } = login else { anyhow::bail!("no sign-in page") };
     let redirect = rp_browser.open(&path.replace("/login?", "/login/with/lab?")).await?;
     let page = op_browser
-        .open(redirect.redirect_url()?.strip_prefix(provider_issuer.trim_end_matches('/')).context("another provider")?)
+        .open(
+            redirect
+                .redirect_url()?
+                .strip_prefix(provider_issuer.trim_end_matches('/'))
+                .context("the redirect is not to the provider")?,
+        )
         .await?;
     let page = op_browser.log_in(page, "alice", PASSWORD).await?;
     let callback = op_browser.approve_consent(page).await?;
     let page = rp_browser
-        .open(callback.redirect_url()?.strip_prefix(fixture.realm.issuer.trim_end_matches('/')).context("not back")?)
+        .open(
+            callback
+                .redirect_url()?
+                .strip_prefix(fixture.realm.issuer.trim_end_matches('/'))
+                .context("the redirect is not back to the relying party")?,
+        )
         .await?;
     let tokens = fixture.finish_sign_in(&mut rp_browser, page).await?;
     ensure!(decode_claims(&tokens.access_token)?["sub"] == fixture.get_user("alice").await?["id"]);

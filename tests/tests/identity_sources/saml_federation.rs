@@ -49,11 +49,11 @@ impl FederationFixture {
     }
 
     fn build_settings(&self, extra: &Value) -> Value {
-        let own = json!({
+        let default_settings = json!({
             "certificate": self.fixture.ca.pem(), "metadata_certificates": self.signer.certificate, "sync_every": "0",
             "saml_key": self.key.combined_pem(), "newcomers": "create",
         });
-        merge(&own, extra)
+        merge(&default_settings, extra)
     }
 
     /// Creates the identity source `fed` and waits for its first metadata load, which starts automatically.
@@ -78,8 +78,9 @@ impl FederationFixture {
 
     /// Sums the samples in a node's metrics whose lines contain all the given substrings.
     async fn sum_metric(&self, node_index: usize, needle: &[&str]) -> Result<u64> {
-        let all = self.fixture.cluster.node(node_index)?.admin.get("/metrics").await?.body;
-        let lines = all.lines().filter(|line| !line.starts_with('#') && needle.iter().all(|word| line.contains(word)));
+        let metrics_text = self.fixture.cluster.node(node_index)?.admin.get("/metrics").await?.body;
+        let lines =
+            metrics_text.lines().filter(|line| !line.starts_with('#') && needle.iter().all(|word| line.contains(word)));
         Ok(lines.filter_map(|line| line.rsplit(' ').next()?.parse::<u64>().ok()).sum())
     }
 }
@@ -109,7 +110,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     let response = fixture.call("POST", "/identity-managers", &bad_request).await?;
     ensure!(
         response.status == 409
-            && response.body.contains("/own: the metadata was rejected: it is not signed by a known key"),
+            && response.body.contains("/own: the metadata was rejected: the document is not signed by a known key"),
         "{}",
         response.body
     );
@@ -203,7 +204,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
         &build_signed_form(&federation.key, &response_for(9, &page)?.with_attributes(&mira))?,
     )
     .await?;
-    let own = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access_token)?["sub"].clone();
+    let own_sub = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access_token)?["sub"].clone();
     browser.set_cookie("__Host-woad-language", "de");
     let page = browser.open("/saml/discovery").await?;
     ensure!(
@@ -214,7 +215,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
 
     // The same identifier from another IdP is a different user, who does not get her user name either.
     let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access_token)?["sub"].clone();
-    ensure!(other != own && fixture.get_user("mira@u9.example").await?["id"] == own);
+    ensure!(other != own_sub && fixture.get_user("mira@u9.example").await?["id"] == own_sub);
     let (mut browser, content) = start_login(fixture, 3).await?;
     let from_another = build_signed_form(
         &federation.key,

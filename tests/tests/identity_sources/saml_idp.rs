@@ -105,7 +105,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     eventually("both denials are in the log", TIMEOUT, logged).await?;
     ensure!(
         page_contains(&log_in_at_idp(&fixture, uni, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
-        "a transient name counts"
+        "a transient NameID was accepted"
     );
 
     // Unlinking one identifier unlinks the whole IdP.

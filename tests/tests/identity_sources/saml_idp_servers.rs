@@ -60,7 +60,7 @@ impl IdpServer {
                 });
             }
         });
-        let dir = TempDir::with_prefix("woad-institute-")?;
+        let dir = TempDir::with_prefix("woad-saml-idp-")?;
         Ok(Self { product, origin, dir, backend_address, child: None, _tls: AbortOnDropHandle::new(relaying) })
     }
 

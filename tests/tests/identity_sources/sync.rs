@@ -13,8 +13,8 @@ fn user_name(number: usize) -> String {
 
 /// Returns the LDIF of `count` users, all in the group `atlas`.
 fn users_ldif(count: usize) -> String {
-    let all = (0..count).map(|number| Slapd::user_entry(&user_name(number)));
-    all.chain([Slapd::group_entry("atlas", (0..count).map(|number| Slapd::user_dn(&user_name(number))))]).collect()
+    let entries = (0..count).map(|number| Slapd::user_entry(&user_name(number)));
+    entries.chain([Slapd::group_entry("atlas", (0..count).map(|number| Slapd::user_dn(&user_name(number))))]).collect()
 }
 
 fn count_members(fixture: &Fixture) -> Result<usize> {
@@ -47,7 +47,10 @@ async fn sync_continues_when_the_leader_is_killed_and_creates_no_duplicates() ->
 
     let report = fixture.wait_for_report("lab", |sync| !sync["last"].is_null()).await?;
     let created = report["created"].as_u64().unwrap_or_default();
-    ensure!(report["read"] == count && created > 0 && created < count as u64, "not killed in the middle: {report}");
+    ensure!(
+        report["read"] == count && created > 0 && created < count as u64,
+        "the sync was not interrupted midway: {report}"
+    );
     let listed: Value = fixture.woadctl("user list -o json")?.parse()?;
     let mut names: Vec<&str> =
         listed["users"].as_array().into_iter().flatten().map(|user| as_text(&user["user_name"])).collect();
@@ -139,8 +142,7 @@ async fn malformed_response_fails_only_the_current_sync() -> Result<()> {
     fixture.sync("lab").await?;
     directory.set_malformed(true);
     ensure!(
-        fixture.sync("lab").await?["fault"] != ""
-            && fixture.failed_login_status("somebody", "a password").await? == 503
+        fixture.sync("lab").await?["fault"] != "" && fixture.failed_login_status("unknown", "a password").await? == 503
     );
     directory.set_malformed(false);
     count_sync_log_entries(&fixture).await?;

@@ -37,9 +37,9 @@ pub(crate) fn as_text(value: &Value) -> &str {
 
 /// Returns the value of `member` for each entry of a JSON array, sorted.
 pub(crate) fn pluck<'a>(list: &'a Value, member: &str) -> Vec<&'a str> {
-    let mut all: Vec<&str> = list.as_array().into_iter().flatten().map(|item| as_text(&item[member])).collect();
-    all.sort_unstable();
-    all
+    let mut values: Vec<&str> = list.as_array().into_iter().flatten().map(|item| as_text(&item[member])).collect();
+    values.sort_unstable();
+    values
 }
 
 pub(crate) fn client(id: &str, secret: &str) -> Client {
@@ -57,8 +57,10 @@ pub(crate) async fn start_database(files: &[&str]) -> Result<Option<MariaDb>> {
 impl ImportReport {
     /// Returns the report lines with this verdict, each formatted as location, name and reason.
     pub(crate) fn lines(&self, verdict: &str) -> Vec<String> {
-        let all = self.json["lines"].as_array().into_iter().flatten().filter(|line| line["verdict"] == verdict);
-        all.map(|line| format!("{}, {}: {}", as_text(&line["place"]), as_text(&line["what"]), as_text(&line["why"])))
+        let matching_lines =
+            self.json["lines"].as_array().into_iter().flatten().filter(|line| line["verdict"] == verdict);
+        matching_lines
+            .map(|line| format!("{}, {}: {}", as_text(&line["place"]), as_text(&line["what"]), as_text(&line["why"])))
             .collect()
     }
 
@@ -87,8 +89,11 @@ impl ImportReport {
 
     /// Sums a column over the record kinds whose names start with `kind`.
     pub(crate) fn count(&self, kind: &str, column: &str) -> u64 {
-        let all = self.json["counts"].as_array().into_iter().flatten();
-        all.filter(|count| as_text(&count["kind"]).starts_with(kind)).filter_map(|count| count[column].as_u64()).sum()
+        let count_rows = self.json["counts"].as_array().into_iter().flatten();
+        count_rows
+            .filter(|count| as_text(&count["kind"]).starts_with(kind))
+            .filter_map(|count| count[column].as_u64())
+            .sum()
     }
 
     /// Asserts that the import aborted before its first write, with the given reason.
@@ -110,8 +115,8 @@ impl Fixture {
 
     /// Creates the realm in `cluster`, with `path` as the path of its issuer.
     pub(crate) async fn from_cluster(mut cluster: Cluster, path: &str) -> Result<Self> {
-        let all = cluster.running_nodes();
-        let node_index = (cluster.wait_for_leader(&all).await? + 1) % all.len();
+        let running_nodes = cluster.running_nodes();
+        let node_index = (cluster.wait_for_leader(&running_nodes).await? + 1) % running_nodes.len();
         let names = |node: &Node| [format!("{HOST}:{}", node.https_address.port()), node.https_address.to_string()];
         let hosts = [HOST.to_owned()].into_iter().chain(cluster.nodes.iter().flat_map(names));
         let realm = Realm { id: "main".to_owned(), issuer: format!("https://{HOST}{path}") };

@@ -130,7 +130,7 @@ impl IndigoFixture {
             self.fixture.endpoint().introspect(&client("storage", "other-secret"), &tokens.access_token).await?.status,
             401
         );
-        assert_eq!(self.refresh("tove").await?.error(), "invalid_grant", "it had expired");
+        assert_eq!(self.refresh("tove").await?.error(), "invalid_grant", "the token had expired before the import");
         let retired = client("retired", "the-secret-of-a-retired-application");
         assert_eq!(self.fixture.endpoint().request_token(&retired, "openid").await?.error(), "invalid_grant");
         self.fixture
@@ -193,7 +193,7 @@ impl IndigoFixture {
             let page = browser.open(&application.authorization_url(scope, &[])).await?;
             let code = application.extract_code(&browser.log_in(page, "mira", PASSWORD).await?)?;
             let response = application.redeem_code(self.fixture.endpoint(), &code).await?.expect_status(200)?.json()?;
-            assert_eq!(response["scope"], "openid", "a policy denies her the telescope");
+            assert_eq!(response["scope"], "openid", "a scope policy denies the user the telescope scope");
             assert_eq!(decode_jwt_part(as_text(&response["id_token"]), 1)?["sub"], subject);
         }
         Ok(())
@@ -234,7 +234,7 @@ async fn newest_known_schema_is_imported_with_its_hashed_secrets() -> Result<()>
     assert_eq!(
         site.fixture.endpoint().request_token(&client("storage", &stored), "scim:read").await?.status,
         401,
-        "the hash is no secret"
+        "the stored hash must not work as the secret"
     );
     site.fixture.cluster.finish().await
 }
@@ -258,6 +258,6 @@ async fn every_dump_option_gives_the_same_result() -> Result<()> {
     site.import().await?.assert_line("see to this", &["access tokens, ES256", "--access-token-alg RS256"])?;
     let whole = site.database.dump("")?;
     site.fixture.write_file("iam.sql", &whole[..whole.len() / 2])?;
-    site.fixture.import(IMPORT_ARGS).await?.assert_aborted("cut off")?;
+    site.fixture.import(IMPORT_ARGS).await?.assert_aborted("the dump is truncated")?;
     site.fixture.cluster.finish().await
 }

@@ -101,7 +101,7 @@ async fn ids_are_preserved_and_conflicts_are_reported() -> Result<()> {
     let earlier = site.fixture.get_user("earlier").await?;
     assert!(
         earlier["reader"] != true && site.fixture.list_group_names("earlier").await?.is_empty(),
-        "nothing of Bert's: {earlier}"
+        "the user must not get Bert's role or groups: {earlier}"
     );
     for (name, number) in [("mira", 2), ("twin1", 12), ("twin2", 13)] {
         assert_eq!(site.fixture.fetch_subject(name).await?, id(number));
@@ -116,7 +116,11 @@ async fn old_refresh_token_is_valid_only_by_exact_match() -> Result<()> {
     site.refresh("mira").await?.expect_status(200)?;
     let longer = build_unsigned_jwt(&json!({ "jti": "mira", "exp": 4_000_000_000_u64 }));
     assert_eq!(portal.refresh(endpoint, &longer).await?.error(), "invalid_grant");
-    assert_eq!(site.fixture.probe_client.refresh(endpoint, &token).await?.error(), "invalid_grant", "another client's");
+    assert_eq!(
+        site.fixture.probe_client.refresh(endpoint, &token).await?.error(),
+        "invalid_grant",
+        "another client's token must be rejected"
+    );
     assert_eq!(endpoint.get_with_bearer("/userinfo", &token).await?.status, 401);
     assert_eq!(endpoint.introspect(&storage_client(), &token).await?.active(), Some(true));
     endpoint.revoke(&portal.client, &token).await?.expect_status(200)?;
@@ -171,7 +175,7 @@ async fn timestamps_from_a_server_in_rome_are_correct_in_winter_and_summer() -> 
         site.fixture.get_user("mira").await?["created_ms"].as_u64(),
         site.read("/iam/api/clients/portal").await?["created_at"].as_u64(),
     ];
-    assert_eq!(created_at, [Some(1_709_290_642_000); 2], "the same moment in both kinds of columns");
+    assert_eq!(created_at, [Some(1_709_290_642_000); 2], "both column types must yield the same time");
     assert!(report.assert_line("see to this", &["--zone"]).is_err());
     let wrong_zone = site.fixture.import(&(IMPORT_ARGS.replace("Europe/Rome", "UTC") + " --dry-run")).await?;
     wrong_zone.assert_line("see to this", &["--zone", "60 minutes"])?;

@@ -34,7 +34,7 @@ async fn import_continues_after_the_leader_and_woadctl_are_killed() -> Result<()
     let importer = first.id().and_then(|id| Pid::from_raw(id.try_into().ok()?)).context("woadctl has exited")?;
     run_until(&fixture, importer, 0).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    assert!(fixture.get_user(&format!("p{}", count / 2)).await.is_err(), "the leader dies too late");
+    assert!(fixture.get_user(&format!("p{}", count / 2)).await.is_err(), "the leader was killed too late");
     kill_process(importer, Signal::CONT)?;
     fixture.cluster.nodes[leader].kill().await?;
     run_until(&fixture, importer, count / 2).await?;

@@ -35,7 +35,7 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     let report = fixture.import(IMPORT_ARGS).await?;
     report.assert_only_lines("not carried", &["clients, wiki"])?;
     report.assert_line("altered", &["clients, app", "https://app.example.org/any/*"])?;
-    assert!(report.stderr.contains("users 7"), "it counts before it writes: {}", report.stderr);
+    assert!(report.stderr.contains("users 7"), "the import must report counts before it writes: {}", report.stderr);
     let (endpoint, app) = (
         fixture.endpoint(),
         TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential),
@@ -44,9 +44,10 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     assert_eq!(discovery["issuer"], "https://iam.test/realms/x");
     let discovered = |name: &str| as_text(&discovery[name]).trim_start_matches("https://iam.test").to_owned();
     let by_discovery = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri"].map(discovered);
-    for [authorize, token, userinfo, keys] in
-        [by_discovery, ["auth", "token", "userinfo", "certs"].map(|one| format!("{OIDC_PATH}/{one}"))]
-    {
+    for [authorize, token, userinfo, keys] in [
+        by_discovery,
+        ["auth", "token", "userinfo", "certs"].map(|endpoint_name| format!("{OIDC_PATH}/{endpoint_name}")),
+    ] {
         let mut browser = fixture.browser();
         let page = browser.open(&app.authorization_url("openid email", &[]).replace("/authorize", &authorize)).await?;
         let code = app.extract_code(&browser.log_in(page, "mira", PASSWORD).await?)?;

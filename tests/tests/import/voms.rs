@@ -105,8 +105,8 @@ impl VoFixture {
 
     async fn fetch_attributes(&self, name: Option<&str>, request: &str) -> Result<Vec<String>> {
         let text_output = self.create_proxy(name, request).await?.map_err(anyhow::Error::msg)?;
-        let all = text_output.lines().filter_map(|line| line.strip_prefix("attribute : "));
-        Ok(all.map(|attribute| attribute.replace("/Role=NULL", "").replace("/Capability=NULL", "")).collect())
+        let attributes = text_output.lines().filter_map(|line| line.strip_prefix("attribute : "));
+        Ok(attributes.map(|attribute| attribute.replace("/Role=NULL", "").replace("/Capability=NULL", "")).collect())
     }
 
     async fn assert_denied(&self, name: &str, reason: &str) -> Result<()> {

@@ -74,7 +74,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     let log = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     ensure!(output.status.success(), "{log}");
     let leaks = watch.join().ok().context("the watch failed")?;
-    ensure!(leaks.is_empty(), "a join token stood on a command line: {leaks:?}");
+    ensure!(leaks.is_empty(), "a join token appeared on a command line: {leaks:?}");
     let secrets = [TOKEN_PREFIX, "/link/", "BEGIN PRIVATE KEY"];
     for number in 1..=HOSTS {
         let journal = hosts.host(number)?.run("journalctl --no-pager -o cat")?;
@@ -86,7 +86,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         ensure!(!log.contains(secret), "the output has {secret:?}: {log}");
     }
     let token = hosts.host(1)?.run("woadctl token create join")?;
-    ensure!(token.starts_with(TOKEN_PREFIX), "join tokens begin in another way");
+    ensure!(token.starts_with(TOKEN_PREFIX), "join tokens have a different prefix");
     let status = hosts.host(HOSTS)?.run("woadctl cluster status")?;
     ensure!(status.contains("2 voters"), "{status}");
 

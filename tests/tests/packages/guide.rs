@@ -24,7 +24,7 @@ set -a
 async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     let guide = read_page("docs/get-started/first-cluster.md")?;
     let blocks = block::parse(&guide)?;
-    ensure!(blocks.len() > 10, "the guide has lost its blocks");
+    ensure!(blocks.len() > 10, "the guide has too few command blocks");
     let name = find_package(".deb")?;
     std::fs::copy(&name, hosts.share_dir().join(name.file_name().context("a name")?))?;
     std::fs::write(hosts.share_dir().join("ca.pem"), hosts.ca_pem())?;

@@ -44,7 +44,7 @@ async fn sign_in(hosts: &HostNetwork, setup: &Value) -> Result<()> {
     let issuer = format!("https://{SERVICE_HOST_NAME}");
     let endpoint = hosts.endpoint(1)?;
     let mut browser = Browser::for_node(&endpoint, &issuer);
-    let page = browser.open(url.strip_prefix(&issuer).context("a page of the service")?).await?;
+    let page = browser.open(url.strip_prefix(&issuer).context("the link is not under the issuer")?).await?;
     let form = page.form("password")?.with("password", PASSWORD).with("again", PASSWORD);
     browser.submit(&form).await?;
     let (admin, realm) = (hosts.host(1)?.admin(), Realm { id: "example".to_owned(), issuer: issuer.clone() });
@@ -170,7 +170,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     install(&hosts, "/srv/woad.deb")?;
     let first = hosts.host(1)?;
     let state = first.output("systemctl is-enabled woad || true; systemctl is-active woad || true")?;
-    ensure!(state.stdout == b"disabled\ninactive\n", "an installed package runs: {state:?}");
+    ensure!(state.stdout == b"disabled\ninactive\n", "installing the package started the service: {state:?}");
     let setup = run_json(first, &format!("woadctl setup --first --name {SERVICE_HOST_NAME} {CERTIFICATE} -o json"))?;
     ensure!(*json_at(&setup, "/address") == format!("https://{SERVICE_HOST_NAME}/account"), "{setup}");
     sign_in(&hosts, &setup).await?;
@@ -219,7 +219,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         hosts.host(host)?.run("systemctl stop woad")?;
     }
     hosts.host(1)?.run("systemctl start woad")?;
-    ensure!(hosts.endpoint(1)?.get("/readyz").await?.status == 503, "one of three is ready");
+    ensure!(hosts.endpoint(1)?.get("/readyz").await?.status == 503, "one node of three is ready without a quorum");
     hosts.host(2)?.run("systemctl start woad")?;
 
     // A node keeps its data when its package is purged, and rejoins as the same member.

@@ -21,7 +21,7 @@ pub(crate) fn find_package(suffix: &str) -> Result<PathBuf> {
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.retain(|path| path.to_str().is_some_and(|path| path.ends_with(suffix)));
     ensure!(paths.len() == 1, "{} has {} packages of the kind {suffix}", dir.display(), paths.len());
-    paths.pop().context("there is one")
+    paths.pop().context("no package")
 }
 
 fn run(command: &mut Command) -> Result<()> {

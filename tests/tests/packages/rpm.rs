@@ -30,7 +30,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     let host = hosts.boot_host().await?;
     host.run(&format!("{RPM} -i /srv/woad.rpm"))?;
     let state = host.output("systemctl is-enabled woad || true; systemctl is-active woad || true")?;
-    ensure!(state.stdout == b"disabled\ninactive\n", "an installed package runs: {state:?}");
+    ensure!(state.stdout == b"disabled\ninactive\n", "installing the package started the service: {state:?}");
     host.run(&format!(
         "woadctl setup --first --name {SERVICE_HOST_NAME} --certificate /root/server.pem --key /root/server.key"
     ))?;
@@ -40,7 +40,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     ensure!(before == host.run(pid_command)?, "an upgrade restarted the node");
     ensure!(host.run("systemctl is-enabled woad")? == "enabled\n");
     host.run(&format!("{RPM} -e woad"))?;
-    ensure!(!host.output("pgrep -x woad")?.status.success(), "it runs on without its program");
+    ensure!(!host.output("pgrep -x woad")?.status.success(), "the node still runs after the package was removed");
     host.run("test -e /var/lib/woad/sentinel && test -e /etc/woad/woad.toml")?;
     Ok(())
 }

@@ -49,7 +49,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         let now = host.run(pid_command).ok()?;
         (now != before && now != "0\n" && host.admin().get_json("/v1/cluster").await.is_ok()).then_some(())
     });
-    restarted.await.map(drop).context("the watchdog")
+    restarted.await.map(drop).context("the watchdog did not restart the node")
 }
 
 #[test]

@@ -48,7 +48,7 @@ impl Fixture {
 async fn write_config(fixture: &Fixture) -> Result<()> {
     let created = fixture
         .scim
-        .send(Method::POST, "/Users", Some(&ScimClient::user_body("somebody")))
+        .send(Method::POST, "/Users", Some(&ScimClient::user_body("sample-user")))
         .await?
         .expect_status(201)?
         .json()?;

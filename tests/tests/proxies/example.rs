@@ -90,7 +90,7 @@ impl ProxyExample {
             ensure!(text.contains(&from), "{} has no {from}", self.file);
             text = text.replace(&from, &to);
         }
-        ensure!(!text.contains("example.org"), "a name is left in {}", self.file);
+        ensure!(!text.contains("example.org"), "an example host name is left in {}", self.file);
         Ok(text)
     }
 
@@ -129,8 +129,8 @@ impl Proxy {
     pub(crate) fn log_tail(&self) -> String {
         let read = |path: &Path| fs::read_to_string(path).unwrap_or_default();
         let errors = read(&self.log.with_file_name("error.log"));
-        let all = read(&self.log) + &errors;
-        let last: Vec<&str> = all.lines().rev().take(40).collect();
+        let combined_log = read(&self.log) + &errors;
+        let last: Vec<&str> = combined_log.lines().rev().take(40).collect();
         format!("the proxy said: {}", last.into_iter().rev().collect::<Vec<_>>().join("\n"))
     }
 }

@@ -108,11 +108,11 @@ impl Fixture {
         count: usize,
     ) -> Result<Vec<String>> {
         let mut browser = Browser::for_node(&self.https, &self.realm.issuer);
-        let mut all = Vec::new();
+        let mut refresh_tokens = Vec::new();
         for _ in 0..count {
-            all.push(application.sign_in(&mut browser, &self.https, &self.user, SCOPE).await?.refresh_token);
+            refresh_tokens.push(application.sign_in(&mut browser, &self.https, &self.user, SCOPE).await?.refresh_token);
         }
-        Ok(all)
+        Ok(refresh_tokens)
     }
 
     /// Returns the events with this name from the realm's audit chain.
@@ -157,7 +157,7 @@ impl Fixture {
         // Only the proxy may set this header, and only if it terminates TLS. A client's value is never trusted.
         let forged = self.https.request(http::Method::GET, page).header("x-ssl-client-cert", certificate_header()?);
         let response = self.https.send(forged).await?;
-        ensure!(!response.body.contains("signs you in"), "a header signs in: {}", response.body);
+        ensure!(!response.body.contains("signs you in"), "a forged header signed a user in: {}", response.body);
         Ok(())
     }
 }
@@ -179,7 +179,7 @@ impl Fixture {
         }
         lossy.set_dropping(false);
         // One of the dropped responses may belong to HAProxy's health check.
-        ensure!(lossy.dropped_count() >= 2, "{} answers were lost", lossy.dropped_count());
+        ensure!(lossy.dropped_count() >= 2, "only {} responses were dropped", lossy.dropped_count());
         TokenSet::from_response(application.refresh(&self.https, &token).await?).map(drop)
     }
 }

@@ -56,17 +56,17 @@ impl RefreshingClient {
 
 /// Restarts the nodes one after the other, and checks that all clients are still signed in at the end.
 pub(crate) async fn assert_rolling_restart_is_transparent(fixture: &mut Fixture) -> Result<()> {
-    let mut all = create_clients(fixture, "service", ClientType::Confidential, client_count()).await?;
-    all.extend(create_clients(fixture, "phone", ClientType::Public, client_count()).await?);
-    let (stop, mut tasks) = spawn_clients(&all);
+    let mut all_clients = create_clients(fixture, "service", ClientType::Confidential, client_count()).await?;
+    all_clients.extend(create_clients(fixture, "phone", ClientType::Public, client_count()).await?);
+    let (stop, mut tasks) = spawn_clients(&all_clients);
     for index in 0..3 {
-        wait_for_refreshes(&all, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        wait_for_refreshes(&all_clients, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
         fixture.cluster.node_mut(index)?.terminate().await?;
-        wait_for_refreshes(&all, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        wait_for_refreshes(&all_clients, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
         fixture.cluster.node_mut(index)?.start(None)?;
         fixture.cluster.node_mut(index)?.wait_until_ready().await?;
     }
-    wait_for_refreshes(&all, &mut tasks).await?;
+    wait_for_refreshes(&all_clients, &mut tasks).await?;
     stop.cancel();
     join_clients(tasks).await.with_context(|| fixture.proxy.log_tail())
 }

@@ -64,12 +64,15 @@ impl ReleaseFacts {
     pub(crate) async fn check_authentication(&self, target: &HttpsEndpoint) -> Result<()> {
         let service = self.client("service")?;
         let token = target.obtain_token(&service).await?;
-        ensure!(target.introspect(&service, &token).await?.active() == Some(true), "its own token is active");
+        ensure!(
+            target.introspect(&service, &token).await?.active() == Some(true),
+            "the client's own token must be active"
+        );
         let application = self.application()?;
         let issuer = self.get_string("/issuer")?;
         let mut browser = Browser::for_node(target, issuer.trim_end_matches('/'));
         application.sign_in(&mut browser, target, &self.user("alice")?, "openid profile offline_access").await?;
-        for suspended in self.values.get("suspended").and_then(Value::as_array).context("no suspended")? {
+        for suspended in self.values.get("suspended").and_then(Value::as_array).context("no suspended user")? {
             let carol = self.user(suspended.as_str().context("a name")?)?;
             let mut browser = Browser::for_node(target, issuer.trim_end_matches('/'));
             let page = application.run_authorization_flow(&mut browser, &carol, "openid").await?;
@@ -85,7 +88,7 @@ impl ReleaseFacts {
         self.application()?.refresh(target, &self.get_string("/refresh_token_of_alice")?).await?.expect_status(200)?;
         if let Ok(exchanged) = self.get_string("/exchanged_refresh_token_of_alice") {
             let broker = TestApplication::from_client(self.client("broker")?, "", ClientType::Confidential);
-            broker.refresh(target, &exchanged).await?.expect_status(200).context("a token from an exchange")?;
+            broker.refresh(target, &exchanged).await?.expect_status(200).context("refreshing an exchanged token")?;
         }
         if let Ok(registered) = self.get_string("/registered_client/client_id") {
             let token = self.get_string("/registered_client/registration_access_token")?;

@@ -137,7 +137,7 @@ impl LoadCaller {
                 return;
             }
             let result = if number % 2 == 0 {
-                self.create_user(caller, &format!("p{caller}-{number}")).await.context("a new user")
+                self.create_user(caller, &format!("p{caller}-{number}")).await.context("creating a user")
             } else {
                 self.exercise_token(caller).await.context("a token")
             };
@@ -156,7 +156,7 @@ impl LoadCaller {
             let (application, presented) = (&portal, token.as_str());
             let refresh = |endpoint: HttpsEndpoint| async move { application.refresh(&endpoint, presented).await };
             let response = self.send_with_retry(number, refresh).await;
-            match response.and_then(TokenSet::from_response).context("a refresh token") {
+            match response.and_then(TokenSet::from_response).context("refreshing a token") {
                 Ok(tokens) => {
                     token = tokens.refresh_token;
                     self.lock_results().refreshed += 1;

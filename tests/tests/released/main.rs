@@ -55,6 +55,6 @@ fn run_program(name: &str, args: &[&str]) -> Result<String> {
 /// Runs `woadctl` against a node and returns its standard output.
 fn woadctl(node: &Node, args: &[&str]) -> Result<String> {
     let socket = node.data_dir().join("woad.sock");
-    let socket = socket.to_str().context("a path of UTF-8")?;
+    let socket = socket.to_str().context("the path is not UTF-8")?;
     run_program("woadctl", &[&["--socket", socket], args].concat())
 }

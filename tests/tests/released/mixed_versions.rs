@@ -22,21 +22,24 @@ async fn assert_cluster_works(cluster: &Cluster, realm: &Realm, client: &Client,
         let fetched = next.admin.get_json(&path).await?;
         ensure!(fetched.get("user_name") == Some(&json!(user.user_name)), "{phase}: {path}");
         let token = node.https.obtain_token(client).await?;
-        ensure!(next.https.introspect(client, &token).await?.active() == Some(true), "{phase}: node {index}'s token");
+        ensure!(
+            next.https.introspect(client, &token).await?.active() == Some(true),
+            "{phase}: the token of node {index} is not active"
+        );
     }
     Ok(())
 }
 
 async fn transfer_leadership(cluster: &Cluster, index: usize) -> Result<()> {
-    let all: Vec<usize> = (0..cluster.nodes.len()).collect();
-    let leader = cluster.wait_for_leader(&all).await?;
+    let all_nodes: Vec<usize> = (0..cluster.nodes.len()).collect();
+    let leader = cluster.wait_for_leader(&all_nodes).await?;
     if leader != index {
         let to = cluster.node(index)?.status_number("node").await?;
         // Older releases may report the transfer as rejected although it succeeded.
         drop(cluster.node(leader)?.admin.post("/v1/cluster/transfer", &json!({ "to": to })).await?);
     }
     let leads = woad_tests::eventually("it leads", std::time::Duration::from_secs(20), async || {
-        (cluster.wait_for_leader(&all).await.ok()? == index).then_some(())
+        (cluster.wait_for_leader(&all_nodes).await.ok()? == index).then_some(())
     });
     leads.await.map(drop)
 }

@@ -21,11 +21,16 @@ pub(crate) fn inlined_paths(document: &Value) -> Result<Value> {
 /// # Errors
 /// When the document has no schemas.
 pub(crate) fn schema_properties(document: &Value) -> Result<Value> {
-    let all = document.pointer("/components/schemas").and_then(Value::as_object).context("no schemas")?;
+    let all_schemas = document.pointer("/components/schemas").and_then(Value::as_object).context("no schemas")?;
     let properties = |schema: &Value| -> Value {
-        schema.get("properties").and_then(Value::as_object).into_iter().flat_map(|all| all.keys().cloned()).collect()
+        schema
+            .get("properties")
+            .and_then(Value::as_object)
+            .into_iter()
+            .flat_map(|fields| fields.keys().cloned())
+            .collect()
     };
-    Ok(all.iter().map(|(name, schema)| (name.clone(), properties(schema))).collect())
+    Ok(all_schemas.iter().map(|(name, schema)| (name.clone(), properties(schema))).collect())
 }
 
 fn inline_refs<'a>(part: &'a Value, document: &'a Value, ancestors: &mut Vec<&'a str>) -> Result<Value> {
@@ -38,13 +43,15 @@ fn inline_refs<'a>(part: &'a Value, document: &'a Value, ancestors: &mut Vec<&'a
                 let target = name.strip_prefix('#').and_then(|target| document.pointer(target));
                 ancestors.push(name);
                 let inlined =
-                    inline_refs(target.with_context(|| format!("{name} leads nowhere"))?, document, ancestors);
+                    inline_refs(target.with_context(|| format!("{name} does not resolve"))?, document, ancestors);
                 ancestors.pop();
                 return inlined;
             }
             let is_prose = |name: &str, member: &Value| PROSE_MEMBERS.contains(&name) && member.is_string();
-            let kept = members.iter().filter(|(name, member)| !is_prose(name, member));
-            kept.map(|(name, member)| Ok((name.clone(), inline_refs(member, document, ancestors)?))).collect()
+            let structural_members = members.iter().filter(|(name, member)| !is_prose(name, member));
+            structural_members
+                .map(|(name, member)| Ok((name.clone(), inline_refs(member, document, ancestors)?)))
+                .collect()
         }
         Value::Array(items) => items.iter().map(|item| inline_refs(item, document, ancestors)).collect(),
         _ => Ok(part.clone()),
@@ -67,6 +74,6 @@ mod tests {
         };
         let shape = json!({ "/groups": { "properties": { "title": { "type": "string" }, "below": null } } });
         assert_eq!(paths_with("Group", "A group"), shape);
-        assert_eq!(paths_with("GroupView", "A group of people"), shape);
+        assert_eq!(paths_with("GroupView", "A group of users"), shape);
     }
 }

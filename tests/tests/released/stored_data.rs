@@ -15,7 +15,7 @@ use crate::{RELEASES, release_dir, woadctl};
 fn unpack(release: &str, archive: &str, to: &Path) -> Result<()> {
     let archive = release_dir(release).join(archive);
     let unpacked = Command::new("tar").arg("xzf").arg(&archive).arg("-C").arg(to).status()?;
-    ensure!(unpacked.success(), "{} can't be unpacked", archive.display());
+    ensure!(unpacked.success(), "cannot unpack {}", archive.display());
     Ok(())
 }
 
@@ -44,7 +44,10 @@ async fn raise_level(node: &Node, backups: &Path) -> Result<()> {
     }
     let raised = format!("the cluster is at level {}\n", plan["newest"]);
     ensure!(woadctl(node, &["upgrade", "finalise", "--yes"])? == raised);
-    ensure!(woadctl(node, &["upgrade", "finalise"])? == raised, "said again, it asks for nothing and changes nothing");
+    ensure!(
+        woadctl(node, &["upgrade", "finalise"])? == raised,
+        "repeating the command must not prompt or change anything"
+    );
     ensure!(woadctl(node, &schedule)?.starts_with("version 1, "));
     Ok(())
 }

@@ -84,9 +84,9 @@ fn assert_rows_kept(current: &str, previous: &str, cells: &[usize]) -> Result<()
     let key = |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
     let current: Vec<Vec<String>> = parse_rows(current).iter().map(|row| key(row)).collect();
     let previous = parse_rows(previous);
-    ensure!(previous.len() > 10, "the old page was not understood");
+    ensure!(previous.len() > 10, "cannot parse the released page");
     for row in previous {
-        ensure!(current.contains(&key(&row)), "gone, or another: {:?}", key(&row));
+        ensure!(current.contains(&key(&row)), "removed or changed: {:?}", key(&row));
     }
     Ok(())
 }

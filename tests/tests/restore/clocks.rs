@@ -30,9 +30,12 @@ async fn clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> Re
         node.terminate().await?;
         node.start(None)?;
         node.wait_until_ready().await?;
-        let all = wait_for_new_backup(cluster.node(0)?, &target, before.len()).await?;
-        ensure!(before.iter().all(|name| all.contains(name)), "{before:?} were there, and now {all:?}");
-        before = all;
+        let backups = wait_for_new_backup(cluster.node(0)?, &target, before.len()).await?;
+        ensure!(
+            before.iter().all(|name| backups.contains(name)),
+            "backups are missing: had {before:?}, now {backups:?}"
+        );
+        before = backups;
     }
     let args = ["backup", "prune", "--yes", "--keep", "1", "--keep-for", "30d", "--from", target[0]];
     let pruned = woadctl_ok(cluster.node(0)?, &args).await?;

@@ -66,9 +66,9 @@ impl StoppedNode<'_> {
         extra_args: &[&str],
         fragments: &[&str],
     ) -> Result<()> {
-        let output = restore(self.node, from.to_str().context("a path in UTF-8")?, bundle, extra_args)?;
+        let output = restore(self.node, from.to_str().context("the path is not UTF-8")?, bundle, extra_args)?;
         let text = combined_output(&output);
-        ensure!(!output.status.success(), "{case}: restored all the same: {text}");
+        ensure!(!output.status.success(), "{case}: the restore succeeded: {text}");
         ensure!(fragments.iter().all(|word| text.contains(word)), "{case}: {fragments:?} expected: {text}");
         ensure!(!text.contains("panicked"), "{case}: {text}");
         ensure!(
@@ -85,11 +85,11 @@ fn is_segment(path: &Path) -> bool {
 }
 
 /// Returns content that could be swapped in for this file: the same part of another backup, or another log segment.
-fn find_counterpart<'a>(all: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
+fn find_counterpart<'a>(files: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
     let is_like =
         |other: &Path| if is_segment(path) { is_segment(other) } else { other.file_name() == path.file_name() };
-    let found = all.iter().find(|(other, _)| *other != path && is_like(other));
-    Ok(found.with_context(|| format!("nothing like {}", path.display()))?.1)
+    let counterpart = files.iter().find(|(other, _)| *other != path && is_like(other));
+    Ok(counterpart.with_context(|| format!("nothing like {}", path.display()))?.1)
 }
 
 /// Changes the owner of a directory and all its contents. Only root can do so; for other users, ownership stays as it
@@ -111,7 +111,7 @@ fn assert_every_damage_is_rejected(
     others: &BTreeMap<PathBuf, Vec<u8>>,
 ) -> Result<()> {
     let good = read_dir_contents(target)?;
-    let all: BTreeMap<PathBuf, Vec<u8>> = others.clone().into_iter().chain(good.clone()).collect();
+    let all_files: BTreeMap<PathBuf, Vec<u8>> = others.clone().into_iter().chain(good.clone()).collect();
     let last_segment = good.keys().rfind(|path| is_segment(path));
     let objects = good.iter().filter(|(path, content)| !path.ends_with(operator::MARKER_FILE.0) && !content.is_empty());
     let mut cases = 0;
@@ -130,7 +130,7 @@ fn assert_every_damage_is_rejected(
                 Damage::Flipped if part == "manifest" => &[name],
                 _ => &[name, part],
             };
-            match damage.apply(content, find_counterpart(&all, path)?) {
+            match damage.apply(content, find_counterpart(&all_files, path)?) {
                 Some(bytes) => fs::write(path, bytes)?,
                 None => fs::remove_file(path)?,
             }
@@ -152,7 +152,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let dir = tempfile::TempDir::with_prefix("woad-damaged-")?;
     let [earlier, target, old_bundle, bundle] =
         ["earlier", "backups", "old.json", "new.json"].map(|name| dir.path().join(name));
-    let text = |path: &Path| path.to_str().map(str::to_owned).context("a path in UTF-8");
+    let text = |path: &Path| path.to_str().map(str::to_owned).context("the path is not UTF-8");
     let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
     cluster.hide_info_logs();
     fs::write(&old_bundle, &cluster.recovery_bundle)?;
@@ -169,7 +169,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let from = operator::create_target(&target)?;
     woadctl_ok(node, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
     let name = wait_for_new_backup(node, &[from], 0).await?.remove(0);
-    let segments = || read_dir_contents(&target).ok().map(|all| all.keys().filter(|path| is_segment(path)).count());
+    let segments = || read_dir_contents(&target).ok().map(|files| files.keys().filter(|path| is_segment(path)).count());
     for id in ["one", "two"] {
         let before = segments();
         create_client(node, &realm, id).await?;
@@ -209,7 +209,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     // If the newest backup is damaged, it is the operator who decides to fall back to the previous one.
     let newest =
         read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
-    fs::remove_file(newest.context("the newest backup's state")?)?;
+    fs::remove_file(newest.context("the newest backup has no state file")?)?;
     let fragments = ["state-0001 is missing", "--without", &both[1]];
     stopped.assert_restore_rejected("the newest is damaged", &earlier, &bundle, &[], &fragments)?;
 

@@ -34,7 +34,7 @@ fn require_new_keys(_: &Method, _: &str, headers: &HeaderMap) -> Option<Response
 }
 
 /// Injected fault: the store is unavailable.
-#[expect(clippy::unnecessary_wraps, reason = "others answer now and then")]
+#[expect(clippy::unnecessary_wraps, reason = "other faults apply only to some requests")]
 fn fail_all_requests(_: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
     Some(error_response(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"))
 }
@@ -67,7 +67,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     let (store, keys) = (FakeS3::start().await, dir.path().join("keys"));
     write_keys(&keys, &store, "first")?;
     store.objects.lock().unwrap().insert(format!("iam/{}", MARKER_FILE.0), MARKER_FILE.1.into());
-    let path = keys.to_str().context("a path in UTF-8")?;
+    let path = keys.to_str().context("the path is not UTF-8")?;
     let target = [TARGET, "--credentials", path];
     let mut cluster =
         Cluster::start(ClusterSetup { nodes: 1, spare_nodes: 1, snapshot_bytes: Some(64 * 1024) }).await?;
@@ -90,7 +90,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     cluster.node_mut(0)?.wait_until_ready().await?;
     let node = cluster.node(0)?;
     let first = wait_for_new_backup(node, &target, 0).await?;
-    ensure!(first.len() == 1, "a backup without its end counts: {first:?}");
+    ensure!(first.len() == 1, "an unfinished backup is listed: {first:?}");
     woadctl_ok(node, &[&["backup", "verify", "--from"], target.as_slice()].concat()).await?;
 
     // The keys are replaced, and the file is world-readable for a while. Neither requires a restart.
@@ -113,8 +113,8 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     let poll = async || node.status_number("purged").await.ok().filter(|purged| *purged > saved + 1);
     let (purged, _) = eventually("the log is purged although it was not saved", TIMEOUT, poll).await?;
     store.set_fault(None);
-    let all = wait_for_new_backup(node, &target, first.len()).await?;
-    println!("the log after entry {saved} is lost, up to {purged} at least; backups: {all:?}");
+    let backups = wait_for_new_backup(node, &target, first.len()).await?;
+    println!("the log after entry {saved} is lost, up to {purged} at least; backups: {backups:?}");
 
     let bundle = dir.path().join("bundle.json");
     fs::write(&bundle, &cluster.recovery_bundle)?;
@@ -140,7 +140,7 @@ async fn assert_secret_hidden(node: &Node) -> Result<()> {
     let contains_secret = |text: &[u8]| text.windows(SECRET.len()).any(|window| window == SECRET.as_bytes());
     ensure!(!texts.iter().any(|text| contains_secret(text)), "the secret key is shown");
     let stored = read_dir_contents(&node.data_dir())?;
-    let found = stored.iter().find(|(_, content)| contains_secret(content));
-    ensure!(found.is_none(), "the secret key is stored in {:?}", found.map(|(path, _)| path));
+    let leak = stored.iter().find(|(_, content)| contains_secret(content));
+    ensure!(leak.is_none(), "the secret key is stored in {:?}", leak.map(|(path, _)| path));
     Ok(())
 }

@@ -25,7 +25,7 @@ pub(crate) const MARKER_FILE: (&str, &str) = ("woad-backups.json", "{\"id\":\"ma
 pub(crate) fn create_target(dir: &Path) -> Result<&str> {
     fs::create_dir(dir)?;
     fs::write(dir.join(MARKER_FILE.0), MARKER_FILE.1)?;
-    dir.to_str().context("a path in UTF-8")
+    dir.to_str().context("the path is not UTF-8")
 }
 
 /// Runs `woadctl` against a node and waits for it to exit.
@@ -52,7 +52,7 @@ pub(crate) async fn import_users(node: &Node, realm: &Realm, dir: &Path, count: 
     let mut out = BufWriter::new(File::create(&csv_file)?);
     writeln!(out, "user_name,given,family,email")?;
     for number in 0..count {
-        writeln!(out, "p{number},Test,Person,p{number}@example.org")?;
+        writeln!(out, "p{number},Test,User,p{number}@example.org")?;
     }
     out.into_inner()?.sync_all()?;
     woadctl_ok(node, &["import", "--realm", &realm.id, "--file", &csv_file.to_string_lossy()]).await.map(drop)
@@ -65,7 +65,7 @@ pub(crate) fn combined_output(output: &Output) -> String {
 
 /// Runs `woad restore --yes` on a node, which must be stopped.
 pub(crate) fn restore(node: &Node, from: &str, bundle: &Path, extra_args: &[&str]) -> Result<Output> {
-    let bundle = bundle.to_str().context("a path in UTF-8")?;
+    let bundle = bundle.to_str().context("the path is not UTF-8")?;
     let args = [&["restore", "--yes", "--from", from, "--bundle", bundle], extra_args].concat();
     // The server that holds the backups may be running on this thread.
     tokio::task::block_in_place(|| node.run_command(&args))

@@ -85,7 +85,7 @@ async fn check_held_end_dates(node: &Node, realm: &Realm) -> Result<()> {
     };
     ensure!(dates_in_force().await? == 0, "an end date was not held");
     let settled = woadctl_ok(node, &["user", "held-end-dates", &realm.id, "--apply", "--yes"]).await?;
-    ensure!(dates_in_force().await? == 2, "an end date was not put back: {settled}");
+    ensure!(dates_in_force().await? == 2, "an end date was not reapplied: {settled}");
     Ok(())
 }
 
@@ -105,12 +105,12 @@ fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, unt
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
     let (mut kept, mut gone) = (0, 0);
     for user in created {
-        let found = existing.contains(&user.user_name);
+        let exists = existing.contains(&user.user_name);
         if user.acknowledged_at + TOLERANCE < end {
-            ensure!(found, "{} was acknowledged before the point, and is lost", user.user_name);
+            ensure!(exists, "{} was acknowledged before the restore point, but is missing", user.user_name);
             kept += 1;
         } else if user.requested_at > end + TOLERANCE {
-            ensure!(!found, "{} was made after the point, and is there", user.user_name);
+            ensure!(!exists, "{} was created after the restore point, but exists", user.user_name);
             gone += 1;
         }
     }
@@ -154,14 +154,15 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     node.https.revoke(client, &before.tokens[1]).await?.expect_status(200)?;
     let path = format!("/v1/realms/{}/users/{}/password", realm.id, before.user.id);
     let body = json!({ "password": NEW_PASSWORD }).to_string();
-    ensure!(node.admin.send("PUT", &path, "application/json", body.into()).await?.status < 300, "a new password");
+    let status = node.admin.send("PUT", &path, "application/json", body.into()).await?.status;
+    ensure!(status < 300, "failed to set a new password");
     let path = format!("{}/rotate-secret", realm.client_path(&application.client.id));
     let rotated = node.admin.post_empty(&path).await?.expect_status(200)?.json()?;
     let secret = rotated.get("client_secret").and_then(Value::as_str).context("no secret")?.to_owned();
     cluster.register_secret(&secret);
     for number in 0..SUSPENDED_USERS {
-        let found = node.admin.get_json(&format!("/v1/realms/{}/users?name=p{number}", realm.id)).await?;
-        let id = found.pointer("/users/0/id").and_then(Value::as_str).context("no such user")?.to_owned();
+        let search_result = node.admin.get_json(&format!("/v1/realms/{}/users?name=p{number}", realm.id)).await?;
+        let id = search_result.pointer("/users/0/id").and_then(Value::as_str).context("no such user")?.to_owned();
         scim.set_active(&TestUser { id, ..before.user.clone() }, false).await?;
     }
     let late_token = node.https.obtain_token(client).await?;
@@ -201,20 +202,24 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     println!("five nodes {:?} after the restore began", started.elapsed());
 
     // Everything acknowledged before that second is there, and nothing after it.
-    let existing = list_user_names(&cluster, realm, &dir.path().join("people.jsonl")).await?;
-    let (kept, gone) = check_restore_point(&created, &existing, until)?;
-    ensure!(kept >= 40 && gone > 0, "{kept} before and {gone} after the point show too little");
-    println!("{kept} writes before the point are there, {gone} after it are not");
+    let existing = list_user_names(&cluster, realm, &dir.path().join("users.jsonl")).await?;
+    let (kept_count, lost_count) = check_restore_point(&created, &existing, until)?;
+    ensure!(kept_count >= 40 && lost_count > 0, "too few users: {kept_count} kept and {lost_count} lost");
+    println!("{kept_count} writes before the point are there, {lost_count} after it are not");
 
     for node in &cluster.nodes {
         let scim = scim.with_endpoint(&node.https);
         let group =
             scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect_status(200)?.json()?;
-        ensure!(group.pointer("/members/0/value") == Some(&json!(before.user.id)), "the group: {group}");
+        ensure!(
+            group.pointer("/members/0/value") == Some(&json!(before.user.id)),
+            "the group lost its member: {group}"
+        );
         // Changes that revoked access still apply, whenever they were made.
         for (token, active) in [(&before.tokens[0], true), (&before.tokens[1], false), (&late_token, false)] {
             let response = node.https.introspect(client, token).await?;
-            ensure!(response.active() == Some(active), "node {}: {active} expected: {}", node.index + 1, response.body);
+            let number = node.index + 1;
+            ensure!(response.active() == Some(active), "node {number}: expected active={active}: {}", response.body);
         }
     }
     assert_new_credentials_work(&cluster, &before, &secret).await?;
@@ -225,7 +230,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     // The schedule continues. Neither it nor an operator's prune touches the old cluster's files.
     wait_for_new_backup(cluster.node(4)?, &[from], 0).await?;
     woadctl_ok(cluster.node(3)?, &["backup", "create", "--to", from]).await?;
-    let cluster_id = cluster.node(3)?.status().await?["cluster_id"].as_str().context("a cluster id")?.to_owned();
+    let cluster_id = cluster.node(3)?.status().await?["cluster_id"].as_str().context("no cluster ID")?.to_owned();
     let prune = ["backup", "prune", "--yes", "--keep", "1", "--cluster", &cluster_id, "--from", from];
     let pruned = woadctl_ok(cluster.node(3)?, &prune).await?;
     ensure!(pruned["removed"].as_array().is_some_and(|removed| removed.len() == 1), "{pruned}");
@@ -241,12 +246,15 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
 async fn assert_new_credentials_work(cluster: &Cluster, before: &InitialState, secret: &str) -> Result<()> {
     let InitialState { application, user, realm, .. } = before;
     let endpoint = &cluster.node(3)?.https;
-    ensure!(application.refresh(endpoint, &before.refresh_token).await?.status == 401, "the old client secret counts");
+    ensure!(
+        application.refresh(endpoint, &before.refresh_token).await?.status == 401,
+        "the old client secret still works"
+    );
     let renewed = Client { secret: secret.to_owned(), ..application.client.clone() };
     let application = TestApplication::from_client(renewed, &application.redirect_uri, ClientType::Confidential);
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
     let rejected = application.obtain_code(&mut browser, user, "openid").await;
-    ensure!(rejected.is_err(), "the old password counts");
+    ensure!(rejected.is_err(), "the old password still works");
     let user = TestUser { password: NEW_PASSWORD.to_owned(), ..user.clone() };
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
     let TokenSet { id_token: id, .. } = application.sign_in(&mut browser, endpoint, &user, "openid").await?;
@@ -259,9 +267,9 @@ async fn assert_old_member_rejected(cluster: &mut Cluster, data: std::path::Path
     let target = cluster.add_node(NodeSpec { data_dir: Some(data), ..NodeSpec::loopback()? })?;
     cluster.node_mut(target)?.start(None)?;
     let old = cluster.node(target)?;
-    let rejected = async || old.log().contains("is of another cluster now").then_some(());
+    let rejected = async || old.log().contains("now belongs to another cluster").then_some(());
     eventually("the old node meets the new cluster", TIMEOUT, rejected).await?;
-    ensure!(old.admin.get("/readyz").await?.status == 503, "a node of the old life is ready");
+    ensure!(old.admin.get("/readyz").await?.status == 503, "a node of the old cluster is ready");
     let members = cluster.node(0)?.status().await?;
     ensure!(members.get("members").and_then(Value::as_array).is_some_and(|all| all.len() == 5), "{members}");
     cluster.node_mut(target)?.kill().await

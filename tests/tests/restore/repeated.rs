@@ -83,10 +83,10 @@ async fn recoveries_from_two_survivors_reject_each_others_tokens() -> Result<()>
         node.wait_until_ready().await?;
         tokens.push(node.https.obtain_token(&client).await?);
     }
-    for (node, own) in cluster.nodes.iter().zip(&tokens) {
+    for (node, node_token) in cluster.nodes.iter().zip(&tokens) {
         ensure!(node.https.introspect(&client, &original).await?.active() == Some(true));
         for token in &tokens {
-            ensure!(node.https.introspect(&client, token).await?.active() == Some(token == own));
+            ensure!(node.https.introspect(&client, token).await?.active() == Some(token == node_token));
         }
     }
     // The final check compares the states of the running nodes.

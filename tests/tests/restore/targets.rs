@@ -20,7 +20,7 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     let Some(disk) = SmallDisk::mount(dir.path(), "16M")? else { return Ok(()) };
     let target = dir.path().join("backups");
     fs::create_dir(&target)?;
-    let target = target.to_str().context("a path in UTF-8")?;
+    let target = target.to_str().context("the path is not UTF-8")?;
     let cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
     let node = cluster.node(0)?;
 
@@ -40,8 +40,8 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
             combined_output(&failed)
         );
     }
-    ensure!(read_dir_contents(target.as_ref())? == before, "a good backup was changed, or a failed run left something");
-    ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good), "a failed run counts");
+    ensure!(read_dir_contents(target.as_ref())? == before, "a good backup was changed, or a failed run left files");
+    ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good), "a failed run is listed as a backup");
 
     disk.free();
     // Change the state first: of two backups of the same state, neither is newer.

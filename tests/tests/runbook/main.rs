@@ -22,6 +22,6 @@ fn run_section(heading: &str) -> Result<()> {
     let blocks = parse(&extract_section(&read_page("docs/operate/runbook.md")?, heading)?)?;
     ensure!(!blocks.is_empty(), "{heading} has no block to run");
     let stage = GuideSandbox::new()?;
-    let all: Vec<CommandBlock> = cluster_setup_blocks()?.into_iter().chain(blocks).collect();
-    stage.run(&render_for_hosts(&stage, &all)?)
+    let all_blocks: Vec<CommandBlock> = cluster_setup_blocks()?.into_iter().chain(blocks).collect();
+    stage.run(&render_for_hosts(&stage, &all_blocks)?)
 }

@@ -8,12 +8,12 @@ use crate::{replace_once, with_fixture};
 
 /// Returns the entity ID of each usable entity, and the reason for each one that is skipped.
 fn read_entities(document: &str) -> Result<Vec<String>> {
-    let mut all = Vec::new();
+    let mut collected = Vec::new();
     metadata::read_idps(document.as_bytes(), saml::unix_now(), |result| {
-        all.push(result.map_or_else(|unusable| unusable.reason, |idp| idp.entity_id));
+        collected.push(result.map_or_else(|unusable| unusable.reason, |idp| idp.entity_id));
         true
     })?;
-    Ok(all)
+    Ok(collected)
 }
 
 #[test]

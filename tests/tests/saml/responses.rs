@@ -132,14 +132,15 @@ fn exactly_the_metadata_keys_are_trusted_regardless_of_certificate_dates() -> Re
         );
         let mira = response_about("mira");
         let by_curve = curve.sign(&replace_once(&mira.render_assertion(true), "rsa-sha256", "ecdsa-sha256")?)?;
-        let all = [
+        let cases = [
             mira.render_response(&expired.sign(&mira.render_assertion(true))?, false),
             mira.render_response(&by_curve, false),
         ];
         // Each response carries the signer's certificate in its `KeyInfo`.
-        all.iter().try_for_each(|response| fixture.assert_rejected(response, "known key"))?;
+        cases.iter().try_for_each(|response| fixture.assert_rejected(response, "known key"))?;
         fixture.idp = build_idp(&[&expired, &curve, &fixture.idp_key])?;
-        all.iter()
+        cases
+            .iter()
             .chain([&fixture.signed_response(&mira)?])
             .try_for_each(|response| fixture.assert_accepted(response).map(drop))
     })

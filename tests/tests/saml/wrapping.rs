@@ -61,22 +61,24 @@ fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
                 format!("{assertion}{forged}"),
                 format!("<p:Extensions>{assertion}</p:Extensions>{forged}"),
             ];
-            let mut all: Vec<String> = wrapping_variants(&forged, &assertion)?
+            let mut variants: Vec<String> = wrapping_variants(&forged, &assertion)?
                 .iter()
                 .chain(&siblings)
                 .map(|variant| mira.render_response(variant, false))
                 .collect();
-            all.extend(wrapping_variants(
+            variants.extend(wrapping_variants(
                 &mira.render_response(&forged, false).replace("_response", response_id),
                 &response,
             )?);
-            all.push(replace_once(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
-            all.push(replace_once(
+            variants.push(replace_once(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
+            variants.push(replace_once(
                 &response,
                 SIGNATURE_END,
                 &format!("<ds:Object>{forged}</ds:Object>{SIGNATURE_END}"),
             )?);
-            all.iter().try_for_each(|variant| fixture.assert_rejected(variant, "").with_context(|| variant.clone()))?;
+            variants
+                .iter()
+                .try_for_each(|variant| fixture.assert_rejected(variant, "").with_context(|| variant.clone()))?;
         }
         Ok(())
     })

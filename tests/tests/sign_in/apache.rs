@@ -136,6 +136,6 @@ async fn apache_mod_auth_openidc_signs_a_user_in_and_out() -> Result<()> {
     let output =
         script.run_interactive(&input, &fixture.load_balancer, TIMEOUT).await.with_context(|| apache.read_log())?;
     let expected = format!("user={} email=alice@example.org", fixture.user.id);
-    ensure!(output["seen"].as_str().map(str::trim) == Some(expected.as_str()), "the page says {}", output["seen"]);
+    ensure!(output["seen"].as_str().map(str::trim) == Some(expected.as_str()), "the page shows {}", output["seen"]);
     fixture.finish().await
 }

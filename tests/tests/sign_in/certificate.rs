@@ -65,7 +65,7 @@ impl Fixture {
         ensure!(remedy.contains(&format!("--host {} --host {certificate_host}", gate.authority())), "{remedy}");
         let hosts = json!({ "hosts": [gate.authority(), certificate_host] }).to_string();
         admin.send("PATCH", "/v1/realms/main", "application/json", hosts.into()).await?.expect_status(200)?;
-        ensure!(realms_without_port().await? == json!([]), "the realm is still named");
+        ensure!(realms_without_port().await? == json!([]), "the realm is still listed");
 
         let alice = TestUser::create(admin, &realm, "alice").await?;
         cluster.register_secret(&alice.password);
@@ -171,7 +171,7 @@ async fn curl_signs_in_with_a_linked_certificate_and_gets_the_reason_for_others(
     }
     fixture.link_certificate().await?;
     let (_, redirect_url, _) = fixture.curl("", &format!("{}/login/certificate", fixture.realm.issuer), &[]).await?;
-    ensure!(redirect_url.starts_with(&page), "sent to {redirect_url}");
+    ensure!(redirect_url.starts_with(&page), "unexpected redirect to {redirect_url}");
     let (status, _, body) = fixture.curl("user", &redirect_url, &[]).await?;
     ensure!(status == "200" && body.contains("signs you in as alice"), "{status} {body}");
     let form = parse_forms(&body).into_iter().next().context("no form")?;

@@ -66,10 +66,10 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
     let group = call_admin(&admin, "GET", &format!("{realm_path}/groups/name:reactor"), &Value::Null).await?;
     ensure!(group["description"] == "Who measures neutrons", "{group}");
     let clients = call_admin(&admin, "GET", &format!("{realm_path}/clients"), &Value::Null).await?;
-    ensure!(clients.to_string().contains("https://beam.example/callback"), "no application: {clients}");
+    ensure!(clients.to_string().contains("https://beam.example/callback"), "the client was not created: {clients}");
     ensure!(
         gate.connection_counts().iter().all(|count| *count > 0),
-        "a node had no part: {:?}",
+        "a node received no connections: {:?}",
         gate.connection_counts()
     );
     cluster.finish().await

@@ -57,7 +57,11 @@ impl DevServer {
 
     /// Sends Ctrl-C and asserts that nothing is left behind.
     async fn finish(mut self) -> Result<()> {
-        let pid = self.process.id().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?)).context("it has ended")?;
+        let pid = self
+            .process
+            .id()
+            .and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?))
+            .context("the process has already exited")?;
         kill_process(pid, Signal::INT)?;
         let status = tokio::time::timeout(START_TIMEOUT, self.process.wait()).await??;
         ensure!(status.success(), "woad dev: {status}");
@@ -123,7 +127,7 @@ async fn user_signs_in_to_an_application_served_by_woad_dev() -> Result<()> {
     let page = browser.open(&format!("/authorize?{}", start.query().unwrap_or_default())).await?;
     let page = browser.log_in(page, "zoe", password).await?;
     let callback = browser.approve_consent(page).await?;
-    ensure!(callback.redirect_url()?.starts_with(REDIRECT_URI), "sent to {}", callback.redirect_url()?);
+    ensure!(callback.redirect_url()?.starts_with(REDIRECT_URI), "unexpected redirect to {}", callback.redirect_url()?);
 
     let code = callback.parameter("code");
     let form = [

@@ -96,15 +96,15 @@ impl Fixture {
     pub(crate) fn assert_user_claims(&self, claims: &Value) -> Result<()> {
         let sub = claims.get("sub").and_then(Value::as_str).context("no sub")?;
         ensure!(sub == self.user.id, "a different user: {claims}");
-        ensure!(claims.get("preferred_username") == Some(&json!(self.user.user_name)), "another name: {claims}");
-        ensure!(claims.get("email") == Some(&json!("alice@example.org")), "another address: {claims}");
+        ensure!(claims.get("preferred_username") == Some(&json!(self.user.user_name)), "wrong user name: {claims}");
+        ensure!(claims.get("email") == Some(&json!("alice@example.org")), "wrong email address: {claims}");
         Ok(())
     }
 
     /// Finishes the test, asserting that every node handled part of it.
     pub(crate) async fn finish(self) -> Result<()> {
         let counts = self.load_balancer.connection_counts();
-        ensure!(counts.iter().all(|count| *count > 0), "a node had no part: {counts:?}");
+        ensure!(counts.iter().all(|count| *count > 0), "a node received no connections: {counts:?}");
         self.cluster.finish().await
     }
 }

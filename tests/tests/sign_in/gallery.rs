@@ -38,7 +38,7 @@ async fn register_client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str
         "redirect_uris": [redirect_uri],
         "scope": scope,
     });
-    fields.as_object_mut().context("an object")?.extend(extra.as_object().context("an object")?.clone());
+    fields.as_object_mut().context("not an object")?.extend(extra.as_object().context("not an object")?.clone());
     realm.create_client_from(&cluster.nodes[0].admin, &json!({"client_id": id, "client": fields})).await?;
     Ok(json!({"id": id, "redirect_uri": redirect_uri, "scope": scope}))
 }
@@ -73,9 +73,9 @@ async fn collect_console_pages(
     realm: &Realm,
     administrator: &TestUser,
 ) -> Result<BTreeMap<String, String>> {
-    let all = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
+    let crawled_pages = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
     let is_page = |page: &str| !DOWNLOADS.contains(&page) && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
-    let pages = all.into_iter().filter(|(page, _)| is_page(page));
+    let pages = crawled_pages.into_iter().filter(|(page, _)| is_page(page));
     Ok(pages
         .map(|(page, url)| (page.trim_matches('/').replace(['/', '?', '='], "-").replace('*', "one"), url))
         .collect())

@@ -80,7 +80,9 @@ fn find_problem(response: &HttpResponse) -> Option<String> {
     } else {
         let button = BUTTONS.find_iter(body).find(|tag| needs_script(tag.as_str()));
         let duplicate_names = || {
-            Some(find_ambiguous_names(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"))
+            Some(find_ambiguous_names(body))
+                .filter(|names| !names.is_empty())
+                .map(|names| format!("ambiguous names: {names:?}"))
         };
         button.map(|tag| format!("does nothing without a script: {}", tag.as_str())).or_else(duplicate_names)
     }
@@ -91,7 +93,7 @@ pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) 
     let page = browser.open("/login").await?;
     browser.log_in(page, &user.user_name, &user.password).await?;
     let start = Url::parse(&realm.issuer)?.join("/home")?;
-    let mut seen = BTreeMap::from([(url_pattern(&start), "/home".to_owned())]);
+    let mut visited = BTreeMap::from([(url_pattern(&start), "/home".to_owned())]);
     let mut queue = VecDeque::from([("/home".to_owned(), false, String::new())]);
     let mut problems = Vec::new();
     while let Some((address, is_download, from)) = queue.pop_front() {
@@ -111,14 +113,14 @@ pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) 
                 continue;
             }
             let target = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
-            if let Entry::Vacant(new) = seen.entry(url_pattern(&url)) {
+            if let Entry::Vacant(new) = visited.entry(url_pattern(&url)) {
                 new.insert(target.clone());
                 queue.push_back((target, is_download, path.clone()));
             }
         }
     }
     ensure!(problems.is_empty(), "as {}:\n{}", user.user_name, problems.join("\n"));
-    Ok(seen)
+    Ok(visited)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -131,7 +133,7 @@ async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_na
     let organisation = Organisation::new(&cluster, &realm, &sink).await?;
     let crawl_as = |user| crawl(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, user);
     let (administrator, member) = (crawl_as(&organisation.administrator).await?, crawl_as(&organisation.member).await?);
-    for (seen, pages) in [
+    for (visited, pages) in [
         (&administrator, ADMINISTRATOR_PAGES),
         (&crawl_as(&organisation.reader).await?, READER_PAGES),
         (&crawl_as(&organisation.auditor).await?, AUDITOR_PAGES),
@@ -140,8 +142,8 @@ async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_na
         (&crawl_as(&organisation.manager).await?, MANAGER_PAGES),
         (&member, MEMBER_PAGES),
     ] {
-        let missing: Vec<&str> = pages.split_whitespace().filter(|page| !seen.contains_key(*page)).collect();
-        ensure!(missing.is_empty(), "no link leads to {missing:?}, only to {:?}", seen.keys());
+        let missing: Vec<&str> = pages.split_whitespace().filter(|page| !visited.contains_key(*page)).collect();
+        ensure!(missing.is_empty(), "no link leads to {missing:?}, only to {:?}", visited.keys());
     }
     let is_privileged =
         |page: &&String| ["/people", "/settings", "/history"].iter().any(|other| page.starts_with(other));

@@ -56,7 +56,7 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
     let mut browser = Browser::for_node(&endpoint, &fixture.realm.issuer);
     let page = portal.run_authorization_flow(&mut browser, &user, "openid").await?;
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[5])).await?;
-    ensure!(page.response()?.status == 403, "a recovery code counts twice");
+    ensure!(page.response()?.status == 403, "a recovery code was accepted twice");
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[1])).await?;
     let code = portal.extract_code(&browser.approve_consent(page).await?)?;
     let id = decode_claims(&TokenSet::from_response(portal.redeem_code(&endpoint, &code).await?)?.id_token)?;

@@ -118,7 +118,10 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     ] {
         let url = fetch_redirect(&mut browser, &form.action, Some(&form)).await?;
         ensure!(fetch_redirect(&mut browser, &url, None).await?.starts_with(page));
-        assert_error_status(&browser.open(url.split_once(parameter).context("not asked for")?.0).await?, status)?;
+        assert_error_status(
+            &browser.open(url.split_once(parameter).context("the URL lacks the parameter")?.0).await?,
+            status,
+        )?;
     }
     assert_error_status(
         &browser.submit(&authn_request_form("", r#"<samlp:NameIDPolicy Format="urn:other"/>"#)).await?,
@@ -182,7 +185,7 @@ async fn only_a_session_participant_can_terminate_the_session() -> Result<()> {
         ("wiki", None, id, false),
         ("wiki", Some(&shop), id, false),
         ("shop", Some(&shop), id, false),
-        ("wiki", Some(&wiki), "somebody-else", false),
+        ("wiki", Some(&wiki), "another-user", false),
         ("wiki", Some(&wiki), id, true),
     ] {
         let signature = key.map(|_| saml::signature_template("_1")).unwrap_or_default();

@@ -47,7 +47,7 @@ pub(crate) async fn wait_for_emailed_link(sink: &SmtpSink, to: &str, path: &str)
         });
         links.find_map(|link| link)
     };
-    Ok(eventually(&format!("a mail to {to} with a link to {path}"), EMAIL_TIMEOUT, newest).await?.0)
+    Ok(eventually(&format!("an email to {to} with a link to {path}"), EMAIL_TIMEOUT, newest).await?.0)
 }
 
 /// Submits a registration request and confirms the email address.
@@ -145,11 +145,11 @@ impl Organisation {
         let form = browser.open("/account/applications/new").await?.form("lines-back")?;
         let form = form.with("name", "Fish counter").with("kind", "desktop");
         let created = browser.submit(&form).await?;
-        ensure!(created.response()?.body.contains("client-id"), "no application: {created:?}");
+        ensure!(created.response()?.body.contains("client-id"), "the client was not created: {created:?}");
         for (group, reason) in [("river/water", "Fish live in it."), ("staff", "I am here every day.")] {
             let form = browser.open("/account/groups").await?.form("notes")?;
             let submitted = browser.submit(&form.with("group", group).with("notes", reason)).await?;
-            ensure!(submitted.response()?.body.contains("withdraw"), "no request: {submitted:?}");
+            ensure!(submitted.response()?.body.contains("withdraw"), "the request was not created: {submitted:?}");
         }
         Ok(())
     }

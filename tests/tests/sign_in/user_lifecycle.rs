@@ -54,7 +54,7 @@ impl Fixture {
             let mut emails = self.sink.emails().into_iter().rev();
             emails.find(|email| email.to == to && email.subject().contains(subject))
         };
-        Ok(eventually(&format!("a mail to {to}: {subject}"), EMAIL_TIMEOUT, newest).await?.0)
+        Ok(eventually(&format!("an email to {to}: {subject}"), EMAIL_TIMEOUT, newest).await?.0)
     }
 
     /// Runs one step of the scenario in Chromium.
@@ -67,8 +67,10 @@ impl Fixture {
             "password": PASSWORD,
             "artifacts": create_artifacts_dir("joining")?,
         });
-        let (Some(all), Value::Object(extra)) = (input.as_object_mut(), extra) else { anyhow::bail!("no object") };
-        all.extend(extra);
+        let (Some(input_fields), Value::Object(extra)) = (input.as_object_mut(), extra) else {
+            anyhow::bail!("no object")
+        };
+        input_fields.extend(extra);
         ExternalProgram::node(modules, "joining.mjs").run_interactive(&input, &self.load_balancer, TIMEOUT).await
     }
 
@@ -151,7 +153,7 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     let results = fixture.call_admin(0, "GET", "/users?email=mira%40example.org", &Value::Null).await?;
     let mira = results.pointer("/users/0/id").and_then(Value::as_str).context("no account")?.to_owned();
     let groups = fixture.call_admin(1, "GET", &format!("/users/{mira}"), &Value::Null).await?;
-    ensure!(groups.to_string().contains("reactor"), "not in the group that she applied to: {groups}");
+    ensure!(groups.to_string().contains("reactor"), "the user is not in the requested group: {groups}");
 
     check_expiry(&mut fixture, &application, &tokens, &mira).await?;
     fixture.cluster.finish().await

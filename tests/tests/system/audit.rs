@@ -58,12 +58,15 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     };
     let (logged, _) = eventually("the event is in a log", TIMEOUT, logged).await?;
     let logged: Vec<&Value> = logged.iter().filter(|line| line["source"] == "user.suspend").collect();
-    let [line] = logged.as_slice() else { panic!("not one line: {logged:?}") };
+    let [line] = logged.as_slice() else { panic!("expected exactly one line: {logged:?}") };
     ensure!(line["@type"] == "AccountDisabledEvent" && line["principal"] == client.id.as_str(), "{line}");
     ensure!(line["account"] == json!({"uuid": user.id, "name": "alice"}) && line["address"] == "127.0.0.1", "{line}");
     let results = other.admin.get_json("/v1/realms/main/audit/search?event=user.suspend").await?;
-    ensure!(results["events"][0]["index"] == line["index"], "the line names the commit: {line} {results}");
-    ensure!(follower.log().contains(&format!("\"request_id\":{}", line["request_id"])), "another node told of it");
+    ensure!(results["events"][0]["index"] == line["index"], "the line must have the commit's index: {line} {results}");
+    ensure!(
+        follower.log().contains(&format!("\"request_id\":{}", line["request_id"])),
+        "another node logged the event"
+    );
     ensure!(
         audit_log_lines(&cluster).iter().any(|line| line["@type"] == "ClusterCreatedEvent"),
         "the store's own events are missing"

@@ -20,7 +20,11 @@ async fn set_schedule(node: &Node, schedule: Value) -> Result<(u16, Value)> {
 
 fn find_health_finding<'a>(status: &'a Value, code: &str) -> Option<&'a str> {
     let findings = status.pointer("/health/findings")?.as_array()?;
-    findings.iter().find(|finding| finding.get("code").is_some_and(|found| found == code))?.get("what")?.as_str()
+    findings
+        .iter()
+        .find(|finding| finding.get("code").is_some_and(|finding_code| finding_code == code))?
+        .get("what")?
+        .as_str()
 }
 
 fn count_files(dir: &Path) -> Result<usize> {
@@ -70,7 +74,7 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     eventually("the metric shows the verified backup", TIMEOUT, verified).await?;
     ensure!(
         nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"]["mark"] != "",
-        "the place is not known again"
+        "the backup target's marker was not recorded"
     );
 
     // An unmounted disk leaves an empty directory.

@@ -92,8 +92,8 @@ fn compact(dir: &Path) -> Result<()> {
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_compression_type(DBCompressionType::None);
     let families = DB::list_cf(&options, dir)?;
-    let named = families.iter().map(|name| (name.as_str(), options.clone()));
-    let db = DB::open_cf_with_opts(&options, dir, named)?;
+    let family_options = families.iter().map(|name| (name.as_str(), options.clone()));
+    let db = DB::open_cf_with_opts(&options, dir, family_options)?;
     let mut compact_options = CompactOptions::default();
     compact_options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
     for name in &families {
@@ -107,17 +107,17 @@ fn compact(dir: &Path) -> Result<()> {
 
 /// Returns which of these traces occur in which files of a directory.
 fn find_traces<'a>(dir: &Path, traces: &[(&'a str, Vec<u8>)]) -> Result<BTreeSet<(&'a str, PathBuf)>> {
-    let mut all = Vec::new();
-    collect_files(dir, &mut all)?;
-    let mut found = BTreeSet::new();
-    for (path, content) in &all {
+    let mut files = Vec::new();
+    collect_files(dir, &mut files)?;
+    let mut matches = BTreeSet::new();
+    for (path, content) in &files {
         for (label, bytes) in traces {
             if memchr::memmem::find(content, bytes).is_some() {
-                found.insert((*label, path.strip_prefix(dir)?.to_owned()));
+                matches.insert((*label, path.strip_prefix(dir)?.to_owned()));
             }
         }
     }
-    Ok(found)
+    Ok(matches)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -152,13 +152,14 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
     let path = format!("/v1/realms/{}/users/{}?erase=true", realm.id, mira.id);
     let started = node.admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect_status(200)?.json()?;
     let erasure = format!("/v1/realms/{}/erasures/{}", realm.id, started["id"].as_str().context("no id")?);
-    let done = async || node.admin.get_json(&erasure).await.ok().filter(|erasure| erasure["done_ms"].is_u64());
-    let (completed, _) = eventually("the erasure is done", TIMEOUT, done).await?;
+    let finished_erasure =
+        async || node.admin.get_json(&erasure).await.ok().filter(|erasure| erasure["done_ms"].is_u64());
+    let (completed, _) = eventually("the erasure is done", TIMEOUT, finished_erasure).await?;
     ensure!(completed["removed"].as_array().is_some_and(|removed| removed.len() > 3), "{completed}");
     write_until_purged(node, &realm, "one").await?;
     let data = node.data_dir();
     cluster.node_mut(0)?.terminate().await?;
-    ensure!(!find_traces(&data, &traces)?.is_empty(), "this search finds nothing");
+    ensure!(!find_traces(&data, &traces)?.is_empty(), "the search finds no traces even before the erasure");
     compact(&data.join("db"))?;
 
     // The next snapshot is built from the compacted tables.
@@ -168,7 +169,10 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
     cluster.node_mut(0)?.terminate().await?;
     compact(&data.join("db"))?;
     let remaining = find_traces(&data, &traces)?;
-    ensure!(remaining.is_empty(), "still there: {remaining:?}");
-    ensure!(!find_traces(&data, &[("another user", text(&bert.user_name))])?.is_empty(), "this search finds nothing");
+    ensure!(remaining.is_empty(), "traces remain: {remaining:?}");
+    ensure!(
+        !find_traces(&data, &[("another user", text(&bert.user_name))])?.is_empty(),
+        "the search finds no traces even before the erasure"
+    );
     cluster.assert_logs_clean()
 }

@@ -104,6 +104,6 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
     let header = token.split('.').next().unwrap_or_default();
     let header: Value =
         serde_json::from_slice(&base64::Engine::decode(&base64::engine::general_purpose::URL_SAFE_NO_PAD, header)?)?;
-    ensure!(header["kid"] == json!("rsa1"), "services know another key: {header}");
+    ensure!(header["kid"] == json!("rsa1"), "the token is not signed with the imported key: {header}");
     Ok(())
 }

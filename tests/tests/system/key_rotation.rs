@@ -63,7 +63,7 @@ impl ResourceServer {
         let (signed, signature) = token.rsplit_once('.').context("no signature")?;
         let checked = UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, key)
             .verify(signed.as_bytes(), &decode_part(Some(signature))?);
-        ensure!(checked.is_ok(), "{kid} did not sign it");
+        ensure!(checked.is_ok(), "the token was not signed by {kid}");
         Ok(())
     }
 }
@@ -131,7 +131,7 @@ impl LoadGenerator {
         let rotate = format!("/v1/realms/{}/keys", realm.id);
         admin.post(&rotate, &json!({"alg": "ES256"})).await?.expect_status(200)?;
         let first = parse_kid(&one.endpoint.obtain_token(&self.client).await?)?;
-        let mut kept = Vec::new();
+        let mut earlier_tokens = Vec::new();
         for hour in HOURS.into_iter().chain((216..=LAST_HOUR).step_by(24)) {
             set_clock(clock, hour)?;
             self.refresh_keys(hour).await?;
@@ -139,14 +139,14 @@ impl LoadGenerator {
             let replaced =
                 async || Some(parse_kid(&two.endpoint.obtain_token(&self.client).await.ok()?).ok()? != first);
             if hour < ACTIVATION_HOUR {
-                ensure!(replaced().await == Some(false), "the next key signs in hour {hour} already");
+                ensure!(replaced().await == Some(false), "the next key is already signing in hour {hour}");
             } else {
                 eventually("the next key signs", TIMEOUT, async || replaced().await.filter(|is_replaced| *is_replaced))
                     .await?;
             }
-            kept.push((hour + MONTH_HOURS, three.endpoint.obtain_token(&self.client).await?));
-            kept.retain(|(expiry, _)| *expiry > hour);
-            for (_, token) in &kept {
+            earlier_tokens.push((hour + MONTH_HOURS, three.endpoint.obtain_token(&self.client).await?));
+            earlier_tokens.retain(|(expiry, _)| *expiry > hour);
+            for (_, token) in &earlier_tokens {
                 self.verify_everywhere(token).await.with_context(|| format!("in hour {hour}"))?;
             }
         }
@@ -185,7 +185,7 @@ async fn services_that_fetch_the_keys_once_a_day_reject_no_token() -> Result<()>
     body["client"]["access_token_validity_seconds"] = json!(MONTH_HOURS * 3600);
     let client = realm.create_client_from(&cluster.nodes[0].admin, &body).await?;
     cluster.register_secret(&client.secret);
-    let [one, two, three] = &cluster.nodes[..] else { return Err(anyhow!("not three nodes")) };
+    let [one, two, three] = &cluster.nodes[..] else { return Err(anyhow!("expected three nodes")) };
     let nodes =
         [NodeState::new(&one.https).await?, NodeState::new(&two.https).await?, NodeState::new(&three.https).await?];
     let load = LoadGenerator { nodes, client, stopped: AtomicBool::new(false) };

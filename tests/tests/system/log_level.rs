@@ -21,7 +21,7 @@ fn node_levels(response: &Value) -> Result<Vec<&str>> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn log_level_is_raised_temporarily_on_all_nodes_without_a_restart() -> Result<()> {
     let cluster = Cluster::start_three_nodes().await?;
-    let [one, two, three] = &cluster.nodes[..] else { panic!("three nodes") };
+    let [one, two, three] = &cluster.nodes[..] else { panic!("expected three nodes") };
     let logs_debug = || three.log().contains("\"level\":\"DEBUG\"");
     let configured = one.admin.get_json(PATH).await?;
     ensure!(!logs_debug() && node_levels(&configured)?.iter().all(|level| level.starts_with("info")), "{configured}");

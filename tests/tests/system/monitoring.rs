@@ -59,7 +59,7 @@ async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
         ensure!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in the runbook");
         ensure!(
             TRIGGERED_ALERTS.contains(&alert) != slow_alerts::TRIGGERED_ALERTS.contains(&alert),
-            "{alert} is not caused by one test"
+            "{alert} must be triggered by exactly one test"
         );
     }
     for metric in Regex::new(r"\bwoad_[a-z_]+")?.find_iter(&rules) {
@@ -139,7 +139,7 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
     };
     tokio::select! {
         load_result = busy => { let never: Result<()> = load_result; never? }
-        result = checks => result.context("a healthy cluster")?,
+        result = checks => result.context("checking a healthy cluster")?,
     }
 
     fs::rename(&backup_dir, &unmounted)?;
@@ -166,7 +166,7 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
     for node in [0, 1, 2] {
         cluster.node_mut(node)?.start(None)?;
     }
-    prometheus.wait_until_no_alerts().await.context("all is well again")?;
+    prometheus.wait_until_no_alerts().await.context("waiting for the alerts to resolve")?;
     cluster.finish().await
 }
 

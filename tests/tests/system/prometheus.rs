@@ -69,7 +69,7 @@ impl Prometheus {
         };
         let client = reqwest::Client::builder().no_proxy().build()?;
         let started = Self { base: format!("http://{address}/api/v1"), client, _process: process, _dir: dir };
-        eventually("Prometheus answers", TIMEOUT, async || started.query("up").await.ok()).await?;
+        eventually("Prometheus responds", TIMEOUT, async || started.query("up").await.ok()).await?;
         Ok(Some(started))
     }
 

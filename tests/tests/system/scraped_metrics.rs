@@ -29,7 +29,10 @@ async fn promtool_accepts_the_metrics_of_leader_and_followers() -> Result<()> {
         }
         ensure!(!text.contains("/nowhere"), "a path became a label");
         // On a leader, the last quorum acknowledgement is always some time ago; on other nodes the value is -1.
-        ensure!(!text.contains("woad_raft_quorum_ack_age_seconds 0\n"), "the age of the quorum's answer is not set");
+        ensure!(
+            !text.contains("woad_raft_quorum_ack_age_seconds 0\n"),
+            "the age of the quorum's acknowledgement is not set"
+        );
         texts.push(text);
     }
     for text in texts {

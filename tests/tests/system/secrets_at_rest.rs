@@ -9,15 +9,15 @@ use serde_json::{Value, json};
 use woad_tests::{Browser, ClientType, Cluster, ClusterSetup, Realm, TestApplication, TestUser, TokenSet, eventually};
 
 /// Collects every file under a directory, with its content.
-pub(crate) fn collect_files(dir: &Path, all: &mut Vec<(PathBuf, Vec<u8>)>) -> Result<()> {
+pub(crate) fn collect_files(dir: &Path, files: &mut Vec<(PathBuf, Vec<u8>)>) -> Result<()> {
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();
         let kind = fs::symlink_metadata(&path)?.file_type();
         if kind.is_dir() {
-            collect_files(&path, all)?;
+            collect_files(&path, files)?;
         } else if kind.is_file() {
             let content = fs::read(&path)?;
-            all.push((path, content));
+            files.push((path, content));
         }
     }
     Ok(())
@@ -40,10 +40,10 @@ fn build_matcher<'a>(markers: impl IntoIterator<Item = &'a [u8]>) -> Result<Rege
 
 /// Returns the encodings in which a secret could be stored.
 fn secret_encodings(secret: &str) -> Vec<Vec<u8>> {
-    let mut all = vec![secret.as_bytes().to_vec()];
-    all.extend([STANDARD.encode(secret), URL_SAFE_NO_PAD.encode(secret)].map(String::into_bytes));
-    all.extend(URL_SAFE_NO_PAD.decode(secret).ok().filter(|raw| raw.len() >= 16));
-    all
+    let mut encodings = vec![secret.as_bytes().to_vec()];
+    encodings.extend([STANDARD.encode(secret), URL_SAFE_NO_PAD.encode(secret)].map(String::into_bytes));
+    encodings.extend(URL_SAFE_NO_PAD.decode(secret).ok().filter(|raw| raw.len() >= 16));
+    encodings
 }
 
 /// Signs users in and registers their passwords, sessions, codes and refresh tokens as secrets of the test. Returns the
@@ -52,7 +52,7 @@ async fn sign_users_in(cluster: &Cluster, realm: &Realm) -> Result<Vec<String>> 
     let mut signed = Vec::new();
     for (number, kind) in [ClientType::Confidential, ClientType::Public].into_iter().enumerate() {
         let admin = &cluster.node(number)?.admin;
-        let user = TestUser::create(admin, realm, &format!("person-{number}")).await?;
+        let user = TestUser::create(admin, realm, &format!("user-{number}")).await?;
         let application = TestApplication::register(admin, realm, &format!("application-{number}"), kind).await?;
         let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
         let code = application.obtain_code(&mut browser, &user, "openid profile offline_access").await?;
@@ -111,33 +111,35 @@ async fn data_directory_holds_no_plaintext_secret_password_token_session_or_sign
     let encodings: Vec<Vec<u8>> = cluster.secrets().iter().flat_map(|secret| secret_encodings(secret)).collect();
     let secret = build_matcher(encodings.iter().map(Vec::as_slice))?;
     let signature = build_matcher(issued.iter().filter_map(|token| token.rsplit('.').next()).map(str::as_bytes))?;
-    let (private_key, known) = (build_matcher(PRIVATE_KEY_MARKERS)?, build_matcher([id.as_bytes()])?);
+    let (private_key, id_matcher) = (build_matcher(PRIVATE_KEY_MARKERS)?, build_matcher([id.as_bytes()])?);
     for node in &cluster.nodes {
         // The node is running: a snapshot or a compaction may remove a file between listing and reading.
         let read = async || {
-            let mut all = Vec::new();
-            collect_files(&node.data_dir(), &mut all).ok().map(|()| all)
+            let mut all_files = Vec::new();
+            collect_files(&node.data_dir(), &mut all_files).ok().map(|()| all_files)
         };
-        let (all, _) = eventually("all files are read", std::time::Duration::from_secs(20), read).await?;
+        let (all_files, _) = eventually("all files are read", std::time::Duration::from_secs(20), read).await?;
         let number = node.index + 1;
-        let mut found = Vec::new();
-        for (path, content) in &all {
+        let mut occurrences = Vec::new();
+        for (path, content) in &all_files {
             let name = path.strip_prefix(node.data_dir())?.display().to_string();
-            for (kind, matcher) in [("secret", &secret), ("token", &signature), ("key", &private_key), ("id", &known)] {
+            for (kind, matcher) in
+                [("secret", &secret), ("token", &signature), ("key", &private_key), ("id", &id_matcher)]
+            {
                 if matcher.is_match(content) {
-                    found.push((kind, name.split('/').next().unwrap_or_default().to_owned()));
+                    occurrences.push((kind, name.split('/').next().unwrap_or_default().to_owned()));
                 }
             }
         }
         // Finding what must be there proves that the search works.
         for expected in [("secret", "cluster.key"), ("key", "peer"), ("id", "db")] {
-            let is_present = found.iter().any(|(kind, location)| (*kind, location.as_str()) == expected);
-            ensure!(is_present, "node {number}: no {expected:?}; this search finds nothing");
+            let is_present = occurrences.iter().any(|(kind, location)| (*kind, location.as_str()) == expected);
+            ensure!(is_present, "node {number}: the search did not find {expected:?}, so it does not work");
         }
         let allowed = [("secret", "cluster.key"), ("key", "peer")];
         let leak =
-            found.iter().find(|(kind, location)| *kind != "id" && !allowed.contains(&(*kind, location.as_str())));
-        ensure!(leak.is_none(), "the data directory of node {number} holds in plain: {leak:?}");
+            occurrences.iter().find(|(kind, location)| *kind != "id" && !allowed.contains(&(*kind, location.as_str())));
+        ensure!(leak.is_none(), "the data directory of node {number} contains in plain text: {leak:?}");
     }
     cluster.finish().await
 }

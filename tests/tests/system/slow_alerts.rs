@@ -252,7 +252,7 @@ impl Fixture {
 
 fn copy_dir(from: &std::path::Path, to: &std::path::Path) -> Result<()> {
     let status = Command::new("cp").arg("-a").arg(from).arg(to).status()?;
-    ensure!(status.success(), "{} can't be copied", from.display());
+    ensure!(status.success(), "cannot copy {}", from.display());
     Ok(())
 }
 

@@ -18,7 +18,7 @@ const PERSONAL_DATA: [&str; 5] =
 async fn unpack_bundle(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>> {
     fs::create_dir(to)?;
     let unpacked = Command::new("tar").arg("-xzf").arg(bundle).arg("-C").arg(to).status().await?;
-    ensure!(unpacked.success(), "it is no archive");
+    ensure!(unpacked.success(), "the bundle is not an archive");
     let (mut dirs, mut all) = (vec![to.to_owned()], Vec::new());
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(dir)? {
@@ -44,9 +44,8 @@ async fn create_bundle(socket: &Path, out: &Path, log: &Path) -> Result<std::pro
 /// Asserts that none of these strings occurs in a bundle.
 fn assert_no_markers(files: &[(String, String)], markers: &[String]) -> Result<()> {
     for marker in markers {
-        let found =
-            files.iter().find_map(|(name, text)| Some((name, text.lines().find(|line| line.contains(marker))?)));
-        ensure!(found.is_none(), "{marker} is in {found:?}");
+        let leak = files.iter().find_map(|(name, text)| Some((name, text.lines().find(|line| line.contains(marker))?)));
+        ensure!(leak.is_none(), "{marker} is in {leak:?}");
     }
     Ok(())
 }
@@ -84,7 +83,7 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let socket = cluster.node(0)?.data_dir().join("woad.sock");
     let output = create_bundle(&socket, &out, &log).await?;
     ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    ensure!(fs::metadata(&out)?.permissions().mode() & 0o777 == 0o600, "others can read it");
+    ensure!(fs::metadata(&out)?.permissions().mode() & 0o777 == 0o600, "other users can read the bundle");
 
     let files = unpack_bundle(&out, &work_dir.path().join("unpacked")).await?;
     let file = |name: &str| {
@@ -98,7 +97,10 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let issued = log
         .filter(|line| line["target"] == "woad::issued")
         .filter_map(|line| line["username"].as_str().map(str::to_owned));
-    ensure!(issued.collect::<Vec<_>>().iter().any(|name| name.starts_with("masked-")), "the log is not what it was");
+    ensure!(
+        issued.collect::<Vec<_>>().iter().any(|name| name.starts_with("masked-")),
+        "the bundle's log has no masked names"
+    );
 
     let session = browser.cookie("__Host-woad");
     let tokens_and_secrets = [
@@ -111,8 +113,9 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
         session,
     ];
     let secrets = cluster.secrets().into_iter().chain(tokens_and_secrets.into_iter().map(|text| (*text).to_owned()));
-    let all = secrets.chain(PERSONAL_DATA.map(str::to_owned)).chain([user.password, "wr0ng-passw0rd".to_owned()]);
-    let markers: Vec<String> = all.filter(|marker| !marker.is_empty()).collect();
+    let sensitive_values =
+        secrets.chain(PERSONAL_DATA.map(str::to_owned)).chain([user.password, "wr0ng-passw0rd".to_owned()]);
+    let markers: Vec<String> = sensitive_values.filter(|marker| !marker.is_empty()).collect();
     assert_no_markers(&files, &markers)?;
 
     // Without a quorum, the bundle has what a node knows locally.

@@ -17,7 +17,7 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     let cluster = Cluster::start_three_nodes().await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let client = cluster.create_client(0, &realm, "caller").await?;
-    let [one, two, three] = &cluster.nodes[..] else { panic!("three nodes") };
+    let [one, two, three] = &cluster.nodes[..] else { panic!("expected three nodes") };
     let healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
     eventually("the cluster is healthy", TIMEOUT, healthy).await?;
     let woadctl = find_program("woadctl")?.display().to_string();
@@ -55,7 +55,7 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
         let (mut output, mut buffer) = (String::new(), [0; 4096]);
         while !output.contains("client_credentials") {
             let read = screen.read(&mut buffer).await?;
-            ensure!(read > 0, "it ended: {output:?}");
+            ensure!(read > 0, "woadctl top exited: {output:?}");
             output.push_str(&String::from_utf8_lossy(buffer.get(..read).unwrap_or_default()));
         }
         keys.write_all(b"q").await?;
@@ -68,7 +68,7 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     };
     tokio::select! {
         load_result = busy => { let never: Result<()> = load_result; never? }
-        result = tokio::time::timeout(TIMEOUT, checks) => result.context("it takes too long")??,
+        result = tokio::time::timeout(TIMEOUT, checks) => result.context("the checks timed out")??,
     }
     cluster.finish().await
 }

@@ -92,7 +92,7 @@ impl Fixture {
         tokens: &TokenSet,
     ) -> Result<()> {
         let checks = (0..3).map(|index| self.assert_revoked_on(index, application, tokens));
-        let [one, two, three] = checks.collect::<Vec<_>>().try_into().ok().context("three nodes")?;
+        let [one, two, three] = checks.collect::<Vec<_>>().try_into().ok().context("expected three nodes")?;
         let (one, two, three) = tokio::join!(one, two, three);
         one.and(two).and(three)
     }

@@ -23,10 +23,10 @@ async fn password_change_revokes_existing_tokens_and_sessions() -> Result<()> {
         fixture.assert_revoked_everywhere(application, &tokens).await?;
         // The session is terminated too, and the old password no longer works.
         let page = browser.open(&application.authorization_url(SCOPE, &[("prompt", "none")])).await?;
-        ensure!(page.parameter("error") == "login_required", "the session goes on: {page:?}");
+        ensure!(page.parameter("error") == "login_required", "the session is still valid: {page:?}");
         let page = browser.open(&application.authorization_url(SCOPE, &[])).await?;
         let page = browser.log_in(page, &user.user_name, &user.password).await?;
-        ensure!(page.has_input("password"), "the old password signs in: {page:?}");
+        ensure!(page.has_input("password"), "the old password still works: {page:?}");
         user.password = password;
     }
     fixture.cluster.finish().await
@@ -73,7 +73,7 @@ async fn assert_groups(fixture: &Fixture, tokens: &TokenSet, names: &[&str]) -> 
 async fn deleting_a_user_invalidates_their_tokens_session_and_password() -> Result<()> {
     let fixture = Fixture::new().await?;
     for round in 0..rounds() {
-        let name = format!("person-{round}");
+        let name = format!("user-{round}");
         let user = fixture.create_user(round, &name).await?;
         let mut browser = fixture.browser();
         let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
@@ -81,9 +81,9 @@ async fn deleting_a_user_invalidates_their_tokens_session_and_password() -> Resu
         fixture.scim_at(round + 1).delete_user(&user).await?;
         fixture.assert_revoked_everywhere(application, &tokens).await?;
         let page = browser.open(&application.authorization_url(SCOPE, &[])).await?;
-        ensure!(page.has_input("password"), "the session goes on: {page:?}");
+        ensure!(page.has_input("password"), "the session is still valid: {page:?}");
         let page: BrowserPage = browser.log_in(page, &user.user_name, &user.password).await?;
-        ensure!(page.has_input("password"), "the password goes on: {page:?}");
+        ensure!(page.has_input("password"), "the password still works: {page:?}");
         for index in 0..3 {
             let path = format!("/scim/v2/Users/{}", user.id);
             let response = fixture.https(index).get_with_bearer(&path, fixture.scim_at(0).token()).await?;
@@ -91,7 +91,7 @@ async fn deleting_a_user_invalidates_their_tokens_session_and_password() -> Resu
         }
         // The name is free again, and its next holder is a different user.
         let next: TestUser = fixture.scim_at(round + 2).create_user(&name).await?;
-        ensure!(next.id != user.id, "an id was given twice");
+        ensure!(next.id != user.id, "a user ID was reused");
         fixture.assert_revoked_everywhere(application, &tokens).await?;
     }
     fixture.cluster.finish().await

@@ -43,7 +43,7 @@ async fn throttled_attempt(fixture: &Fixture, user: &TestUser, password: &str) -
     let (status, body) =
         page_fingerprint(&attempt_login(fixture, fixture.browser(), &user.user_name, password).await?)?;
     let (before, rest) = body.split_once("Try again in ").context("the attempt was not throttled")?;
-    let (countdown, after) = rest.split_once('.').context("the countdown has no end")?;
+    let (countdown, after) = rest.split_once('.').context("the countdown does not end with a full stop")?;
     // A count of one may be written as a word.
     let count = countdown.split_whitespace().next().and_then(|number| number.parse().ok()).unwrap_or(1);
     let unit = if countdown.contains("minute") { 60 } else { 1 };
@@ -101,14 +101,17 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(0, "alice").await?;
     let mut owner_browser = fixture.browser();
-    ensure!(can_sign_in(&fixture, &mut owner_browser, &user).await?, "the owner can't sign in before");
+    ensure!(
+        can_sign_in(&fixture, &mut owner_browser, &user).await?,
+        "the owner cannot sign in even before the guessing"
+    );
     owner_browser.set_cookie("__Host-woad", "");
 
     let before = count_password_hashes(&fixture).await?;
     guess_passwords(&fixture, &user.user_name).await?;
     let verified = count_password_hashes(&fixture).await? - before;
-    ensure!(verified > 0, "the metric counts nothing");
-    ensure!(verified <= MAX_VERIFIED, "{verified} of {GUESSES} guesses were looked at");
+    ensure!(verified > 0, "the metric counted no password checks");
+    ensure!(verified <= MAX_VERIFIED, "{verified} of {GUESSES} guesses were verified");
 
     // While the account is locked, the correct password gets the same response as a wrong one, so further guesses
     // reveal nothing. A lock that has just started outlasts the requests below.
@@ -122,7 +125,7 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
     let (wait, right) = throttled_attempt(&fixture, &user, PASSWORD).await?;
     let (wait_after, _) = throttled_attempt(&fixture, &user, "a last guess").await?;
     ensure!((wait_after..=wait_before).contains(&wait), "the right password changes the countdown");
-    ensure!(wrong == right, "a locked account tells: {wrong:?} {right:?}");
+    ensure!(wrong == right, "a locked account reveals whether the password is right: {wrong:?} {right:?}");
 
     ensure!(can_sign_in(&fixture, &mut owner_browser, &user).await?, "the owner's own device is locked out");
     fixture.cluster.finish().await
@@ -131,11 +134,11 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn login_page_does_not_reveal_which_users_exist() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (known, suspended) = (fixture.create_user(0, "alice").await?, fixture.create_user(1, "bobby").await?);
+    let (active_user, suspended) = (fixture.create_user(0, "alice").await?, fixture.create_user(1, "bobby").await?);
     fixture.scim_at(0).set_active(&suspended, false).await?;
     let mut fingerprints = Vec::new();
     for (name, password) in [
-        (known.user_name.as_str(), "wrong password 1"),
+        (active_user.user_name.as_str(), "wrong password 1"),
         ("carol", "wrong password 1"),
         (&suspended.user_name, "wrong password 1"),
         (&suspended.user_name, PASSWORD),
@@ -144,7 +147,7 @@ async fn login_page_does_not_reveal_which_users_exist() -> Result<()> {
         fingerprints.push((status, body.replace(name, "NAME")));
     }
     for fingerprint in &fingerprints {
-        ensure!(fingerprint == &fingerprints[0], "told apart: {fingerprints:?}");
+        ensure!(fingerprint == &fingerprints[0], "the responses can be told apart: {fingerprints:?}");
     }
     fixture.cluster.finish().await
 }

@@ -67,8 +67,11 @@ async fn check_matrix<F>(
     send: impl AsyncFn(&F, &str) -> Result<char>,
 ) -> Result<()> {
     let mut lines = table.lines().filter(|line| !line.trim().is_empty());
-    let header: Vec<&str> = lines.next().context("no head")?.split_whitespace().collect();
-    ensure!(header.iter().copied().eq(callers.iter().map(|(name, _)| *name)), "other callers: {header:?}");
+    let header: Vec<&str> = lines.next().context("the table has no header")?.split_whitespace().collect();
+    ensure!(
+        header.iter().copied().eq(callers.iter().map(|(name, _)| *name)),
+        "the header lists different callers: {header:?}"
+    );
     let mut mismatches = Vec::new();
     for line in lines {
         let columns: Vec<&str> = line.split_whitespace().collect();
@@ -215,9 +218,10 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
     for (holder, authority) in [(&reader, "reader"), (&administrator, "administrator")] {
         fixture.call_admin("PUT", &format!("/users/{}/authorities/{authority}", holder.id)).await?;
     }
-    let (ours, theirs) = (fixture.scim.create_group("ours").await?, fixture.scim.create_group("theirs").await?);
+    let (our_group, their_group) =
+        (fixture.scim.create_group("ours").await?, fixture.scim.create_group("theirs").await?);
     let below = fixture.create_subgroup("ours/below").await?;
-    fixture.call_admin("PUT", &format!("/groups/{ours}/managers/{}", manager.id)).await?;
+    fixture.call_admin("PUT", &format!("/groups/{our_group}/managers/{}", manager.id)).await?;
     let (user_admin, staff) = fixture.create_role_holders().await?;
 
     let (own_realm, foreign_realm) = (fixture.https().clone(), fixture.https().with_other_host());
@@ -245,9 +249,9 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
         let ids = [
             ("OTHER", &other_user.id),
             ("ADMIN", &administrator.id),
-            ("OURS", &ours),
+            ("OURS", &our_group),
             ("BELOW", &below),
-            ("THEIRS", &theirs),
+            ("THEIRS", &their_group),
             ("STAFF", &staff),
         ];
         let none = operation.replace("NONE", "00000000-0000-4000-8000-000000000000");
@@ -287,10 +291,10 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
         ("reader", fixture.start_session(&reader).await?),
         ("administrator", fixture.start_session(&administrator).await?),
     ];
-    let theirs = fixture.start_session(&other_user).await?.open("/account").await?.form("current")?.fields;
+    let other_user_fields = fixture.start_session(&other_user).await?.open("/account").await?.form("current")?.fields;
     check_matrix(PAGE_MATRIX, &sessions, async |browser: &Browser, operation| {
         let (method, path) = operation.split_once(' ').context("no path")?;
-        let form = (method == "POST").then_some(&theirs[..]);
+        let form = (method == "POST").then_some(&other_user_fields[..]);
         classify_response(&browser.clone().fetch(method.parse()?, path, form).await?)
     })
     .await?;

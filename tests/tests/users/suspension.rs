@@ -11,7 +11,7 @@ use crate::fixture::{Fixture, SCOPE};
 const USER_COUNT: usize = 4;
 
 async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc<AtomicUsize>) -> Result<()> {
-    let user = fixture.create_user(number, &format!("person-{number}")).await?;
+    let user = fixture.create_user(number, &format!("user-{number}")).await?;
     let mut browser = fixture.browser();
     let mut previous: Option<TokenSet> = None;
     while let Ok(round) =
@@ -28,7 +28,7 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
             let introspection = fixture.introspect(round, &previous.access_token).await?;
             ensure!(
                 introspection["active"] == false,
-                "a token of before an earlier restoration came back: {introspection}"
+                "a token from before an earlier suspension is active again: {introspection}"
             );
         }
         fixture.scim_at(round + 1).set_active(&user, true).await?;
@@ -51,6 +51,6 @@ async fn acknowledged_suspension_is_in_effect_on_every_node() -> Result<()> {
     while let Some(user) = tasks.join_next().await {
         user??;
     }
-    ensure!(remaining.load(Ordering::Relaxed) == 0, "rounds are left");
+    ensure!(remaining.load(Ordering::Relaxed) == 0, "some rounds did not run");
     Arc::into_inner(fixture).context("the fixture is still in use")?.cluster.finish().await
 }

@@ -72,11 +72,11 @@ async fn only_one_concurrent_create_of_a_name_succeeds_across_three_nodes() -> R
 
         let email = format!("shared{round}@example.org");
         let bodies = (0..attempts).map(|number| {
-            let mut body = ScimClient::user_body(&format!("person-{round}-{number}"));
+            let mut body = ScimClient::user_body(&format!("user-{round}-{number}"));
             body["emails"] = json!([{"value": email, "primary": true}]);
             body
         });
-        let id = assert_one_created("e-mail address", attempts, &race(&fixture, "Users", bodies.collect()).await?)?;
+        let id = assert_one_created("email address", attempts, &race(&fixture, "Users", bodies.collect()).await?)?;
         assert_found_everywhere(&fixture, &format!("emails.value eq \"{email}\""), &id).await?;
 
         let schema = "urn:ietf:params:scim:schemas:core:2.0:Group";

@@ -185,9 +185,9 @@ impl AccessFixture {
     }
 
     /// Returns whether a user gets access on node 3 by this method.
-    async fn has_access(&self, method: &str, user: &TestUser, held: HeldCredential) -> Result<bool> {
+    async fn has_access(&self, method: &str, user: &TestUser, held_credential: HeldCredential) -> Result<bool> {
         let endpoint = self.endpoint();
-        match (method, held) {
+        match (method, held_credential) {
             ("password", _) => {
                 let mut browser = self.browser();
                 let page = browser.open("/login").await?;
@@ -311,16 +311,17 @@ async fn user_suspended_on_one_node_has_no_access_on_another() -> Result<()> {
         let user = if method.starts_with("certificate") || method.starts_with("vo") {
             alice.clone()
         } else {
-            TestUser::create(&access.fixture.cluster.nodes[0].admin, &access.fixture.realm, &format!("person-{number}"))
+            TestUser::create(&access.fixture.cluster.nodes[0].admin, &access.fixture.realm, &format!("user-{number}"))
                 .await?
         };
-        let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method}"))?;
-        let is_allowed = access.has_access(method, &user, held).await.with_context(|| method.to_owned())?;
+        let held_credential = access.prepare(method, &user).await.with_context(|| format!("preparing {method}"))?;
+        let is_allowed = access.has_access(method, &user, held_credential).await.with_context(|| method.to_owned())?;
         ensure!(is_allowed, "no user gets access with {method}");
-        let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method} again"))?;
+        let held_credential =
+            access.prepare(method, &user).await.with_context(|| format!("preparing {method} again"))?;
         access.run_user_action(&user, "/suspend").await?;
         let is_allowed =
-            access.has_access(method, &user, held).await.with_context(|| format!("{method}, suspended"))?;
+            access.has_access(method, &user, held_credential).await.with_context(|| format!("{method}, suspended"))?;
         ensure!(!is_allowed, "a suspended user gets access with {method}");
         access.run_user_action(&user, "/restore").await?;
     }
@@ -365,23 +366,27 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
         if method == "vo-members" {
             ensure!(access.can_get_proxy().await?, "a successful lookup does not lift the block");
         }
-        let held = access.prepare(method, &alice).await.with_context(|| format!("preparing {method}"))?;
-        ensure!(access.has_access(method, &alice, held).await.context(method)?, "no user gets access with {method}");
-        let held = access.prepare(method, &alice).await.with_context(|| format!("preparing {method} again"))?;
+        let held_credential = access.prepare(method, &alice).await.with_context(|| format!("preparing {method}"))?;
+        ensure!(
+            access.has_access(method, &alice, held_credential).await.context(method)?,
+            "no user gets access with {method}"
+        );
+        let held_credential =
+            access.prepare(method, &alice).await.with_context(|| format!("preparing {method} again"))?;
         endpoint.respond_with(404, &json!({}));
         // These issue nothing and query no source. They stop working after a lookup on any node.
         if ["access-token", "vo-members"].contains(&method) {
             access.portal.refresh(&first_node.https, &job.refresh_token).await?.expect_status(400)?;
         }
         ensure!(
-            !access.has_access(method, &alice, held).await.context(method)?,
-            "a user who left gets through by {method}"
+            !access.has_access(method, &alice, held_credential).await.context(method)?,
+            "a user who left still gets access with {method}"
         );
     }
 
     // A disabled source is treated as down.
     endpoint.respond_with(200, &record);
-    let held = access.prepare("passkey", &alice).await?;
+    let held_credential = access.prepare("passkey", &alice).await?;
     let path = format!("/v1/realms/{}/identity-managers/hr", access.fixture.realm.id);
     let off = json!({ "settings": { "enabled": "false", "keep_for": "0" }, "untested": true }).to_string();
     access.fixture.cluster.nodes[2]
@@ -389,7 +394,7 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
         .send("PATCH", &path, "application/json", off.into())
         .await?
         .expect_status(200)?;
-    ensure!(!access.has_access("passkey", &alice, held).await?, "a passkey works without its source");
+    ensure!(!access.has_access("passkey", &alice, held_credential).await?, "a passkey works without its source");
     access.fixture.cluster.finish().await
 }
 

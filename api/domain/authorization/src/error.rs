@@ -28,13 +28,13 @@ pub enum AuthorizationError {
     #[error("there is no identity source {0:?}")]
     SourceNotFound(String),
     /// The role does not exist.
-    #[error("there is no role {0:?}; woadctl app-role list shows all")]
+    #[error("there is no role {0:?}; list the roles with `woadctl app-role list`")]
     RoleNotFound(String),
     /// The event subscription does not exist.
     #[error("there is no subscription {0:?}")]
     SubscriptionNotFound(String),
     /// The access review does not exist, or does not contain the item.
-    #[error("there is no such access review, or it does not include this access")]
+    #[error("there is no such access review, or it has no such entry")]
     ReviewNotFound,
     /// The group is not an organisation.
     #[error("the group is not an organisation")]
@@ -67,7 +67,7 @@ pub enum AuthorizationError {
     #[error("a role that needs approval can be granted only to individual users, never to a group")]
     ApprovalBypassedByGroup,
     /// A role that needs approval could be obtained through a role that needs none.
-    #[error("{0} needs approval, so {1}, which includes it, has to need approval too")]
+    #[error("{0} requires approval, so {1}, which includes it, must also require approval")]
     ApprovalBypassedByRole(String, String),
     /// A single administrator would undo what requires two.
     #[error(
@@ -85,12 +85,12 @@ pub enum AuthorizationError {
     #[error("{0}: {1}")]
     InvalidPolicyFile(String, String),
     /// The policies were saved concurrently. Holds the current version.
-    #[error("the policies are now at version {0}: read them again")]
+    #[error("the policies were changed in the meantime and are now at version {0}: reload them")]
     VersionConflict(u64),
-    /// The access review does not accept answers.
+    /// The access review does not accept decisions.
     #[error(
-        "the access review does not accept answers: its list is not complete yet, it is closed, or its end has \
-         passed. If it is held, extend it to accept answers again"
+        "the access review does not accept decisions: its list is not complete yet, it is closed, or its deadline has \
+         passed. If it is held, extend it to accept decisions again"
     )]
     ReviewNotOpen,
     /// The access review can no longer be changed.

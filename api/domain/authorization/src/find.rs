@@ -46,26 +46,26 @@ pub fn has_permission(
 
 /// Finds a user by ID or user name.
 pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Users>> {
-    let found = match UserId::parse(trim(text)) {
+    let user = match UserId::parse(trim(text)) {
         Ok(id) => unchecked::user::get(read, realm, id)?,
         Err(_) => unchecked::user::find_by_name(read, realm, trim(text))?,
     };
-    Ok(found.ok_or_else(|| AuthorizationError::UserNotFound(truncate_for_error(text)))?)
+    Ok(user.ok_or_else(|| AuthorizationError::UserNotFound(truncate_for_error(text)))?)
 }
 
 /// Finds a group by ID or full name.
 pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<GroupId> {
-    let found = match GroupId::parse(trim(text)) {
+    let group = match GroupId::parse(trim(text)) {
         Ok(id) => unchecked::group::get(read, realm, id)?,
         Err(_) => unchecked::group::find_by_full_name(read, realm, trim(text).trim_matches('/'))?,
     };
-    Ok(found.ok_or_else(|| AuthorizationError::GroupNotFound(truncate_for_error(text)))?.key.1)
+    Ok(group.ok_or_else(|| AuthorizationError::GroupNotFound(truncate_for_error(text)))?.key.1)
 }
 
 /// Finds a client by its ID.
 pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Clients>> {
-    let found = ClientId::parse(trim(text)).ok().map(|id| unchecked::client::get(read, realm, &id)).transpose()?;
-    Ok(found.flatten().ok_or_else(|| AuthorizationError::ClientNotFound(truncate_for_error(text)))?)
+    let client = ClientId::parse(trim(text)).ok().map(|id| unchecked::client::get(read, realm, &id)).transpose()?;
+    Ok(client.flatten().ok_or_else(|| AuthorizationError::ClientNotFound(truncate_for_error(text)))?)
 }
 
 /// Resolves the user or group that a request specifies by ID or name. Requires permission to read the realm.

@@ -57,14 +57,14 @@ pub fn set(
     }
     let mut row = Organisation { name: text::trim(&fields.name).to_owned(), ..Organisation::default() };
     text::validate(&row.name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
-    for given in &fields.domains {
+    for raw_domain in &fields.domains {
         let invalid_domain = || {
             AuthorizationError::invalid_field(
                 "domains",
-                format!("{:?} is not a domain name such as example.org", find::truncate_for_error(given)),
+                format!("{:?} is not a domain name such as example.org", find::truncate_for_error(raw_domain)),
             )
         };
-        let domain = organisation::parse_domain(given).ok_or_else(invalid_domain)?;
+        let domain = organisation::parse_domain(raw_domain).ok_or_else(invalid_domain)?;
         if organisation::find_by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
             return AuthorizationError::TakenByOtherOrganisation(domain).into_result();
         }
@@ -73,9 +73,9 @@ pub fn set(
     row.domains.sort();
     row.domains.dedup();
     if let Some(source_id) = &fields.identity_manager {
-        let found =
+        let stored_source =
             SourceId::parse(text::trim(source_id)).ok().map(|id| identity_source::get(tx, realm, &id)).transpose()?;
-        row.source = found
+        row.source = stored_source
             .flatten()
             .ok_or_else(|| AuthorizationError::SourceNotFound(find::truncate_for_error(source_id)))?
             .key
@@ -146,14 +146,14 @@ pub struct OrganisationView {
 /// Lists a realm's organisations, ordered by name.
 pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<OrganisationView>> {
     find::authorize(read, realm, caller, Permission::ReadRealm)?;
-    let mut all = Vec::new();
+    let mut organisations = Vec::new();
     for stored in read.all::<OrganisationsOfRealm>(realm)? {
         let Organisation { name, domains, source, logo } = stored.row;
         let (id, group) =
             (stored.key.1.to_string(), unchecked::group::full_name(read, realm, stored.key.1)?.unwrap_or_default());
         let identity_manager = Some(source).filter(|source| !source.is_empty());
-        all.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
+        organisations.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
     }
-    all.sort_by(|left, right| left.name.cmp(&right.name));
-    Ok(all)
+    organisations.sort_by(|left, right| left.name.cmp(&right.name));
+    Ok(organisations)
 }

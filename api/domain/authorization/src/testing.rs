@@ -83,10 +83,10 @@ pub(crate) fn cells(table: &ReportTable, columns: &[&str]) -> Vec<String> {
         Value::Null => "-".to_owned(),
         other => other.to_string(),
     };
-    let mut all: Vec<String> =
+    let mut lines: Vec<String> =
         table.rows.iter().map(|row| columns.iter().map(|name| cell(row, name)).collect::<Vec<_>>().join(" ")).collect();
-    all.sort();
-    all
+    lines.sort();
+    lines
 }
 
 impl Fixture {
@@ -244,9 +244,9 @@ impl Fixture {
 
     /// Returns the client roles that a user currently holds.
     pub(crate) fn roles_of(&self, user_name: &str) -> Vec<String> {
-        let all = cells(&self.report("access", &[("user", user_name)]), &["kind", "access"]);
+        let access_rows = cells(&self.report("access", &[("user", user_name)]), &["kind", "access"]);
         let mut roles: Vec<String> =
-            all.iter().filter_map(|row| row.strip_prefix("role ")).map(str::to_owned).collect();
+            access_rows.iter().filter_map(|row| row.strip_prefix("role ")).map(str::to_owned).collect();
         roles.dedup();
         roles
     }

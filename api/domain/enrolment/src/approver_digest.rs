@@ -209,7 +209,7 @@ mod tests {
             assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
             let revision = fixture.revision();
             assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
-            assert_eq!(fixture.revision(), revision, "another node that leads at the same time does nothing");
+            assert_eq!(fixture.revision(), revision, "a second leader running at the same time writes nothing");
         }
         due.len()
     }
@@ -217,8 +217,8 @@ mod tests {
     /// Returns the queued emails with their text.
     fn queued_emails(fixture: &TestRealm) -> Vec<(OutboxMessage, String)> {
         let read = fixture.memory.with_view(|view| {
-            let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
-            found
+            let messages = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            messages
                 .iter()
                 .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
                 .collect::<Result<Vec<_>, _>>()
@@ -236,7 +236,7 @@ mod tests {
         let fixture = new_fixture();
         assert_eq!(run_job(&fixture), 0);
         add_confirmed_registration(&fixture, 1);
-        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0), "each administrator, once");
+        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0), "each administrator is notified once");
         for number in 2..30 {
             add_confirmed_registration(&fixture, number);
             assert_eq!(run_job(&fixture), 0);
@@ -244,7 +244,7 @@ mod tests {
         fixture.advance_time(MIN_INTERVAL);
         assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0));
         let emails = queued_emails(&fixture);
-        assert_eq!(emails.len(), 2, "the newer one takes the place of the first, if that was not sent");
+        assert_eq!(emails.len(), 2, "the newer digest replaces the unsent one");
         let (email, text) = &emails[0];
         assert!(email.to.ends_with("@example.org"));
         assert!(text.contains("account: 29") && text.contains("- Applicant 29") && text.contains("19 more"), "{text}");
@@ -272,7 +272,7 @@ mod tests {
             fixture.advance_time(Duration::from_secs(86_400));
         }
         let due = fixture.memory.with_view(outbox::list_due).unwrap().due;
-        assert_eq!(due.len(), 2, "one for each administrator");
+        assert_eq!(due.len(), 2, "one email per administrator");
         assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("account: 3")));
     }
 }

@@ -212,7 +212,7 @@ mod tests {
         let verified = fixture
             .memory
             .with_view(|view| Ok(unchecked::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
-        assert!(verified.unwrap(), "the link has shown that the address is theirs");
+        assert!(verified.unwrap(), "using the link verifies the email address");
     }
 
     #[test]
@@ -280,7 +280,7 @@ mod tests {
             request_reset_for(&fixture, login);
             (fixture.revision() > revision, count_audit_events(&fixture) - before)
         };
-        for login in ["anna", "nobody@example.org", "anna@example.com", "ben", "", "%"] {
+        for login in ["anna", "unknown@example.org", "anna@example.com", "ben", "", "%"] {
             assert_eq!(written(login), (true, 1), "{login:?}");
         }
         assert_eq!(queued_emails(&fixture).len(), 1);
@@ -292,11 +292,11 @@ mod tests {
         for login in ["anna", "anna@example.org", "Anna"].into_iter().cycle().take(30) {
             request_reset_for(&fixture, login);
         }
-        assert_eq!(queued_emails(&fixture).len(), 1, "only the newest is sent");
+        assert_eq!(queued_emails(&fixture).len(), 1, "only the newest email is sent");
         let counted = fixture
             .memory
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()));
-        assert_eq!(counted.unwrap().len(), 10, "five by name, and five by address");
+        assert_eq!(counted.unwrap().len(), 10, "five emails by user name, and five by email address");
     }
 
     /// A request that writes nothing would get a faster response.
@@ -306,7 +306,7 @@ mod tests {
         for _ in 0..9 {
             request_reset_for(&fixture, "anna@example.org");
         }
-        for login in ["anna", "nobody"] {
+        for login in ["anna", "unknown"] {
             let revision = fixture.revision();
             request_reset_for(&fixture, login);
             assert!(fixture.revision() > revision, "{login}");

@@ -15,8 +15,8 @@ mod tests {
 
     #[test]
     fn each_email_gets_a_distinct_id() {
-        let all: std::collections::BTreeSet<_> =
+        let values: std::collections::BTreeSet<_> =
             (0..500).map(|position| derive_randomness([0xff; 10], position)).collect();
-        assert_eq!(all.len(), 500);
+        assert_eq!(values.len(), 500);
     }
 }

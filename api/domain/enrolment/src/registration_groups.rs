@@ -21,6 +21,6 @@ pub struct OfferedGroup {
 pub fn list_offered_groups(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<OfferedGroup>, AbortError> {
     let (groups, _) = realm.row.registration_groups().resolve(read, &realm.key)?;
     let offered = |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));
-    let all: Result<Vec<_>, AbortError> = groups.into_iter().map(|group| offered(group.key.1)).collect();
-    Ok(all?.into_iter().flatten().collect())
+    let offered_groups: Result<Vec<_>, AbortError> = groups.into_iter().map(|group| offered(group.key.1)).collect();
+    Ok(offered_groups?.into_iter().flatten().collect())
 }

@@ -50,7 +50,7 @@ fn find_ready_cursor(
 /// Lists the subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation. The
 /// kind is `None` for a subscription that is disabled or backing off after a failure.
 pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<SubscriptionKind>, bool)>, AbortError> {
-    let mut all = Vec::new();
+    let mut targets = Vec::new();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for subscription in view.all::<SubscriptionsOfRealm>(&realm.key)? {
             let (kind, last) =
@@ -59,10 +59,10 @@ pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<Subscrip
             let has_pending = cursor.as_ref().is_some_and(|cursor| {
                 cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
             });
-            all.push((subscription.key, cursor.map(|_| kind), has_pending));
+            targets.push((subscription.key, cursor.map(|_| kind), has_pending));
         }
     }
-    Ok(all)
+    Ok(targets)
 }
 
 impl DeliveryTarget {

@@ -37,12 +37,12 @@ impl DeliveryTarget {
         }
         let mut events = view.audit_events(chain, position + 1, EVENT_BATCH_SIZE)?;
         audit::fill_redacted_bodies(view, &AuditChain::Realm(chain.to_owned()), &mut events)?;
-        let mut all = Vec::new();
+        let mut messages = Vec::new();
         for event in events.iter().map(PublishedEvent::from_stored) {
-            all.extend(self.deletion_before_erasure(view, &event)?);
-            all.push(event);
+            messages.extend(self.deletion_before_erasure(view, &event)?);
+            messages.push(event);
         }
-        Ok(all)
+        Ok(messages)
     }
 
     /// Returns the `user.delete` event that precedes an erasure, with the user ID that subscribers know. The audit log

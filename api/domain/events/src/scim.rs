@@ -125,7 +125,7 @@ impl DeliveryTarget {
         let mut roles: Vec<String> = CatalogueCache::new(read, realm)
             .effective_roles(*id, &is_own)?
             .iter()
-            .map(|held| held.role.name().to_owned())
+            .map(|effective| effective.role.name().to_owned())
             .collect();
         roles.dedup();
         let is_member = || {
@@ -149,8 +149,8 @@ impl DeliveryTarget {
             "emails": row.primary_email().map(|email| json!([{ "value": email.value, "type": "work", "primary": true }])),
             "roles": roles.iter().map(|role| json!({ "value": role })).collect::<Vec<_>>(),
         });
-        if let Some(all) = resource.as_object_mut() {
-            all.retain(|_, value| !value.is_null() && *value != "");
+        if let Some(members) = resource.as_object_mut() {
+            members.retain(|_, value| !value.is_null() && *value != "");
         }
         Ok(Some(resource))
     }
@@ -224,7 +224,7 @@ impl DeliveryTarget {
         if cursor.in_provisioned_users {
             // Users that still exist were handled in the first phase.
             let if_deleted =
-                |user: UserId| unchecked::user::get(view, realm, user).map(|found| found.is_none().then_some(user));
+                |user: UserId| unchecked::user::get(view, realm, user).map(|stored| stored.is_none().then_some(user));
             users = users.into_iter().filter_map(|user| if_deleted(user).transpose()).collect::<Result<_, _>>()?;
         }
         Ok((users, next))

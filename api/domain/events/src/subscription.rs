@@ -210,11 +210,11 @@ pub fn set(
     if RealmId::parse(id).is_err() || id == "new" {
         return AuthorizationError::invalid_field(
             "id",
-            "must consist of lower-case letters, digits and inner hyphens, and must not be new",
+            "must consist of lower-case letters, digits and inner hyphens, and must not be the reserved word \"new\"",
         )
         .into_result();
     }
-    let (subscription_key, mut row, given) =
+    let (subscription_key, mut row, new_secret) =
         ((realm.clone(), id.to_owned()), fields.validate(tx, realm)?, fields.parse_secret()?);
     let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
     match &old {
@@ -233,20 +233,21 @@ pub fn set(
         Some(old)
             if fields.kind == SubscriptionKind::Ssf
                 && !old.secret.is_empty()
-                && given.is_none()
+                && new_secret.is_none()
                 && url_origin(&old.url) != url_origin(&row.url) =>
         {
             return AuthorizationError::invalid_field(
                 "secret",
-                "the stored token is not sent to a different server: give it again",
+                "the stored token is not sent to a different server: specify the token again",
             )
             .into_result();
         }
         _ => {}
     }
     let before = old.clone().unwrap_or_else(|| Subscription { created_ms: tx.now().0, ..Subscription::default() });
-    let is_generated = fields.kind == SubscriptionKind::Webhook && given.is_none() && (old.is_none() || fields.new_key);
-    let secret = given.or_else(|| is_generated.then(|| Zeroizing::new(random.to_vec())));
+    let is_generated =
+        fields.kind == SubscriptionKind::Webhook && new_secret.is_none() && (old.is_none() || fields.new_key);
+    let secret = new_secret.or_else(|| is_generated.then(|| Zeroizing::new(random.to_vec())));
     let stored = unseal_secret(tx, &subscription_key, &before.secret)?;
     (row.secret, row.previous_secret, row.previous_secret_until_ms) = match secret.filter(|secret| *secret != stored) {
         None => (before.secret, before.previous_secret, before.previous_secret_until_ms),
@@ -381,7 +382,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let (is_administrator, last) =
         (find::has_permission(view, realm, caller, Permission::Administer)?, view.audit_head(realm.as_str())?.count);
-    let mut all = Vec::new();
+    let mut subscriptions = Vec::new();
     for StoredRecord { key, row, .. } in view.all::<SubscriptionsOfRealm>(realm)? {
         let StoredRecord { row: cursor, revision, .. } =
             view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("bookmark"))?;
@@ -397,7 +398,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             .filter_map(|id| find::id_from_bytes(id))
             .map(|id| unchecked::group::full_name(view, realm, GroupId(id)));
         let non_zero = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
-        all.push(SubscriptionView {
+        subscriptions.push(SubscriptionView {
             id: key.1,
             kind: SubscriptionKind::from_row(&row)?,
             groups: names.filter_map(Result::transpose).collect::<Result<_, _>>()?,
@@ -414,5 +415,5 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             reconciled_ms: non_zero(cursor.reconciled_ms),
         });
     }
-    Ok(all)
+    Ok(subscriptions)
 }

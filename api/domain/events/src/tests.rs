@@ -101,7 +101,7 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
             &target,
             &DeliveryAttempt { failure: Some("503: down".into()), ..DeliveryAttempt::start(&target) },
         );
-        assert!(fixture.target().is_none(), "no pause");
+        assert!(fixture.target().is_none(), "delivery pauses after a failure");
         let pause = fixture.subscription_view().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
         fixture.advance_time(Duration::from_millis(pause));
         (attempts, waited) = (attempts + 1, waited + pause);
@@ -112,7 +112,7 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
         ("off", "503: down")
     );
     let emails = fixture.memory.with_view(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
-    assert_eq!(emails.len(), 2, "one for each administrator");
+    assert_eq!(emails.len(), 2, "one email per administrator");
 
     fixture.set_user_active(MIRA, true);
     for after in [None, Some(start)] {
@@ -142,11 +142,11 @@ fn events_contain_ids_but_no_names_or_secrets() {
     fixture.join(zoe, fixture.create_group(1, "secret-project", None));
     fixture.sign_in_user("zoe");
     fixture.run_operation(|tx| user::delete(tx, &vo(), zoe, &root()));
-    let all = fixture.deliver().concat();
-    assert!(all.matches(&zoe.to_string()).count() >= 4, "{all}");
+    let bodies = fixture.deliver().concat();
+    assert!(bodies.matches(&zoe.to_string()).count() >= 4, "{bodies}");
     assert!(
-        ["zoe", "Zo", "secret-project", "argon", "root", "crm.example"].iter().all(|word| !all.contains(word)),
-        "{all}"
+        ["zoe", "Zo", "secret-project", "argon", "root", "crm.example"].iter().all(|word| !bodies.contains(word)),
+        "{bodies}"
     );
 }
 
@@ -157,13 +157,13 @@ fn shared_signals_report_credential_and_session_events() {
     fixture.set_subscription(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
     assert_rejected(
         fixture.set_subscription(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
-        "give it again",
+        "specify the token again",
     );
     fixture.create_group(1, "cms", None);
     fixture.run_operation(|tx| password::remove(tx, &vo(), MIRA, &root()));
     fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
-    let part = |token: &str, place| -> Value {
-        serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(place).unwrap()).unwrap()).unwrap()
+    let part = |token: &str, index| -> Value {
+        serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).unwrap()).unwrap()).unwrap()
     };
     let tokens = fixture.deliver();
     assert_eq!(tokens.len(), 2);
@@ -279,7 +279,10 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
             .with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))?.unwrap().read_events(view))
             .unwrap();
         let [.., deletion, erasure] = &events[..] else { panic!("{events:?}") };
-        assert!(deletion.resume_after < erasure.position, "a failure between the two must not skip the second");
+        assert!(
+            deletion.resume_after < erasure.position,
+            "a failure between the deletion and the erasure must not skip the erasure"
+        );
         let mut bodies = fixture.deliver();
         if fields["kind"] == "ssf" {
             bodies[0] = String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(bodies[0].split('.').nth(1).unwrap()).unwrap())
@@ -302,8 +305,8 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
         woad_test_realm::NOW_MS + 60_000,
     );
     let join = |user, group, ends_ms| {
-        let (span, by) = (Some(group::MembershipPeriod { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
-        fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
+        let (period, by) = (Some(group::MembershipPeriod { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &root()));
     };
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
     fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
@@ -339,11 +342,11 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
     for is_new_leader in [false, true] {
         let fixture = Fixture::new();
         fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-        let (lab, span) =
+        let (lab, period) =
             (fixture.create_group(1, "lab", None), group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) });
         let cursor = fixture.run_schedule(ScheduleCursor::default());
         fixture.run_operation(|tx| {
-            group::add_member(tx, &vo(), MIRA, lab, Some(span), user::Provenance::Administrator, &root())
+            group::add_member(tx, &vo(), MIRA, lab, Some(period), user::Provenance::Administrator, &root())
         });
         for holder in [User(BEN), Group(lab)] {
             fixture.run_operation(|tx| {
@@ -351,7 +354,7 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
             });
             for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
                 fixture.define_role(name, &[]);
-                fixture.run(|tx| role::grant(tx, &vo(), (&role_name(name), holder), span, &root())).unwrap();
+                fixture.run(|tx| role::grant(tx, &vo(), (&role_name(name), holder), period, &root())).unwrap();
             }
         }
         let cursor = fixture.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });

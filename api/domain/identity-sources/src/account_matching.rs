@@ -67,17 +67,17 @@ pub(crate) fn match_account(
     account: Option<&LinkedIdentity>,
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
     let by_identity = |identity| unchecked::user::find_by_identity(read, &source.realm, identity);
-    if let Some(found) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
-        return Ok(Ok(if found.row.is_from_source(&source.id) {
-            AccountMatch::Managed(found)
+    if let Some(stored) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
+        return Ok(Ok(if stored.row.is_from_source(&source.id) {
+            AccountMatch::Managed(stored)
         } else {
-            AccountMatch::Linked(found)
+            AccountMatch::Linked(stored)
         }));
     }
-    if let Some(found) = by_identity(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
+    if let Some(stored) = by_identity(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
         // After the issuer has changed, the same ID may belong to a different user.
-        let is_other_user = account.is_some() && has_signed_in(&found.row);
-        return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(found)) });
+        let is_other_user = account.is_some() && has_signed_in(&stored.row);
+        return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(stored)) });
     }
     // Never match by name in a federation, where any IdP could send any name.
     if source.is_on(identity_source::FEDERATION) {
@@ -98,9 +98,9 @@ fn match_by_name(
     let base_name = user_names::sanitise(&mapped_user.login, &source.id);
     let suffixed_name = SourceId::parse(from).ok().map(|from| user_names::add_suffix(&base_name, &from));
     for name in [base_name].into_iter().chain(suffixed_name) {
-        let Some(found) = unchecked::user::find_by_name(read, &source.realm, &name)? else { continue };
-        let (is_candidate, login) = match &found.row.managed {
-            None => (from == LOCAL, &found.row.user_name),
+        let Some(stored) = unchecked::user::find_by_name(read, &source.realm, &name)? else { continue };
+        let (is_candidate, login) = match &stored.row.managed {
+            None => (from == LOCAL, &stored.row.user_name),
             Some(managed) if managed.manager == source.id.as_str() => {
                 (managed.external_id.is_empty() && !managed.provisioned, &managed.login)
             }
@@ -112,8 +112,8 @@ fn match_by_name(
         if *login != mapped_user.login {
             return Ok(Err(NoAccountReason::Ambiguous));
         }
-        let is_privileged = woad_identity::access::is_privileged_user(read, &found)?;
-        return Ok(if is_privileged { Err(NoAccountReason::HasRole) } else { Ok(AccountMatch::Movable(found)) });
+        let is_privileged = woad_identity::access::is_privileged_user(read, &stored)?;
+        return Ok(if is_privileged { Err(NoAccountReason::HasRole) } else { Ok(AccountMatch::Movable(stored)) });
     }
     Ok(Ok(AccountMatch::NotFound))
 }

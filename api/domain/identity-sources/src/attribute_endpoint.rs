@@ -54,11 +54,11 @@ pub fn build_response(
     if client.method() == AuthMethod::None || !can_read {
         return Ok(Err(EndpointError::NotAllowed));
     }
-    let found = match UserId::parse(userid) {
+    let stored = match UserId::parse(userid) {
         Ok(id) => unchecked::user::get(read, realm, id)?,
         Err(_) => unchecked::user::find_by_name(read, realm, userid)?,
     };
-    let Some(user) = found else { return Ok(Err(EndpointError::UserNotFound)) };
+    let Some(user) = stored else { return Ok(Err(EndpointError::UserNotFound)) };
     if access_blocker::find(read, &user, AccessMethod::AccessToken)?.is_some() {
         return Ok(Err(EndpointError::UserNotFound));
     }

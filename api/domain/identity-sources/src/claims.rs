@@ -36,14 +36,14 @@ impl Claims {
         match value {
             Value::Null => {}
             Value::Array(_) | Value::Object(_) if depth == MAX_DEPTH => {}
-            Value::Array(all) => {
+            Value::Array(items) => {
                 self.values.entry(name.to_owned()).or_default();
-                for item in all {
+                for item in items {
                     self.insert_value(name, item, depth + 1);
                 }
             }
-            Value::Object(all) => {
-                for (key, item) in all {
+            Value::Object(items) => {
+                for (key, item) in items {
                     self.insert_value(&format!("{name}.{key}"), item, depth + 1);
                 }
             }
@@ -55,8 +55,9 @@ impl Claims {
     /// Returns all values of a claim, or `None` if it is absent.
     #[must_use]
     pub fn get_all(&self, name: &str) -> Option<&[String]> {
-        let found = if self.ignores_case { self.values.get(&name.to_ascii_lowercase()) } else { self.values.get(name) };
-        found.map(Vec::as_slice)
+        let values =
+            if self.ignores_case { self.values.get(&name.to_ascii_lowercase()) } else { self.values.get(name) };
+        values.map(Vec::as_slice)
     }
 
     /// Returns the first non-blank value of a claim, trimmed.

@@ -87,11 +87,11 @@ pub fn find_or_create(
     seed: &[u8; 16],
     caller: &Caller,
 ) -> Result<Result<ResolvedGroup, String>, AbortError> {
-    let own = match path {
+    let owned_leaves = match path {
         GroupPath::SourceOwned(leaves) => leaves,
         GroupPath::Existing(name) => {
-            let found = resolve_group(tx, &source.realm, name)?.map(|id| ResolvedGroup::load(tx, &source.realm, id));
-            return Ok(found
+            let group = resolve_group(tx, &source.realm, name)?.map(|id| ResolvedGroup::load(tx, &source.realm, id));
+            return Ok(group
                 .transpose()?
                 .flatten()
                 .ok_or_else(|| format!("group_map refers to the group {name}, which does not exist")));
@@ -103,12 +103,12 @@ pub fn find_or_create(
         bound.as_deref().unwrap_or(parent).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
     let (mut resolved, mut full_name) =
         (ResolvedGroup { id: ROOT, ancestors: Vec::new(), is_new: false }, String::new());
-    for (leaf, is_own) in parents.chain(own.iter().map(|leaf| (leaf.as_str(), true))) {
+    for (leaf, is_own) in parents.chain(owned_leaves.iter().map(|leaf| (leaf.as_str(), true))) {
         let parent = Some(resolved.id).filter(|id| *id != ROOT);
         resolved.ancestors.extend(parent);
         full_name = if full_name.is_empty() { leaf.to_owned() } else { format!("{full_name}/{leaf}") };
-        let found = tx.find::<GroupByName>(&(source.realm.clone(), resolved.id, fold::group_name(leaf)))?;
-        (resolved.id, resolved.is_new) = match found {
+        let group = tx.find::<GroupByName>(&(source.realm.clone(), resolved.id, fold::group_name(leaf)))?;
+        (resolved.id, resolved.is_new) = match group {
             Some(existing) if is_own && existing.row.source != source.id.as_str() => {
                 return Ok(Err(format!(
                     "the group {full_name} exists and does not belong to this identity source: add it to \

@@ -120,20 +120,20 @@ fn parse_pairs<'a>(
     source: &'a SourceConfig,
     setting: &SourceSetting,
 ) -> Result<Vec<(&'a str, &'a str)>, InvalidSettingError> {
-    let mut all: Vec<(&str, &str)> = Vec::new();
+    let mut pairs: Vec<(&str, &str)> = Vec::new();
     for line in source.text(setting).lines() {
         let pair = line.split_once('=').map(|(local_name, source_name)| (local_name.trim(), source_name.trim()));
         let pair = pair.filter(|(local_name, source_name)| {
-            !source_name.is_empty() && all.iter().all(|(known, _)| known != local_name)
+            !source_name.is_empty() && pairs.iter().all(|(existing, _)| existing != local_name)
         });
-        all.push(pair.ok_or_else(|| {
+        pairs.push(pair.ok_or_else(|| {
             InvalidSettingError::new(
                 setting,
                 format!("expected NAME=SOURCE, with each name only once, but found {line}"),
             )
         })?);
     }
-    Ok(all)
+    Ok(pairs)
 }
 
 fn is_valid_attribute(attribute: &Attribute) -> bool {
@@ -181,9 +181,12 @@ impl UserMapping {
                 .map_err(|reason| InvalidSettingError::new(setting, reason))
         };
         let field = |(name, from): (&str, &str)| {
-            let known = MappableField::ALL.map(MappableField::name).join(", ");
+            let field_names = MappableField::ALL.map(MappableField::name).join(", ");
             let invalid_setting = || {
-                InvalidSettingError::new(identity_source::PROFILE, format!("expected one of {known}, but found {name}"))
+                InvalidSettingError::new(
+                    identity_source::PROFILE,
+                    format!("expected one of {field_names}, but found {name}"),
+                )
             };
             Ok((
                 MappableField::ALL.into_iter().find(|field| field.name() == name).ok_or_else(invalid_setting)?,
@@ -224,18 +227,19 @@ impl UserMapping {
     /// Returns the name of every attribute or claim that the mapping reads.
     #[must_use]
     pub fn referenced_names(&self) -> BTreeSet<&str> {
-        let named = [
+        let name_settings = [
             identity_source::ID_FROM,
             identity_source::USER_NAME_FROM,
             identity_source::GROUPS_FROM,
             identity_source::ASSURANCE_FROM,
             identity_source::LOGIN_ATTRIBUTES,
         ];
-        let mut all: BTreeSet<&str> = named.into_iter().flat_map(|setting| self.source.items(setting)).collect();
-        all.extend(self.profile.iter().map(|(_, from)| from.as_str()));
-        all.extend(self.attributes.iter().map(|mapping| mapping.source_attribute.as_str()));
-        all.extend(self.rule.iter().flat_map(AdmissionRule::referenced_names));
-        all
+        let mut names: BTreeSet<&str> =
+            name_settings.into_iter().flat_map(|setting| self.source.items(setting)).collect();
+        names.extend(self.profile.iter().map(|(_, from)| from.as_str()));
+        names.extend(self.attributes.iter().map(|mapping| mapping.source_attribute.as_str()));
+        names.extend(self.rule.iter().flat_map(AdmissionRule::referenced_names));
+        names
     }
 
     /// Returns whether the groups claim is expected but absent.
@@ -372,9 +376,12 @@ impl AttributeMapping {
 
 /// Builds a user's attributes. Multiple values are sorted, because directories do not preserve order, and joined with
 /// commas. An attribute that does not fit is skipped entirely, because a truncated value may mean something else.
-fn build_attributes(all: impl Iterator<Item = (String, Vec<String>)>, notes: &mut Vec<String>) -> Vec<Attribute> {
+fn build_attributes(
+    candidates: impl Iterator<Item = (String, Vec<String>)>,
+    notes: &mut Vec<String>,
+) -> Vec<Attribute> {
     let mut valid = Vec::new();
-    for (name, mut values) in all.filter(|(_, values)| !values.is_empty()) {
+    for (name, mut values) in candidates.filter(|(_, values)| !values.is_empty()) {
         values.sort();
         let attribute = Attribute { name, value: values.join(","), ..Attribute::default() };
         if valid.len() < limits::ATTRIBUTES && is_valid_attribute(&attribute) {

@@ -111,17 +111,18 @@ pub fn remove(
     let Some(source) = SourceConfig::load(tx, realm, id)? else {
         return Ok(TxDecision::NoWrite(Err(ScimKeyError::SourceNotFound)));
     };
-    let Some(found) = list(tx, &source)?.into_iter().find(|stored| format_id(&stored.key.2).eq_ignore_ascii_case(key))
+    let Some(stored_key) =
+        list(tx, &source)?.into_iter().find(|stored| format_id(&stored.key.2).eq_ignore_ascii_case(key))
     else {
         return Ok(TxDecision::NoWrite(Err(ScimKeyError::KeyNotFound)));
     };
-    tx.delete::<ScimKeys>(&found.key)?;
+    tx.delete::<ScimKeys>(&stored_key.key)?;
     unchecked::record_event(
         tx,
         &write_access,
         "idm.remove_key",
         id.as_str(),
-        json!({ "key": format_id(&found.key.2) }),
+        json!({ "key": format_id(&stored_key.key.2) }),
     )?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -149,9 +150,11 @@ pub fn record_use(
     (realm, id): (&RealmId, &SourceId),
     key: &TokenHash,
 ) -> Result<TxDecision<()>, AbortError> {
-    let Some(found) = identity_source::find_valid_key(tx, realm, id, key)? else { return Ok(TxDecision::NoWrite(())) };
+    let Some(stored_key) = identity_source::find_valid_key(tx, realm, id, key)? else {
+        return Ok(TxDecision::NoWrite(()));
+    };
     let used_ms = tx.now().0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-    let _ = tx.put::<ScimKeys>(found.key, ScimKey { used_ms, ..found.row })?;
+    let _ = tx.put::<ScimKeys>(stored_key.key, ScimKey { used_ms, ..stored_key.row })?;
     Ok(TxDecision::Commit(()))
 }

@@ -140,12 +140,12 @@ fn validate_change(
     if read.level() < woad_identity::users::identity_source::SINCE {
         return Ok(Err(SourceChangeError::UpgradeNotFinalised));
     }
-    let (old, all) = (SourceConfig::load(read, realm, id)?, SourceConfig::list(read, realm)?);
+    let (old, sources) = (SourceConfig::load(read, realm, id)?, SourceConfig::list(read, realm)?);
     let old = old.map(|old| old.with_group_names(read)).transpose()?;
     let base = match (&old, &change.preset) {
         (None, None) => Err(SourceChangeError::NotFound),
         (Some(_), Some(_)) => Err(SourceChangeError::AlreadyExists),
-        (None, Some(_)) if all.len() >= MAX_SOURCES => Err(SourceChangeError::TooManySources),
+        (None, Some(_)) if sources.len() >= MAX_SOURCES => Err(SourceChangeError::TooManySources),
         (None, Some(preset)) => from_preset(realm, id, preset),
         (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => {
             Err(SourceChangeError::RevisionMismatch)
@@ -172,7 +172,7 @@ fn validate_change(
     let document = Some(new.text(identity_source::METADATA))
         .filter(|item| !item.is_empty() && change.values.contains_key(identity_source::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
-    let error = error.or_else(|| validate::validate_source(&new, &all).err()).or(validate::find_missing_group(
+    let error = error.or_else(|| validate::validate_source(&new, &sources).err()).or(validate::find_missing_group(
         read,
         &new,
         old.as_ref(),
@@ -185,8 +185,9 @@ fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceCon
         .iter()
         .find(|candidate| candidate.id.eq_ignore_ascii_case(preset))
         .ok_or(SourceChangeError::UnknownPreset)?;
-    let named = preset.display_name().map(|name| (identity_source::NAME, name));
-    let values = preset.values.iter().copied().chain(named).chain([(identity_source::GROUP_PARENT, id.as_str())]);
+    let name_setting = preset.display_name().map(|name| (identity_source::NAME, name));
+    let values =
+        preset.values.iter().copied().chain(name_setting).chain([(identity_source::GROUP_PARENT, id.as_str())]);
     Ok(SourceConfig {
         realm: realm.clone(),
         id: id.clone(),

@@ -17,8 +17,8 @@ fn defaults_and_presets_are_normalised() {
         assert_eq!(validate::normalise_value(setting, value).unwrap().as_str(), value, "{}", setting.name);
     }
     for preset in PRESETS {
-        let named = preset.prompts.iter().copied().chain(preset.values.iter().map(|(setting, _)| *setting));
-        assert!(named.into_iter().all(|setting| setting.kinds.contains(&preset.kind)), "{}", preset.id);
+        let settings = preset.prompts.iter().copied().chain(preset.values.iter().map(|(setting, _)| *setting));
+        assert!(settings.into_iter().all(|setting| setting.kinds.contains(&preset.kind)), "{}", preset.id);
     }
 }
 
@@ -122,9 +122,11 @@ fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
         find_source_view(view, &realm::get(view, &vo())?.unwrap(), &source_id("op"), &Caller::system())
     });
     let events = fixture.memory.with_view(|view| view.audit_events("vo", 0, 99)).unwrap();
-    let all = format!("{:?} {:?}", source_view.unwrap(), fixture.source("op"));
+    let debug_output = format!("{:?} {:?}", source_view.unwrap(), fixture.source("op"));
     assert!(
-        all.contains("client_secret") && !all.contains("s3cret") && !format!("{events:?}").contains("115, 51, 99, 114")
+        debug_output.contains("client_secret")
+            && !debug_output.contains("s3cret")
+            && !format!("{events:?}").contains("115, 51, 99, 114")
     );
     let source = fixture.source("op");
     let warned = || fixture.memory.with_view(|view| list_warnings(view, &source)).unwrap();

@@ -186,12 +186,12 @@ fn is_email_taken(
     realm: &StoredRecord<Realms>,
     source: &SourceConfig,
     email: &str,
-    own: UserId,
+    user_id: UserId,
 ) -> Result<bool, AbortError> {
     let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
     let mut holders = if can_share { Vec::new() } else { domain_user::find_by_email(tx, &realm.key, email)? };
     holders.extend(domain_user::find_by_name(tx, &realm.key, email)?);
-    Ok(holders.iter().any(|holder| holder.key.1 != own))
+    Ok(holders.iter().any(|holder| holder.key.1 != user_id))
 }
 
 /// Builds the patch that applies the source's values to a record, and records in `managed` which fields the source then
@@ -211,10 +211,10 @@ fn build_patch(
         let is_local = |item: &&user::Attribute| {
             item.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != item.name)
         };
-        let all: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
+        let merged: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
         let is_same =
             |new: &user::Attribute| row.attributes.iter().any(|old| (&old.name, &old.value) == (&new.name, &new.value));
-        patch.attributes = (all.len() != row.attributes.len() || !all.iter().all(is_same)).then_some(all);
+        patch.attributes = (merged.len() != row.attributes.len() || !merged.iter().all(is_same)).then_some(merged);
     }
     let Some(profile) = &user.profile else { return Ok(patch) };
     let before = std::mem::replace(&mut managed.fields, vec!["userName".to_owned(), "externalId".to_owned()]);

@@ -18,9 +18,11 @@ use crate::{AccountChange, NoAccountReason, move_user};
 const LOCAL: Provenance = Provenance::Administrator;
 
 fn mira_attributes(overrides: &Value) -> Value {
-    let mut all = json!({"entryUUID": "e1", "uid": "mira", "givenName": "Mira", "sn": "Vogt", "mail": "mira@lab.org", "ou": ["IT", "EP"]});
-    all.as_object_mut().unwrap().extend(overrides.as_object().unwrap().clone());
-    all
+    let mut attributes = json!({
+        "entryUUID": "e1", "uid": "mira", "givenName": "Mira", "sn": "Vogt", "mail": "mira@lab.org", "ou": ["IT", "EP"]
+    });
+    attributes.as_object_mut().unwrap().extend(overrides.as_object().unwrap().clone());
+    attributes
 }
 
 fn create_local_group(fixture: &Fixture, number: u8, name: &str, parent: Option<&str>) -> GroupId {
@@ -135,7 +137,7 @@ fn source_and_administrator_lift_only_their_own_suspension() {
         gone();
         fixture.set_user_active(user, false);
         back();
-        assert!(!is_active(), "the directory brought back whom an administrator had suspended");
+        assert!(!is_active(), "the directory must not resume a user whom an administrator suspended");
         fixture.set_user_active(user, true);
     }
 }
@@ -208,14 +210,14 @@ fn users_move_by_exact_name_and_keep_their_id() {
     let root = UserId([3; 16]);
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), root, Authority::Administrator, true, &Caller::system()));
     fixture.set(&[("move_from", "local")]);
-    let of = |name: &str| json!({"entryUUID": format!("id-{name}"), "uid": name, "groups": ["atlas"]});
-    let anna = fixture.upsert(&of("anna"));
+    let attributes_of = |name: &str| json!({"entryUUID": format!("id-{name}"), "uid": name, "groups": ["atlas"]});
+    let anna = fixture.upsert(&attributes_of("anna"));
     assert_eq!((anna.change, anna.user), (AccountChange::Moved, Some(ANNA)));
     assert!(!fixture.read_as_system(|seen| seen.has_password(ANNA)));
-    assert_eq!(fixture.upsert(&of("bert")).change, AccountChange::Skipped(NoAccountReason::Ambiguous));
-    assert_eq!(fixture.upsert(&of("root")).change, AccountChange::Skipped(NoAccountReason::HasRole));
+    assert_eq!(fixture.upsert(&attributes_of("bert")).change, AccountChange::Skipped(NoAccountReason::Ambiguous));
+    assert_eq!(fixture.upsert(&attributes_of("root")).change, AccountChange::Skipped(NoAccountReason::HasRole));
     fixture.run_operation(|tx| move_user(tx, &vo(), root, Some((&source_id("staff"), "id-root")), &Caller::system()));
-    assert_eq!(fixture.upsert(&of("root")).user, Some(root));
+    assert_eq!(fixture.upsert(&attributes_of("root")).user, Some(root));
 
     fixture
         .save(
@@ -224,7 +226,7 @@ fn users_move_by_exact_name_and_keep_their_id() {
             &[LDAP_SETTINGS, &[("move_from", "staff"), ("groups_from", "groups")]].concat(),
         )
         .unwrap();
-    assert_eq!(fixture.upsert_at("cloud", &of("anna"), NOW_MS).user, Some(ANNA));
+    assert_eq!(fixture.upsert_at("cloud", &attributes_of("anna"), NOW_MS).user, Some(ANNA));
     assert_eq!(fixture.groups(ANNA), ["cloud", "cloud/atlas"]);
 }
 

@@ -126,9 +126,9 @@ pub(crate) fn latest_certificate_expiry(pem: &str) -> Option<u64> {
     expiries?.into_iter().max()?.checked_mul(1000)
 }
 
-/// Validates that the settings are consistent with each other and with `all`, the realm's identity sources.
-pub(crate) fn validate_source(source: &SourceConfig, all: &[SourceConfig]) -> Result<(), InvalidSettingError> {
-    let others = || all.iter().filter(|other| other.id != source.id);
+/// Validates that the settings are consistent with each other and with `sources`, the realm's identity sources.
+pub(crate) fn validate_source(source: &SourceConfig, sources: &[SourceConfig]) -> Result<(), InvalidSettingError> {
+    let others = || sources.iter().filter(|other| other.id != source.id);
     match source.kind {
         SourceKind::Ldap => validate_ldap(source)?,
         SourceKind::Oidc | SourceKind::OAuth2 => validate_provider(source, &others().collect::<Vec<_>>())?,

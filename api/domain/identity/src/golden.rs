@@ -39,8 +39,8 @@ fn discovery_documents() {
         let mut realm = new_realm("vo");
         realm.issuer = Issuer::parse(issuer).unwrap();
         let fixture = TestRealm::from_realm(&realm);
-        let known = fixture.store.with_view(|view| realm_scope::list_known(view, &vo())).unwrap();
-        let document = discovery::build_document(&fixture.realm().row, ClusterLevel::SUPPORTED, &known);
+        let known_scopes = fixture.store.with_view(|view| realm_scope::list_known(view, &vo())).unwrap();
+        let document = discovery::build_document(&fixture.realm().row, ClusterLevel::SUPPORTED, &known_scopes);
         let json = serde_json::to_string_pretty(&document).unwrap();
         compare(&format!("discovery-{name}.json"), &format!("{json}\n"));
     }

@@ -78,9 +78,9 @@ fn tables_of_login_and_lifecycle() {
 #[test]
 fn tables_of_authorization() {
     let (mut lines, editor) = (String::new(), RoleName::parse("wiki/editor").unwrap());
-    let named = |number: u64| [(text("n"), number)].into();
+    let single_entry = |number: u64| [(text("n"), number)].into();
     let definition =
-        RoleDefinition { created_revision: 1, description: text("d"), includes: named(3), needs_approval: true };
+        RoleDefinition { created_revision: 1, description: text("d"), includes: single_entry(3), needs_approval: true };
     record!(lines, app_role::RoleCatalogues, (vo(), text("wiki")), { roles: [(text("editor"), definition)].into() });
     record!(lines, app_role::RoleAssignments, (vo(), RoleHolder::User(USER), editor.clone()), {
         created_revision: 1, since_ms: 2, starts_ms: 3, ends_ms: 4
@@ -89,7 +89,7 @@ fn tables_of_authorization() {
         role_revision: 1, starts_ms: 2, ends_ms: 3, proposed_by: vec![4], expires_ms: 5
     });
     record!(lines, cedar_policies::PolicySets, (vo(), id("wiki")), { version: 1 });
-    record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), saved_at_ms: 2, policies: 3, tests: 4, ..Default::default() });
+    record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { files: single_entry(1), saved_at_ms: 2, policies: 3, tests: 4, ..Default::default() });
     record!(lines, cedar_policies::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
     record!(lines, subscription::Subscriptions, (vo(), text("crm")), {
         kind: text("k"), url: text("u"), events: vec![text("e")], application: text("a"), groups: vec![vec![5]], secret: vec![6],
@@ -114,7 +114,7 @@ fn tables_of_authorization() {
     });
     record!(lines, stats::ClientStats, (vo(), 1, text("wiki")), { tokens: 1, retain_until_ms: 2 });
     record!(lines, applied_config::AppliedItems, (vo(), text("clients"), text("wiki")), {
-        field_digests: named(1), secrets_set_at_ms: 2, audit_object: text("o")
+        field_digests: single_entry(1), secrets_set_at_ms: 2, audit_object: text("o")
     });
     compare("tables-authorization.txt", &lines);
 }

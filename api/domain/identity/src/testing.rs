@@ -211,8 +211,12 @@ impl TestRealm {
 
     /// Returns whether these bytes appear anywhere in the state.
     pub(crate) fn state_contains(&self, bytes: &[u8]) -> bool {
-        let found = |value: &[u8]| value.windows(bytes.len()).any(|window| window == bytes);
-        self.store.kv().dump().iter().any(|(_, key, value): &(Keyspace, _, _)| found(key) || found(value))
+        let contains_bytes = |value: &[u8]| value.windows(bytes.len()).any(|window| window == bytes);
+        self.store
+            .kv()
+            .dump()
+            .iter()
+            .any(|(_, key, value): &(Keyspace, _, _)| contains_bytes(key) || contains_bytes(value))
     }
 
     /// Runs a transaction that only writes.
@@ -229,15 +233,18 @@ impl TestRealm {
     /// whether the second conflicts, so that it would be evaluated again. Neither is kept.
     pub(crate) fn has_conflict<A, B>(
         &self,
-        one: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>,
-        other: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<B>, AbortError>,
+        first_write: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>,
+        second_write: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<B>, AbortError>,
     ) -> bool {
         let now = self.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         let kv = self.store.kv().snapshot();
         let view = || View::open(&kv, &PlainSealer, now).unwrap();
         let (mut first, mut second) = (Tx::new(view()), Tx::new(view()));
-        assert!(matches!(one(&mut first).unwrap(), TxDecision::Commit(_)), "the first must write");
-        assert!(matches!(other(&mut second).unwrap(), TxDecision::Commit(_)), "the second must write");
+        assert!(matches!(first_write(&mut first).unwrap(), TxDecision::Commit(_)), "the first transaction must write");
+        assert!(
+            matches!(second_write(&mut second).unwrap(), TxDecision::Commit(_)),
+            "the second transaction must write"
+        );
         let (mut overlay, mut outcomes) = (Overlay::new(&kv), Outcomes::default());
         let mut position = view().position();
         let verdicts = [first, second].map(|tx| {
@@ -248,7 +255,7 @@ impl TestRealm {
             entry.timestamp_ms = now.0;
             apply(&mut overlay, &mut outcomes, &mut position, index, &entry).unwrap().verdict
         });
-        assert!(matches!(verdicts[0], ApplyVerdict::Committed), "the first must be applied");
+        assert!(matches!(verdicts[0], ApplyVerdict::Committed), "the first transaction must be applied");
         !matches!(verdicts[1], ApplyVerdict::Committed)
     }
 }

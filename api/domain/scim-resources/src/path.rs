@@ -159,8 +159,9 @@ fn split_urn<'a>(kind: &ResourceType, text: &'a str) -> Result<UrnPrefix<'a>, Pa
         let (start, rest) = text.split_at_checked(id.len())?;
         start.eq_ignore_ascii_case(id).then_some(rest)
     };
-    let found = kind.extensions.iter().copied().find_map(|extension| Some((extension, strip_urn(extension.id)?)));
-    let (extension, rest) = match (found, strip_urn(kind.core.id)) {
+    let extension_match =
+        kind.extensions.iter().copied().find_map(|extension| Some((extension, strip_urn(extension.id)?)));
+    let (extension, rest) = match (extension_match, strip_urn(kind.core.id)) {
         (Some((extension, "")), _) => return Ok(UrnPrefix::Bare(extension)),
         (Some((extension, rest)), _) => (Some(extension), rest),
         (None, Some(rest)) => (None, rest),

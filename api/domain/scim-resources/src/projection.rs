@@ -65,19 +65,19 @@ impl Projection {
         if !names.included.is_empty() && !names.excluded.is_empty() {
             return Err(ProjectionError::ConflictingParameters);
         }
-        let find = |all: &[String]| {
-            if all.len() > MAX_ATTRIBUTES {
+        let find = |attribute_names: &[String]| {
+            if attribute_names.len() > MAX_ATTRIBUTES {
                 return Err(ProjectionError::TooMany);
             }
-            let mut found = Vec::new();
-            for name in all {
+            let mut paths = Vec::new();
+            for name in attribute_names {
                 match path::resolve(kind, name) {
-                    Ok(one) => found.push(one),
+                    Ok(resolved) => paths.push(resolved),
                     Err(_) if others.iter().any(|other| path::resolve(other, name).is_ok()) => {}
                     Err(_) => return Err(ProjectionError::UnknownAttribute(truncate(name))),
                 }
             }
-            Ok(found)
+            Ok(paths)
         };
         if !names.included.is_empty() {
             return find(&names.included).map(Self::Include);
@@ -90,9 +90,9 @@ impl Projection {
         match (slot.attribute.returned, self) {
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
             (Returned::Never, _) => false,
-            (_, Self::Include(named)) => named.iter().any(|named| overlaps(named, slot)),
+            (_, Self::Include(paths)) => paths.iter().any(|resolved| overlaps(resolved, slot)),
             (Returned::Request, _) => false,
-            (Returned::Default, Self::Exclude(named)) => !named.iter().any(|named| covers(named, slot)),
+            (Returned::Default, Self::Exclude(paths)) => !paths.iter().any(|resolved| covers(resolved, slot)),
         }
     }
 
@@ -102,15 +102,18 @@ impl Projection {
     }
 
     /// Returns whether a sub-attribute is in the response, given that its attribute is.
-    pub(crate) fn includes_sub_attribute(&self, place: &AttributeSlot, sub: &'static Attribute) -> bool {
-        let is_sub = |named: &ResolvedPath| matches!(named, ResolvedPath::Attribute { slot: other, sub_attribute: Some(named) } if other == place && named.name == sub.name);
+    pub(crate) fn includes_sub_attribute(&self, attribute_slot: &AttributeSlot, sub: &'static Attribute) -> bool {
+        let is_sub = |resolved: &ResolvedPath| {
+            matches!(resolved, ResolvedPath::Attribute { slot: other, sub_attribute: Some(other_sub) }
+                if other == attribute_slot && other_sub.name == sub.name)
+        };
         match (sub.returned, self) {
-            (Returned::Request, Self::Include(named)) => named.iter().any(is_sub),
+            (Returned::Request, Self::Include(paths)) => paths.iter().any(is_sub),
             (Returned::Never | Returned::Request, _) => false,
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
-            (Returned::Default, Self::Exclude(named)) => !named.iter().any(is_sub),
-            (Returned::Default, Self::Include(named)) => {
-                named.iter().any(|named| is_sub(named) || covers(named, place))
+            (Returned::Default, Self::Exclude(paths)) => !paths.iter().any(is_sub),
+            (Returned::Default, Self::Include(paths)) => {
+                paths.iter().any(|resolved| is_sub(resolved) || covers(resolved, attribute_slot))
             }
         }
     }
@@ -161,8 +164,8 @@ impl Projection {
 }
 
 /// Returns whether a path refers to this attribute, one of its sub-attributes or its extension.
-fn overlaps(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
-    match named {
+fn overlaps(resolved: &ResolvedPath, slot: &AttributeSlot) -> bool {
+    match resolved {
         ResolvedPath::Attribute { slot: other, .. } => other == slot,
         // A whole extension stands for its attributes that are returned by default.
         ResolvedPath::Extension(id) => slot.extension == Some(*id) && slot.attribute.returned == Returned::Default,
@@ -170,8 +173,8 @@ fn overlaps(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
 }
 
 /// Returns whether a path refers to this whole attribute or to its extension.
-fn covers(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
-    match named {
+fn covers(resolved: &ResolvedPath, slot: &AttributeSlot) -> bool {
+    match resolved {
         ResolvedPath::Attribute { slot: other, sub_attribute: sub } => sub.is_none() && other == slot,
         ResolvedPath::Extension(id) => slot.extension == Some(*id),
     }

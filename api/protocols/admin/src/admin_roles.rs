@@ -102,17 +102,17 @@ fn list_realm_roles(
     lists: &RealmLists,
 ) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
     let permanent = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
-    let mut all: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
+    let mut realm_roles: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
     for (authority, role) in [(Authority::Administrator, Role::Administrator), (Authority::Reader, Role::Reader)] {
-        let found = lists.users_with_authority(authority, 0..MAX_LISTED + 1).ids;
-        all.extend(found.into_iter().map(|id| (permanent(role), Some(UserId(id)))));
+        let user_ids = lists.users_with_authority(authority, 0..MAX_LISTED + 1).ids;
+        realm_roles.extend(user_ids.into_iter().map(|id| (permanent(role), Some(UserId(id)))));
     }
     let mut after = None;
-    while all.len() <= MAX_LISTED {
+    while realm_roles.len() <= MAX_LISTED {
         let batch = access.role_assignments(after, BATCH_SIZE)?;
         let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
-        all.extend(batch.into_iter().map(|stored| {
+        realm_roles.extend(batch.into_iter().map(|stored| {
             let assignment = EffectiveRole { ends_ms: stored.row.ends_ms, ..permanent(stored.key.2) };
             match stored.key.1 {
                 RoleHolder::User(id) => (assignment, Some(id)),
@@ -121,16 +121,17 @@ fn list_realm_roles(
         }));
     }
     let mut after = None;
-    while all.len() <= MAX_LISTED {
+    while realm_roles.len() <= MAX_LISTED {
         let batch = access.all_managers(after, BATCH_SIZE)?;
         let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
-        all.extend(batch.into_iter().map(|stored| (permanent(Role::Manager(stored.key.1)), Some(stored.key.2))));
+        realm_roles
+            .extend(batch.into_iter().map(|stored| (permanent(Role::Manager(stored.key.1)), Some(stored.key.2))));
     }
-    if all.len() > MAX_LISTED {
+    if realm_roles.len() > MAX_LISTED {
         return Ok(None);
     }
-    let roles = all
+    let roles = realm_roles
         .into_iter()
         .map(|(assignment, user)| RoleAssignmentView::new(access, assignment, user))
         .collect::<Result<_, _>>()?;
@@ -171,26 +172,26 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResp
     if user.is_none() && group.is_none() {
         return list_all(&call).await.map(Json);
     }
-    let found = call.read(|view| {
+    let holder_roles = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         Ok(list_holder_roles(access, resolve_holder(access, user, group)?)?)
     });
-    found.await.map(Json)
+    holder_roles.await.map(Json)
 }
 
 async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?.key;
     let (services, authorization) = (&call.node.services, (&realm, &call.caller, Permission::ReadRealm));
-    let all = services.listings.view_complete_at(
+    let realm_roles = services.listings.view_complete_at(
         &services.store,
         &call.request,
         authorization,
         call.freshness(),
         list_realm_roles,
     );
-    let all = all.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?.value;
-    all.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
+    let realm_roles = realm_roles.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?.value;
+    realm_roles.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }
 
 /// Handles `POST /v1/realms/{realm}/roles`.
@@ -214,7 +215,7 @@ pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<List
 
 /// Handles `DELETE /v1/realms/{realm}/roles`.
 pub(crate) async fn revoke(call: AdminCall) -> Result<(), Problem> {
-    let role = call.query_param("role").ok_or_else(|| invalid_role("the role is missing"))?;
+    let role = call.query_param("role").ok_or_else(|| invalid_role("the parameter `role` is missing"))?;
     let revoked = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let access = call.authorize_read(tx, &realm)?;

@@ -24,9 +24,9 @@ async fn list_roles(node: &TestNode, query: &str) -> Vec<String> {
         let names = ["role", "of_name", "user_name", "group_name"].map(|name| role[name].as_str().unwrap_or("-"));
         names.join(" ")
     };
-    let mut all: Vec<String> = response["roles"].as_array().unwrap().iter().map(summarise).collect();
-    all.sort();
-    all
+    let mut summaries: Vec<String> = response["roles"].as_array().unwrap().iter().map(summarise).collect();
+    summaries.sort();
+    summaries
 }
 
 #[tokio::test]
@@ -41,8 +41,8 @@ async fn roles_are_granted_listed_and_revoked() {
         (json!({"role": "auditor", "group": "team"}), "auditor - - team"),
         (json!({"role": "manager", "of": "team", "group": "team/leads"}), "manager team - team/leads"),
     ] {
-        let given = node.post(ROLES, &role.to_string()).await;
-        assert_eq!(given.status, 200, "{}", given.text);
+        let granted = node.post(ROLES, &role.to_string()).await;
+        assert_eq!(granted.status, 200, "{}", granted.text);
         assert!(list_roles(&node, "").await.contains(&response.to_owned()), "{response}");
     }
     let member = "/v1/realms/vo/groups/name:team%2Fleads/members/name:bob";
@@ -67,7 +67,7 @@ async fn invalid_role_is_rejected() {
         (json!({"role": "reader", "of": "team", "user": "alice"}), 400, "invalid-role"),
         (json!({"role": "reader"}), 400, "invalid-role"),
         (json!({"role": "reader", "user": "alice", "group": "team"}), 400, "invalid-role"),
-        (json!({"role": "reader", "user": "nobody"}), 404, "no-such-user"),
+        (json!({"role": "reader", "user": "unknown"}), 404, "no-such-user"),
         (json!({"role": "reader", "group": "none"}), 404, "no-such-group"),
         (json!({"role": "reader", "user": "alice", "ends_ms": 1}), 400, "invalid-role"),
         (json!({"role": "reader", "user": "alice", "until": 1}), 400, "about:blank"),

@@ -25,8 +25,8 @@ pub(crate) struct SearchAuditEventsResponse {
 }
 
 impl From<AuditSearchPage> for SearchAuditEventsResponse {
-    fn from(found: AuditSearchPage) -> Self {
-        Self { events: found.events.into_iter().map(AuditEventView::from).collect(), next: found.next }
+    fn from(page: AuditSearchPage) -> Self {
+        Self { events: page.events.into_iter().map(AuditEventView::from).collect(), next: page.next }
     }
 }
 
@@ -58,8 +58,8 @@ pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEv
     let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
-    let found = call.read(|view| Ok(audit::search_cluster(view, &search, &call.caller)?)).await?;
-    Ok(Json(found.into()))
+    let page = call.read(|view| Ok(audit::search_cluster(view, &search, &call.caller)?)).await?;
+    Ok(Json(page.into()))
 }
 
 /// Handles `GET /v1/realms/{realm}/audit/search`.
@@ -67,13 +67,13 @@ pub(crate) async fn search_realm(call: AdminCall) -> Result<Json<SearchAuditEven
     let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let mut search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
-    let found = call.read(|view| {
+    let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         search.user = call.query_param("person").map(|text| resolve_user_id(access, text)).transpose()?;
         Ok(access.audit_events(&search)?)
     });
-    Ok(Json(found.await?.into()))
+    Ok(Json(page.await?.into()))
 }
 
 /// Resolves a user name or ID to a user ID. A deleted user can be specified only by ID.
@@ -115,7 +115,7 @@ mod tests {
         assert_eq!(
             search_event_names(&node, "address=10.0.0.0/8").await,
             (vec![], Value::Null),
-            "all came by the socket"
+            "requests over the socket have no IP address"
         );
         for message in ["event=user.suspended", "address=here", "since_ms=today", "count=101", "who=alice", "event="] {
             let response = node.get(&format!("/v1/realms/vo/audit/search?{message}")).await;

@@ -144,7 +144,7 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
     );
     let counted = counted.await.map_err(Problem::from)?;
     let count = |predicate: fn(&(bool, bool)) -> bool| {
-        counted.as_ref().map(|all| all.iter().filter(|flags| predicate(flags)).count())
+        counted.as_ref().map(|users| users.iter().filter(|flags| predicate(flags)).count())
     };
     Ok(Json(AupChangeEffectView {
         people: count(|_| true),

@@ -32,8 +32,8 @@ async fn preview_effect(node: &TestNode, body: Value) -> [Value; 3] {
 /// Returns the names of the users who are blocked until they sign.
 async fn list_blocked_users(node: &TestNode) -> Vec<String> {
     let response = node.get(&format!("{AUP_PATH}/signatures")).await.json();
-    let all = response["signatures"].as_array().unwrap().iter().filter(|signature| signature["stopped"] == true);
-    let mut names: Vec<String> = all.map(|signature| signature["user_name"].as_str().unwrap().to_owned()).collect();
+    let blocked = response["signatures"].as_array().unwrap().iter().filter(|signature| signature["stopped"] == true);
+    let mut names: Vec<String> = blocked.map(|signature| signature["user_name"].as_str().unwrap().to_owned()).collect();
     names.sort();
     names
 }
@@ -44,7 +44,7 @@ async fn operators_set_the_aup_and_preview_which_users_it_blocks() {
     assert_eq!(node.get(AUP_PATH).await.problem(), (404, "no-rules".to_owned()));
     let new = json!({ "text": "Be kind.", "validity_days": 365 });
     assert_eq!(preview_effect(&node, new.clone()).await, [json!(2), json!(0), json!(2)]);
-    assert_eq!(node.get(AUP_PATH).await.status, 404, "that changed nothing");
+    assert_eq!(node.get(AUP_PATH).await.status, 404, "a preview does not create the AUP");
     let rules = set_aup(&node, new).await;
     assert_eq!((&rules["text"], &rules["reminder_days"]), (&json!("Be kind."), &json!([30, 15, 1])));
     assert_eq!(rules["sign_by_ms"], rules["since_ms"].as_u64().unwrap() + 14 * 86_400_000);
@@ -83,6 +83,6 @@ async fn invalid_aup_is_rejected() {
         }
     }
     set_aup(&node, json!({ "text": "x" })).await;
-    let signature = "/v1/realms/vo/users/name:nobody/rules-signature";
+    let signature = "/v1/realms/vo/users/name:unknown/rules-signature";
     assert_eq!(node.call("PUT", signature, &[], "").await.problem(), (404, "no-such-user".to_owned()));
 }

@@ -181,13 +181,13 @@ impl ClusterCall {
     ) -> Result<AdminCall<B, P>, Problem> {
         for (position, (name, value)) in self.query.iter().enumerate() {
             if !endpoint.query.contains(&name.as_str()) {
-                let known = endpoint.query.join(", ");
-                let known = if known.is_empty() {
+                let expected = endpoint.query.join(", ");
+                let expected = if expected.is_empty() {
                     "this operation has no parameters".to_owned()
                 } else {
-                    format!("expected one of {known}")
+                    format!("expected one of {expected}")
                 };
-                return Err(bad_request(format!("The parameter `{name}` is unknown: {known}")));
+                return Err(bad_request(format!("The parameter `{name}` is unknown: {expected}")));
             }
             if value.is_empty() && !PARAMS_ALLOWING_EMPTY.contains(&name.as_str()) {
                 return Err(bad_request(format!("The parameter `{name}` is empty")));
@@ -211,7 +211,7 @@ impl ClusterCall {
 
     /// Returns the value of a query parameter, or `None` if it is missing or empty.
     pub(crate) fn query_param(&self, name: &str) -> Option<&str> {
-        self.query.iter().find(|(known, value)| known == name && !value.is_empty()).map(|(_, value)| value.as_str())
+        self.query.iter().find(|(key, value)| key == name && !value.is_empty()).map(|(_, value)| value.as_str())
     }
 
     /// Returns the value of a required query parameter.

@@ -93,8 +93,8 @@ pub(crate) fn validate_redirect_uris(fields: &ClientPatch) -> Result<(), Problem
         [("redirect_uris", &fields.redirect_uris), ("post_logout_redirect_uris", &fields.post_logout_redirect_uris)];
     for (field, uris) in redirects {
         if let Some(invalid_uri) = uris.iter().flatten().find(|uri| !client::is_redirect_uri(uri)) {
-            let requirement = "it must begin with https://, http://localhost, http://127.0.0.1 or the application's own \
-                scheme, and must not have a #fragment";
+            let requirement = "a redirect URI must begin with https://, http://localhost, http://127.0.0.1 or \
+                the application's own scheme, and must not have a #fragment";
             return Err(
                 bad_request(format!("{field}: {invalid_uri:?} is invalid: {requirement}")).with_kind("invalid-client")
             );
@@ -169,9 +169,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
         call.query_param("after").map(ClientId::parse).transpose().map_err(|error| bad_request(error.to_string()))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
-        let found = call.authorize_read(view, &realm)?.clients(after.as_ref(), count)?;
-        let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
-        Ok(ClientPage { clients: found.iter().map(to_client_object).collect::<Result<_, _>>()?, next })
+        let records = call.authorize_read(view, &realm)?.clients(after.as_ref(), count)?;
+        let next = records.last().filter(|_| records.len() == count).map(|last| last.key.1.to_string());
+        Ok(ClientPage { clients: records.iter().map(to_client_object).collect::<Result<_, _>>()?, next })
     });
     page.await.map(Json)
 }

@@ -91,9 +91,9 @@ fn parse_template_key(path: &EmailTemplatePath) -> Result<EmailTemplateKey, Prob
 
 /// Handles `GET /v1/realms/{realm}/letters`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesResponse>, Problem> {
-    let all = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
+    let templates = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
     Ok(Json(ListEmailTemplatesResponse {
-        letters: all.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect(),
+        letters: templates.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect(),
     }))
 }
 
@@ -102,10 +102,10 @@ pub(crate) async fn show(
     call: AdminCall<EmptyBody, EmailTemplatePath>,
 ) -> Result<Json<EmailTemplateDetailsView>, Problem> {
     let template_key = parse_template_key(&call.path)?;
-    let found = call.read(|view| {
+    let template = call.read(|view| {
         Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?)
     });
-    let (summary, text) = EmailTemplateView::from_template(found.await?);
+    let (summary, text) = EmailTemplateView::from_template(template.await?);
     Ok(Json(EmailTemplateDetailsView { of: summary, text }))
 }
 

@@ -114,8 +114,10 @@ pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedRes
         CreateOutcome::Replayed(id) => (id.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?, true),
     };
     let created = call.read(|view| {
-        let all = call.authorize_read(view, &realm)?.exchange_policies()?;
-        Ok(ExchangePolicyView::from_stored(all.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?)?)
+        let policies = call.authorize_read(view, &realm)?.exchange_policies()?;
+        Ok(ExchangePolicyView::from_stored(
+            policies.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?,
+        )?)
     });
     Ok(CreatedResponse { location: None, replayed, body: created.await? })
 }
@@ -129,12 +131,12 @@ pub(crate) struct ListExchangePoliciesResponse {
 
 /// Handles `GET /v1/realms/{realm}/exchange-policies`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListExchangePoliciesResponse>, Problem> {
-    let all = call.read(|view| {
+    let policies = call.read(|view| {
         let realm = call.load_realm(view)?.key;
-        let all = call.authorize_read(view, &realm)?.exchange_policies()?;
-        Ok(all.iter().map(ExchangePolicyView::from_stored).collect::<Result<_, _>>()?)
+        let policies = call.authorize_read(view, &realm)?.exchange_policies()?;
+        Ok(policies.iter().map(ExchangePolicyView::from_stored).collect::<Result<_, _>>()?)
     });
-    Ok(Json(ListExchangePoliciesResponse { exchange_policies: all.await? }))
+    Ok(Json(ListExchangePoliciesResponse { exchange_policies: policies.await? }))
 }
 
 /// Handles `DELETE /v1/realms/{realm}/exchange-policies/{policy}`.

@@ -95,14 +95,14 @@ fn parse_cursor(text: &str) -> Result<LifecycleSubject, Problem> {
 async fn load_page(call: &ClusterCall) -> Result<(Vec<ExpiryListEntry>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after = call.query_param("after").map(parse_cursor).transpose()?;
-    let found = call.read(|view| {
+    let records = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         Ok(lifecycle::list(view, &realm, after.as_ref(), count, &call.caller)?)
     });
-    let found = found.await?;
-    let last = found.last().filter(|_| found.len() == count);
+    let records = records.await?;
+    let last = records.last().filter(|_| records.len() == count);
     let next = last.map(|last| format!("{}/{}", subject_kind(&last.subject), last.subject));
-    Ok((found, next))
+    Ok((records, next))
 }
 
 /// Handles `GET /v1/realms/{realm}/lifecycle`.
@@ -162,7 +162,7 @@ mod tests {
         assert_eq!(spare(json!({ "user": "mira" })).await.status, 204);
         let labels = &node.get("/v1/realms/vo/users/name:mira").await.json()["labels"];
         assert_eq!(labels[0]["name"], "lifecycle.ignore", "{labels}");
-        assert_eq!(spare(json!({ "user": "nobody" })).await.problem(), (404, "no-such-user".to_owned()));
+        assert_eq!(spare(json!({ "user": "unknown" })).await.problem(), (404, "no-such-user".to_owned()));
         assert_eq!(spare(json!({ "client": "none" })).await.problem(), (404, "no-such-client".to_owned()));
         assert_eq!(spare(json!({})).await.status, 400);
         assert_eq!(node.get(&format!("{LIFECYCLE_PATH}?after=x")).await.status, 400);

@@ -49,8 +49,8 @@ pub(crate) async fn explain(call: AdminCall<EmptyBody, FailedRequestPath>) -> Re
         let reference = id.unwrap_or_else(|| reference.clone());
         Some(FailedRequestView { reference, node: node.0, at_ms, method, route, status, reasons })
     };
-    let found = responses.into_iter().find_map(parse_record);
-    found.map(Json).ok_or_else(|| {
+    let record = responses.into_iter().find_map(parse_record);
+    record.map(Json).ok_or_else(|| {
         let detail = format!(
             "No node has a record of the failed request {reference}. Each node keeps the last 2000 since it \
              started; for older ones, search the nodes' logs for a request_id that ends with this reference"

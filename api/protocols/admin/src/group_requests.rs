@@ -88,9 +88,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
         let group = group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?;
         let group_name = group.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
         let filter = GroupRequestFilter { user_name, group_name, state };
-        let found = list_requests(view, &realm, &filter, &call.caller)?
+        let matched_requests = list_requests(view, &realm, &filter, &call.caller)?
             .map_err(|error| Problem::from(DomainError::from(error)))?;
-        Ok(found.into_iter().map(GroupRequestView::from).collect())
+        Ok(matched_requests.into_iter().map(GroupRequestView::from).collect())
     });
     Ok(Json(ListGroupRequestsResponse { requests: requests.await? }))
 }
@@ -126,9 +126,9 @@ async fn apply_decision(
             Ok(decide(tx, &realm, id, decision, random, &call.caller).into_result()?)
         })
         .await?;
-    let found = call.read_at(Freshness::AtLeast(result.revision), |view| {
+    let request_view = call.read_at(Freshness::AtLeast(result.revision), |view| {
         let realm = call.load_realm(view)?.key;
         Ok(build_view(view, &realm, result.value.clone())?)
     });
-    Ok(Json(found.await?.ok_or_else(realm_not_found)?.into()))
+    Ok(Json(request_view.await?.ok_or_else(realm_not_found)?.into()))
 }

@@ -55,5 +55,5 @@ async fn requests_are_listed_approved_and_rejected() {
     assert_eq!(list_requests(&node, "?group=team").await, ["alice approved", "bob refused"]);
     assert_eq!(list_requests(&node, "?user=BOB&state=refused").await, ["bob refused"]);
     assert_eq!(node.get(&format!("{REQUESTS}?state=open")).await.status, 400);
-    assert_eq!(node.get(&format!("{REQUESTS}?user=nobody")).await.problem().1, "no-such-user");
+    assert_eq!(node.get(&format!("{REQUESTS}?user=unknown")).await.problem().1, "no-such-user");
 }

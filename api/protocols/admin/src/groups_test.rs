@@ -39,11 +39,11 @@ async fn group_is_shown_with_its_members_managers_and_subgroups() {
     }
     assert_eq!(node.call("PUT", &group_path("a", "/managers/name:bob"), &[], "").await.status, 200);
     let fetched = node.get(&group_path("a", "")).await.json();
-    let found = ["member_count", "members", "subgroups", "managers"].map(|name| fetched[name].clone());
-    let mut members: Vec<&str> = found[1].as_array().unwrap().iter().map(|name| name.as_str().unwrap()).collect();
+    let fields = ["member_count", "members", "subgroups", "managers"].map(|name| fetched[name].clone());
+    let mut members: Vec<&str> = fields[1].as_array().unwrap().iter().map(|name| name.as_str().unwrap()).collect();
     members.sort_unstable();
     assert_eq!(members, ["alice", "bob"]);
-    assert_eq!((&found[0], &found[2], &found[3]), (&json!(2), &json!(["b"]), &json!(["bob"])));
+    assert_eq!((&fields[0], &fields[2], &fields[3]), (&json!(2), &json!(["b"]), &json!(["bob"])));
 }
 
 #[tokio::test]
@@ -245,7 +245,7 @@ async fn policies_are_created_replaced_and_deleted() {
         (json!({"rule": "DENY", "matching": "REGEXP", "scopes": ["("]}), 400, "invalid-policy"),
         (json!({"rule": "DENY", "scopes": []}), 400, "invalid-policy"),
         (json!({"rule": "DENY", "user": "alice", "group": "a"}), 400, "invalid-policy"),
-        (json!({"rule": "DENY", "user": "nobody"}), 404, "no-such-user"),
+        (json!({"rule": "DENY", "user": "unknown"}), 404, "no-such-user"),
         (json!({"rule": "DENY", "group": "nobody"}), 404, "no-such-group"),
         (json!({"scopes": ["x"]}), 400, "about:blank"),
     ] {
@@ -280,15 +280,15 @@ async fn a_token_is_explained_scope_by_scope() {
     node.post("/v1/realms/vo/scope-policies", &deny.to_string()).await;
 
     let path = "/v1/realms/vo/explain-token";
-    let ask =
+    let request =
         json!({"client": "c", "user": "alice", "scope": "openid storage.read:/x scim:read profile", "audience": ["a"]});
-    let response = node.post(path, &ask.to_string()).await.json();
+    let response = node.post(path, &request.to_string()).await.json();
     assert_eq!(
         (&response["verdict"], &response["scope"], &response["audience"]),
         (&json!("issued"), &json!("openid profile"), &json!(["a"]))
     );
     let scopes = response["scopes"].as_array().unwrap();
-    let outcome = |place: usize| (scopes[place]["scope"].as_str().unwrap(), scopes[place]["outcome"].as_str().unwrap());
+    let outcome = |index: usize| (scopes[index]["scope"].as_str().unwrap(), scopes[index]["outcome"].as_str().unwrap());
     assert_eq!(outcome(0), ("openid", "granted"));
     assert_eq!(outcome(1), ("storage.read:/x", "dropped"));
     assert_eq!(

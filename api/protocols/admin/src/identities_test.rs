@@ -52,19 +52,19 @@ async fn an_identity_is_added_once_and_removed_once() {
         assert_eq!(taken.problem(), (409, "identity-taken".to_owned()), "{list}");
         assert!(taken.text.contains("it belongs to alice"), "{}", taken.text);
 
-        let known = match &removed {
+        let identity = match &removed {
             Value::Null => {
                 let fetched = node.get(&format!("{USERS}/name:alice")).await.json();
                 let fingerprint = fetched["ssh_keys"][0]["fingerprint"].as_str().unwrap();
                 json!({ "fingerprint": format!("SHA256:{fingerprint}") })
             }
-            known => known.clone(),
+            identity => identity.clone(),
         };
-        let not_theirs = post(&node, "bob", &format!("{list}/remove"), known.clone()).await;
+        let not_theirs = post(&node, "bob", &format!("{list}/remove"), identity.clone()).await;
         assert_eq!(not_theirs.problem(), (404, "no-such-identity".to_owned()), "{list}");
-        let fetched = post(&node, "alice", &format!("{list}/remove"), known.clone()).await;
+        let fetched = post(&node, "alice", &format!("{list}/remove"), identity.clone()).await;
         assert_eq!((fetched.status.as_u16(), &fetched.json()[member]), (200, &json!([])), "{list}: {}", fetched.text);
-        let again = post(&node, "alice", &format!("{list}/remove"), known).await;
+        let again = post(&node, "alice", &format!("{list}/remove"), identity).await;
         assert_eq!(again.problem(), (404, "no-such-identity".to_owned()), "{list}");
         assert_eq!(post(&node, "bob", list, added).await.status, 200, "{list}");
 
@@ -76,9 +76,9 @@ async fn an_identity_is_added_once_and_removed_once() {
 #[tokio::test]
 async fn primary_identity_can_be_chosen() {
     let node = setup_with_users(&["alice"]).await;
-    let named = |name: &str| json!({"subject": format!("CN={name}"), "issuer": "CN=CA", "label": name});
-    post(&node, "alice", "certificates", named("one")).await;
-    let mut two = named("two");
+    let certificate_for = |name: &str| json!({"subject": format!("CN={name}"), "issuer": "CN=CA", "label": name});
+    post(&node, "alice", "certificates", certificate_for("one")).await;
+    let mut two = certificate_for("two");
     two["primary"] = json!(true);
     let fetched = post(&node, "alice", "certificates", two.clone()).await.json();
     let primary = |fetched: &Value| -> Vec<bool> {

@@ -116,9 +116,9 @@ pub(crate) struct ListIdentitySourcesResponse {
 
 /// Handles `GET /v1/realms/{realm}/identity-managers`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListIdentitySourcesResponse>, Problem> {
-    let all =
+    let sources =
         call.read(|view| Ok(woad_identity_sources::list_source_views(view, &call.load_realm(view)?, &call.caller)?));
-    Ok(Json(ListIdentitySourcesResponse { identity_managers: all.await? }))
+    Ok(Json(ListIdentitySourcesResponse { identity_managers: sources.await? }))
 }
 
 /// Handles `GET /v1/realms/{realm}/identity-managers/{manager}`.
@@ -186,11 +186,8 @@ pub(crate) struct SourceUserPage {
 /// Handles `GET /v1/realms/{realm}/identity-managers/{manager}/people`.
 pub(crate) async fn list_users(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<SourceUserPage>, Problem> {
     let (id, count) = (parse_source_id(&call.path.source)?, call.page_size(MAX_PAGE)?);
-    let after = call
-        .query_param("after")
-        .map(UserId::parse)
-        .transpose()
-        .map_err(|_| bad_request("after must be a user's id"))?;
+    let after =
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         call.authorize_read(view, &realm)?;
@@ -261,10 +258,10 @@ pub(crate) async fn lint(call: AdminCall) -> Result<Json<LintGroupsResponse>, Pr
         .query_param("after")
         .map(GroupId::parse)
         .transpose()
-        .map_err(|_| bad_request("after must be a group's id"))?;
-    let found = call.read(|view| {
+        .map_err(|_| bad_request("after must be a group ID"))?;
+    let page = call.read(|view| {
         Ok(woad_identity_sources::lint::check_groups(view, &call.load_realm(view)?.key, after, &call.caller)?)
     });
-    let (findings, next) = found.await?;
+    let (findings, next) = page.await?;
     Ok(Json(LintGroupsResponse { findings, next: next.map(|id| id.to_string()) }))
 }

@@ -37,7 +37,7 @@ pub(crate) struct InvitationView {
     /// Absent if the state is no longer stored.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<&'static str>,
-    /// The mail server's last response.
+    /// The SMTP server's last response.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail_answer: Option<String>,
     /// The user name of a member with a different email address who wants to use the invitation. This needs approval.
@@ -80,12 +80,12 @@ fn parse_id(path: &InvitationPath) -> Result<InvitationId, Problem> {
 }
 
 async fn load_views(call: &ClusterCall, fresh: Freshness) -> Result<Vec<InvitationView>, Problem> {
-    let found = call.read_at(fresh, |view| {
+    let views = call.read_at(fresh, |view| {
         let realm = call.load_realm(view)?;
-        let all = invitation::list(view, &realm, &call.caller)?;
-        Ok(all.into_iter().map(InvitationView::from_resolved).collect::<Result<Vec<_>, _>>()?)
+        let invitations = invitation::list(view, &realm, &call.caller)?;
+        Ok(invitations.into_iter().map(InvitationView::from_resolved).collect::<Result<Vec<_>, _>>()?)
     });
-    found.await
+    views.await
 }
 
 async fn load_view(call: &ClusterCall, id: &str, fresh: Freshness) -> Result<InvitationView, Problem> {

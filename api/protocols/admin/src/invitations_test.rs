@@ -24,7 +24,11 @@ async fn invitation_is_created_listed_resent_and_revoked() {
         (&created["email"], &created["groups"], &created["mail"]),
         (&json!("bert@example.org"), &json!(["team"]), &json!("waiting"))
     );
-    assert_eq!(node.call("POST", INVITATIONS, &key, &body).await.json(), created, "sent twice, it invites once");
+    assert_eq!(
+        node.call("POST", INVITATIONS, &key, &body).await.json(),
+        created,
+        "a repeated request returns the same invitation"
+    );
     let listed = node.get(INVITATIONS).await.json();
     assert_eq!(listed["invitations"], json!([created]));
     let item_path = format!("{INVITATIONS}/{}", created["id"].as_str().unwrap());

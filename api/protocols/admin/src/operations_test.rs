@@ -124,7 +124,7 @@ async fn a_template_gives_a_client_its_defaults() {
         (&"openid".into(), &"S256".into())
     );
     assert_eq!(tool["client"]["redirect_uris"][0], "http://127.0.0.1/callback");
-    assert!(tool.get("client_secret").is_none(), "a public client has none");
+    assert!(tool.get("client_secret").is_none(), "a public client has no secret");
     for error in [r#"{"template":"magic"}"#, r#"{"template":"browser","client":{"client_name":"A"}}"#] {
         assert_eq!(node.post("/v1/realms/vo/clients", error).await.status, 400, "{error}");
     }

@@ -15,7 +15,7 @@ pub struct OperatorToken([u8; 32]);
 
 /// The token is short enough to be guessed, or contains characters other than visible ASCII.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("an operator token needs at least {MIN_TOKEN_LEN} characters, none of them blank")]
+#[error("an operator token must have at least {MIN_TOKEN_LEN} characters, all visible ASCII without spaces")]
 pub struct InvalidOperatorTokenError;
 
 impl OperatorToken {

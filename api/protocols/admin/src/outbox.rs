@@ -159,14 +159,13 @@ fn parse_webhook_key(secret: Option<&Secret>) -> Result<Vec<u8>, Problem> {
 }
 
 fn build_test_content(test: &SendTestMessageRequest) -> Result<MessageContent, Problem> {
-    const TEXT: &str =
-        "An operator of Woad sent this message to see whether messages arrive. Nothing else has to be done.";
+    const TEXT: &str = "A Woad operator sent this message to test delivery. No action is required.";
     let to = test.to.trim().to_owned();
     match parse_kind(&test.kind)? {
         MessageKind::Mail if test.secret.is_some() => Err(bad_request("secret applies only to webhooks")),
         MessageKind::Mail => Ok(MessageContent::Email(EmailContent {
             to,
-            subject: "Test of Woad's mail".to_owned(),
+            subject: "Woad test email".to_owned(),
             text: format!("{TEXT}\n"),
             html: format!("<p>{TEXT}</p>\n"),
         })),
@@ -204,9 +203,10 @@ pub(crate) async fn send_test(
 /// Handles `GET /v1/cluster/messages`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, Problem> {
     let kind = parse_kind(call.query_param("kind").unwrap_or(MessageKind::Mail.name()))?;
-    let known = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
-    let parse_state =
-        |name| MessageState::from_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
+    let state_names = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
+    let parse_state = |name| {
+        MessageState::from_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", state_names())))
+    };
     let states = call
         .query_param("state")
         .map(parse_state)
@@ -214,8 +214,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, 
         .map_or_else(|| MessageState::ALL.to_vec(), |state| vec![state]);
     let count = call.page_size(MAX_PAGE)?;
     let listed = call.read(|view| {
-        let found = outbox::list(view, kind, &states, count, &call.caller)?;
-        Ok(found
+        let entries = outbox::list(view, kind, &states, count, &call.caller)?;
+        Ok(entries
             .iter()
             .map(|stored| OutboxMessageView::from_stored(&stored.key, &stored.row))
             .collect::<Result<_, _>>()?)

@@ -18,7 +18,7 @@ async fn operators_test_read_and_drop_messages() {
         (&json!("waiting"), &json!(null), &json!(0))
     );
     let fetched = node.get(&format!("{PATH}/{id}")).await.json();
-    assert!(fetched["mail"]["text"].as_str().unwrap().starts_with("An operator of Woad"), "{fetched}");
+    assert!(fetched["mail"]["text"].as_str().unwrap().starts_with("A Woad operator"), "{fetched}");
     assert_eq!(node.get(PATH).await.json()["messages"], json!([created]));
     for none in ["?kind=webhook", "?state=sent"] {
         assert_eq!(node.get(&format!("{PATH}{none}")).await.json()["messages"], json!([]), "{none}");

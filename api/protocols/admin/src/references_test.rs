@@ -112,8 +112,8 @@ impl TestNode {
     }
 
     fn rows(&self) -> RowSet {
-        let all = self.store.kv().dump().into_iter();
-        let rows = all.filter(|(space, key, _)| {
+        let entries = self.store.kv().dump().into_iter();
+        let rows = entries.filter(|(space, key, _)| {
             *space == Keyspace::State && layout::KeyKind::from_key(key) == Some(layout::KeyKind::Row)
         });
         rows.map(|(_, key, value)| (key, value)).collect()

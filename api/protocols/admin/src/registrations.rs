@@ -60,7 +60,7 @@ pub(crate) struct RegistrationRequestView {
     /// `dropped` or `replaced`.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<&'static str>,
-    /// The mail server's last response.
+    /// The SMTP server's last response.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail_answer: Option<String>,
     /// The reason why the request was rejected.
@@ -135,14 +135,14 @@ fn find_request(
         return Ok(get(view, &realm.key, id)?.ok_or_else(registration_not_found)?);
     }
     let name = fold::word(name);
-    let mut found = registration::list(view, realm, &RequestStatus::ALL, &call.caller)?;
-    found.retain(|candidate| {
+    let mut candidates = registration::list(view, realm, &RequestStatus::ALL, &call.caller)?;
+    candidates.retain(|candidate| {
         fold::user_name(&candidate.row.user_name) == name || fold::email(&candidate.row.email) == name
     });
-    if found.iter().any(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open)) {
-        found.retain(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open));
+    if candidates.iter().any(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open)) {
+        candidates.retain(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open));
     }
-    match <[_; 1]>::try_from(found) {
+    match <[_; 1]>::try_from(candidates) {
         Ok([candidate]) => Ok(candidate),
         Err(others) if others.is_empty() => Err(registration_not_found().into()),
         Err(_) => {
@@ -156,15 +156,15 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRegistrationsRespon
     let statuses = match call.query_param("status") {
         None => vec![RequestStatus::New, RequestStatus::Confirmed],
         Some(name) => {
-            let known = RequestStatus::ALL.into_iter().find(|status| status.name() == name);
-            vec![known.ok_or_else(|| bad_request("status must be new, confirmed, approved or refused"))?]
+            let parsed = RequestStatus::ALL.into_iter().find(|status| status.name() == name);
+            vec![parsed.ok_or_else(|| bad_request("status must be new, confirmed, approved or refused"))?]
         }
     };
-    let found = call.read_at(call.freshness(), |view| {
-        let found = registration::list(view, &call.load_realm(view)?, &statuses, &call.caller)?;
-        found.into_iter().map(|request| build_view(view, request)).collect::<Result<Vec<_>, _>>()
+    let requests = call.read_at(call.freshness(), |view| {
+        let requests = registration::list(view, &call.load_realm(view)?, &statuses, &call.caller)?;
+        requests.into_iter().map(|request| build_view(view, request)).collect::<Result<Vec<_>, _>>()
     });
-    Ok(Json(ListRegistrationsResponse { registrations: found.await? }))
+    Ok(Json(ListRegistrationsResponse { registrations: requests.await? }))
 }
 
 /// Handles `GET /v1/realms/{realm}/registrations/{registration}`.

@@ -38,8 +38,8 @@ fn submit_registration(node: &TestNode, number: u8, name: &str) {
 }
 
 fn names_and_statuses(response: &Value) -> Vec<(&str, &str)> {
-    let all = response["registrations"].as_array().unwrap().iter();
-    all.map(|entry| (entry["user_name"].as_str().unwrap(), entry["status"].as_str().unwrap())).collect()
+    let entries = response["registrations"].as_array().unwrap().iter();
+    entries.map(|entry| (entry["user_name"].as_str().unwrap(), entry["status"].as_str().unwrap())).collect()
 }
 
 #[tokio::test]
@@ -48,13 +48,13 @@ async fn registrations_are_listed_and_decided_by_name_or_id() {
     for (number, name) in [(1, "lena"), (2, "otto"), (3, "nora")] {
         submit_registration(&node, number, name);
     }
-    let all = node.get(REGISTRATIONS).await.json();
-    assert_eq!(names_and_statuses(&all), [("lena", "new"), ("otto", "new"), ("nora", "new")]);
+    let listed = node.get(REGISTRATIONS).await.json();
+    assert_eq!(names_and_statuses(&listed), [("lena", "new"), ("otto", "new"), ("nora", "new")]);
     let post = async |path: &str, body: Value| node.post(&format!("{REGISTRATIONS}/{path}"), &body.to_string()).await;
     let approved = post("lena/approve", json!({ "labels": [{ "name": "shift" }] })).await;
     assert_eq!(approved.status, 200, "{}", approved.text);
     assert_eq!(approved.json()["status"], json!("approved"));
-    let id = all["registrations"][1]["id"].as_str().unwrap();
+    let id = listed["registrations"][1]["id"].as_str().unwrap();
     let rejection = post(&format!("{id}/refuse"), json!({ "reason": "Not here", "silent": true })).await.json();
     assert_eq!(rejection["reason"], json!("Not here"));
     let corrected = post("nora@lab.example/resend", json!({ "email": "n@lab.example" })).await.json();
@@ -71,7 +71,7 @@ async fn invalid_decisions_are_rejected() {
     let node = setup().await;
     submit_registration(&node, 1, "lena");
     let post = async |path: &str, body: &str| node.post(&format!("{REGISTRATIONS}/{path}"), body).await.problem();
-    assert_eq!(post("nobody/approve", "").await, (404, "no-such-registration".to_owned()));
+    assert_eq!(post("unknown/approve", "").await, (404, "no-such-registration".to_owned()));
     assert_eq!(post("lena/offer", r#"{"user":"nobody"}"#).await, (404, "no-such-user".to_owned()));
     assert_eq!(node.post(&format!("{REGISTRATIONS}/lena/refuse"), "").await.status, 200);
     assert_eq!(post("lena/approve", "").await, (409, "already-decided".to_owned()));

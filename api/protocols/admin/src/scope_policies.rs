@@ -20,7 +20,7 @@ use crate::path::PolicyPath;
 use crate::responses::CreatedResponse;
 use crate::users::UserRef;
 
-const PARENTS_OPEN_WARNING: &str = "a token for a parent directory still opens the denied path; set block_parents \
+const PARENTS_OPEN_WARNING: &str = "a token for a parent directory still covers the denied path; set block_parents \
     (woadctl policy update --block-parents true) to deny those scopes too";
 
 /// A scope policy.
@@ -137,7 +137,7 @@ pub(crate) struct ListScopePoliciesResponse {
 
 /// Handles `GET /v1/realms/{realm}/scope-policies`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesResponse>, Problem> {
-    let all = call.read(|view| {
+    let policies = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         Ok(call
             .authorize_read(view, &realm)?
@@ -146,7 +146,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesRespon
             .map(ScopePolicyView::from_stored)
             .collect::<Result<_, _>>()?)
     });
-    Ok(Json(ListScopePoliciesResponse { scope_policies: all.await? }))
+    Ok(Json(ListScopePoliciesResponse { scope_policies: policies.await? }))
 }
 
 /// Handles `GET /v1/realms/{realm}/scope-policies/{policy}`.

@@ -52,11 +52,11 @@ fn parse_id(path: &ScopePath) -> Result<RealmScopeId, Problem> {
 }
 
 async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeView, Problem> {
-    let found = call.read(|view| {
-        let all = realm_scope::list(view, &call.load_realm(view)?.key)?;
-        Ok(RealmScopeView::from_stored(all.into_iter().find(|scope| scope.key.1 == id).ok_or_else(scope_not_found)?))
+    let scope_view = call.read(|view| {
+        let scopes = realm_scope::list(view, &call.load_realm(view)?.key)?;
+        Ok(RealmScopeView::from_stored(scopes.into_iter().find(|scope| scope.key.1 == id).ok_or_else(scope_not_found)?))
     });
-    found.await
+    scope_view.await
 }
 
 /// Handles `POST /v1/realms/{realm}/scopes`.
@@ -85,8 +85,8 @@ pub(crate) struct ListRealmScopesResponse {
 
 /// Handles `GET /v1/realms/{realm}/scopes`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmScopesResponse>, Problem> {
-    let all = call.read(|view| Ok(realm_scope::list(view, &call.load_realm(view)?.key)?));
-    Ok(Json(ListRealmScopesResponse { scopes: all.await?.into_iter().map(RealmScopeView::from_stored).collect() }))
+    let scopes = call.read(|view| Ok(realm_scope::list(view, &call.load_realm(view)?.key)?));
+    Ok(Json(ListRealmScopesResponse { scopes: scopes.await?.into_iter().map(RealmScopeView::from_stored).collect() }))
 }
 
 /// Handles `PUT /v1/realms/{realm}/scopes/{scope}`.

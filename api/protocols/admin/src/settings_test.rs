@@ -38,7 +38,7 @@ async fn settings_change_field_by_field() {
     let less = patch(&node, &json!({ "backup": { "keep_for_seconds": null, "credentials_file": null } })).await.json();
     assert_eq!(less["settings"]["backup"]["keep_for_seconds"], Value::Null);
     assert_eq!(less["settings"]["backup"]["credentials_file"], "");
-    assert_eq!(patch(&node, &json!({})).await.json(), less, "nothing is changed");
+    assert_eq!(patch(&node, &json!({})).await.json(), less, "an empty patch changes nothing");
     assert_eq!(patch(&node, &json!({ "backup": null })).await.json()["settings"], none["settings"]);
 }
 

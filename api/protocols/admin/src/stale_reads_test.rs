@@ -63,6 +63,6 @@ async fn stale_reads_show_users_with_an_age_header_but_no_sessions() {
     for path in ["users/name:alice/sessions", "held-end-dates"] {
         assert_eq!(alone.get(&format!("/v1/realms/vo/{path}?stale=true")).await.status, 400, "{path}");
     }
-    assert!(node.get("/v1/realms/vo").await.headers.get("age").is_none(), "it is current");
+    assert!(node.get("/v1/realms/vo").await.headers.get("age").is_none(), "a current response has no Age header");
     assert_eq!(node.get("/v1/realms/vo?stale=perhaps").await.status, 400);
 }

@@ -180,7 +180,7 @@ pub(crate) struct TestResponse {
 
 impl TestResponse {
     pub(crate) fn json(&self) -> Value {
-        serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
+        serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("the response is not JSON: {}", self.text))
     }
 
     /// Returns the status and kind of a problem response.

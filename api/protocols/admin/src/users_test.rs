@@ -77,8 +77,8 @@ async fn users_are_paginated_and_filtered() {
     names.sort();
     assert_eq!(names, ["alice", "bob", "carol"]);
     for (query, count) in [("name=Alice", 1), ("email=ALICE@example.org", 1), ("name=dave", 0), ("email=x", 0)] {
-        let found = node.get(&format!("{USERS}?{query}")).await.json();
-        assert_eq!(found["users"].as_array().unwrap().len(), count, "{query}");
+        let search_result = node.get(&format!("{USERS}?{query}")).await.json();
+        assert_eq!(search_result["users"].as_array().unwrap().len(), count, "{query}");
     }
     assert_eq!(node.get(&format!("{USERS}?after=")).await.json()["users"].as_array().unwrap().len(), 3);
     // Ignoring an invalid filter would return all users.
@@ -224,7 +224,7 @@ async fn user_states_are_set() {
     assert_eq!(
         list_event_names(&node, 0).await.last().unwrap(),
         "user.end_access",
-        "without a session too: tokens end"
+        "tokens are revoked even if the user has no session"
     );
     let none = node.call("DELETE", &at("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
     assert_eq!(none.problem(), (404, "no-such-session".to_owned()));

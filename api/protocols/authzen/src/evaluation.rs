@@ -60,13 +60,14 @@ fn decision_json(outcome: Result<(), AccessDenial>, contact: &str) -> Value {
 async fn evaluate_all(
     services: &Services,
     (requester, request, contact): (&DecisionClient, &raft_store_core::StoreRequest, &str),
-    all: impl Iterator<Item = PartialEvaluation>,
+    partial_evaluations: impl Iterator<Item = PartialEvaluation>,
     semantic: EvaluationSemantic,
 ) -> Result<Vec<Value>, Problem> {
     let validate = |parts: PartialEvaluation| {
         parts.into_complete().and_then(|(subject, evaluation)| Ok((subject.into_user_id()?, evaluation)))
     };
-    let evaluations: Vec<(Option<String>, EvaluationRequest)> = all.map(validate).collect::<Result<_, _>>()?;
+    let evaluations: Vec<(Option<String>, EvaluationRequest)> =
+        partial_evaluations.map(validate).collect::<Result<_, _>>()?;
     let outcome = with_engine(services, (requester, request), |view, engine| {
         let mut decisions = Vec::new();
         for (user, evaluation) in &evaluations {
@@ -119,10 +120,10 @@ pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<Evaluate
              are applied to each"
         ))));
     }
-    let (all, semantic) = (
+    let (merged, semantic) = (
         evaluations.into_iter().map(|parts| parts.with_defaults(&defaults)),
         options.unwrap_or_default().evaluations_semantic,
     );
-    let decisions = evaluate_all(&services, (&requester, &request, &contact), all, semantic).await;
+    let decisions = evaluate_all(&services, (&requester, &request, &contact), merged, semantic).await;
     echo.respond(decisions.map(|decisions| json!({ "evaluations": decisions })))
 }

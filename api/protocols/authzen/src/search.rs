@@ -65,11 +65,12 @@ pub(crate) async fn search_actions(services: Services, call: AccessCall<PartialE
         let (user, resource) =
             (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);
         let context = body.context.unwrap_or_default();
-        let found = with_engine(&services, (&requester, &request), |view, engine| {
+        let actions = with_engine(&services, (&requester, &request), |view, engine| {
             user.as_ref()
                 .map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, (&resource, &context)))
         });
-        let results: Vec<Value> = found.await?.unwrap_or_default().iter().map(|name| json!({ "name": name })).collect();
+        let results: Vec<Value> =
+            actions.await?.unwrap_or_default().iter().map(|name| json!({ "name": name })).collect();
         Ok::<_, Problem>(json!({ "results": results }))
     };
     echo.respond(search.await)

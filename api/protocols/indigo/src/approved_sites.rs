@@ -12,11 +12,12 @@ use crate::objects::format_timestamp;
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::ClientPath;
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     let (list_summary, show_summary) =
         ("List the clients that you have approved", "Get a client that you have approved");
     let revoke_summary = "Revoke your consent for a client, and its tokens";
-    all.with(&Operation::get("/iam/api/approved", list_summary), list_sites)
+    table
+        .with(&Operation::get("/iam/api/approved", list_summary), list_sites)
         .with(&Operation::get("/iam/api/approved/{client}", show_summary), show_site)
         .with(&Operation::delete("/iam/api/approved/{client}", revoke_summary), revoke)
         .with(&Operation::get("/api/approved", list_summary), list_sites)
@@ -75,9 +76,9 @@ fn site_not_found(id: &str) -> IamError {
 
 async fn load_sites(call: &AuthenticatedCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
     let sites = call.read(|view| {
-        let seen = call.authorize_read(view, Permission::ReadOwned(user))?;
-        let name = seen.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
-        Ok(seen
+        let read_access = call.authorize_read(view, Permission::ReadOwned(user))?;
+        let name = read_access.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
+        Ok(read_access
             .client_access(user)?
             .clients
             .into_iter()
@@ -92,19 +93,19 @@ async fn list_sites(call: IamCall) -> Result<Json<Vec<ApprovedSiteView>>, IamErr
 }
 
 async fn show_site(call: IamCall<(), ClientPath>) -> Result<Json<ApprovedSiteView>, IamError> {
-    let (all, id) = (load_sites(&call, call.require_user()?).await?, call.path.client.as_str());
-    all.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| site_not_found(id))
+    let (sites, id) = (load_sites(&call, call.require_user()?).await?, call.path.client.as_str());
+    sites.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| site_not_found(id))
 }
 
 async fn revoke(call: IamCall<(), ClientPath>) -> Result<(), IamError> {
     let (user, text) = (call.require_user()?, call.path.client.as_str());
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageSessions(user))?;
         let client = ClientId::parse(text).map_err(|_| site_not_found(text))?;
         Ok(consent::revoke(tx, call.realm_id(), user, &client, &call.caller)?.into_inner())
     });
     // Commit first, so that tokens with no record are revoked too. Only then report that there was nothing to revoke.
-    done.await?.value.map_err(|_| site_not_found(text))
+    result.await?.value.map_err(|_| site_not_found(text))
 }
 
 async fn revoke_legacy(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {

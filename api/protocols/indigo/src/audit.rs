@@ -16,8 +16,8 @@ use crate::operation::{AuthenticatedCall, IamCall, Operation, OperationTable, Pa
 
 const QUERY_PARAMS: &[&str] = &["person", "actor", "event", "since", "until", "address", "before", "count"];
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY_PARAMS), search)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY_PARAMS), search)
 }
 
 /// An audit event.
@@ -41,13 +41,13 @@ struct SearchAuditEventsResponse {
 }
 
 impl From<AuditSearchPage> for SearchAuditEventsResponse {
-    fn from(found: AuditSearchPage) -> Self {
-        let events = found.events.into_iter().map(|event| AuditEventView {
+    fn from(page: AuditSearchPage) -> Self {
+        let events = page.events.into_iter().map(|event| AuditEventView {
             number: event.number,
             time: format_timestamp(event.timestamp.0),
             event: serde_json::from_slice(&event.body).unwrap_or_default(),
         });
-        Self { events: events.collect(), next: found.next }
+        Self { events: events.collect(), next: page.next }
     }
 }
 
@@ -73,7 +73,7 @@ fn resolve_user_id(access: ReadAccess<'_, View<'_>>, text: &str) -> Result<UserI
 }
 
 async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamError> {
-    let found = call.read(|view| {
+    let page = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadAudit)?;
         let event = non_empty_param(&call, "event").map(EventName::parse).transpose();
         let network = non_empty_param(&call, "address")
@@ -92,7 +92,7 @@ async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamErr
             limit: PageRange::parse_for_search(&call)?.count(),
         })?)
     });
-    Ok(Json(found.await?.into()))
+    Ok(Json(page.await?.into()))
 }
 
 #[cfg(test)]
@@ -106,19 +106,22 @@ mod tests {
         let fixture = Fixture::new();
         let labels = format!("/iam/account/{MIRA}/endTime");
         assert_eq!(fixture.send_change("PUT", &labels, json!({ "endTime": "2099-01-31" })).await.0, 200);
-        let found = async |query: &str| {
+        let search_events = async |query: &str| {
             let page = fixture.get(&format!("/iam/audit/events?{query}")).await;
             let names = page["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].clone());
             (names.collect::<Vec<_>>(), page["next"].clone())
         };
         let ended = || (vec![json!("user.set_end_time")], Value::Null);
-        assert_eq!(found("person=mira&actor=robot").await, ended());
-        assert_eq!(found(&format!("person={MIRA}&event=user.set_end_time&since=2027-01-01")).await, ended());
-        assert_eq!(found("event=user.&until=2026-12-31T00:00:00").await, (vec![], Value::Null));
-        let first = found("person=mira&count=1").await;
+        assert_eq!(search_events("person=mira&actor=robot").await, ended());
+        assert_eq!(search_events(&format!("person={MIRA}&event=user.set_end_time&since=2027-01-01")).await, ended());
+        assert_eq!(search_events("event=user.&until=2026-12-31T00:00:00").await, (vec![], Value::Null));
+        let first = search_events("person=mira&count=1").await;
         assert_eq!(first.0, ended().0);
-        assert_eq!(found(&format!("person=mira&count=1&before={}", first.1)).await.0, [json!("group.add_member")]);
-        for invalid in ["event=user.suspended", "since=yesterday", "address=here", "person=nobody"] {
+        assert_eq!(
+            search_events(&format!("person=mira&count=1&before={}", first.1)).await.0,
+            [json!("group.add_member")]
+        );
+        for invalid in ["event=user.suspended", "since=yesterday", "address=here", "person=unknown"] {
             let response = fixture.call_as_admin("GET", &format!("/iam/audit/events?{invalid}"), &Value::Null).await;
             assert!([400, 404].contains(&response.status), "{invalid}: {}", response.text);
         }

@@ -10,26 +10,27 @@ use woad_identity_sources::{SourceConfig, setting};
 
 use crate::operation::{Operation, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     let get = Operation::get;
-    all.with_public(
-        &get("/iam/config/oidc/providers", "List the OpenID Connect providers available for sign-in"),
-        list_oidc_providers,
-    )
-    .with_public(
-        &get("/iam/config/saml/shortcuts", "List the SAML identity provider shortcuts for sign-in"),
-        list_saml_shortcuts,
-    )
-    .with_public(
-        &get("/iam/config/saml/wayf-login-button", "Get the sign-in button for all other SAML identity providers"),
-        show_wayf_button,
-    )
-    .with_public(&get("/iam/config/privacy-policy", "Get the link to the privacy policy"), show_privacy_policy)
-    .with_public(&get("/iam/config/profile", "List the profile fields that users may edit"), show_profile_config)
-    .with_public(
-        &get("/iam/config/lifecycle/account/read-only-end-time", "Check whether account end times are read-only"),
-        show_read_only_end_time,
-    )
+    table
+        .with_public(
+            &get("/iam/config/oidc/providers", "List the OpenID Connect providers available for sign-in"),
+            list_oidc_providers,
+        )
+        .with_public(
+            &get("/iam/config/saml/shortcuts", "List the SAML identity provider shortcuts for sign-in"),
+            list_saml_shortcuts,
+        )
+        .with_public(
+            &get("/iam/config/saml/wayf-login-button", "Get the sign-in button for all other SAML identity providers"),
+            show_wayf_button,
+        )
+        .with_public(&get("/iam/config/privacy-policy", "Get the link to the privacy policy"), show_privacy_policy)
+        .with_public(&get("/iam/config/profile", "List the profile fields that users may edit"), show_profile_config)
+        .with_public(
+            &get("/iam/config/lifecycle/account/read-only-end-time", "Check whether account end times are read-only"),
+            show_read_only_end_time,
+        )
 }
 
 /// A button on the sign-in page.
@@ -70,7 +71,7 @@ struct OidcProviderView {
 
 async fn list_oidc_providers(services: Services, call: PublicCall) -> Result<Json<Vec<OidcProviderView>>, IamError> {
     let request = call.context.store_request();
-    let all = services
+    let providers = services
         .store
         .view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key))
         .await?;
@@ -83,7 +84,7 @@ async fn list_oidc_providers(services: Services, call: PublicCall) -> Result<Jso
             visible: source.is_on(setting::BUTTON),
         },
     };
-    Ok(Json(all.value.into_iter().filter(|source| source.kind.is_oauth()).map(to_view).collect()))
+    Ok(Json(providers.value.into_iter().filter(|source| source.kind.is_oauth()).map(to_view).collect()))
 }
 
 /// Returns an empty list: each identity source has its own button instead.
@@ -93,11 +94,12 @@ async fn list_saml_shortcuts(_: Services, _: PublicCall) -> Result<Json<Vec<Logi
 
 async fn show_wayf_button(services: Services, call: PublicCall) -> Result<Json<LoginButton>, IamError> {
     let request = call.context.store_request();
-    let all = services
+    let providers = services
         .store
         .view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key))
         .await?;
-    let federation = all.value.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
+    let federation =
+        providers.value.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
     let text = federation.map_or("Sign in with SAML", SourceConfig::display_name).to_owned();
     Ok(Json(LoginButton { text, style: "btn-login", visible: federation.is_some() }))
 }

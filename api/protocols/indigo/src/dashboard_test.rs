@@ -73,7 +73,7 @@ fn group_request_steps() -> Vec<DashboardStep> {
     const WAITING: &str = "/iam/group_requests?status=PENDING";
     const OWN: &str = "/iam/group_requests?status=PENDING&username=pat";
     let new_request = || json!({ "notes": "I run the shifts.", "username": "pat", "groupName": "cms" });
-    let one = || {
+    let single_request = || {
         json!({
             "/totalResults": 1, "/Resources/0/uuid": null, "/Resources/0/userUuid": USER.to_string(),
             "/Resources/0/userFullName": "pat", "/Resources/0/username": "pat", "/Resources/0/groupName": "cms",
@@ -84,13 +84,13 @@ fn group_request_steps() -> Vec<DashboardStep> {
     vec![
         step(Member, "GET", OWN, NULL, 200, json!({ "/totalResults": 0, "/Resources": [] })),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Administrator, "GET", WAITING, NULL, 200, one()),
+        step(Administrator, "GET", WAITING, NULL, 200, single_request()),
         step(Administrator, "POST", "/iam/group_requests/{shown}/reject?motivation=Ask%20Max", NULL, 200, NULL),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Member, "GET", OWN, NULL, 200, one()),
+        step(Member, "GET", OWN, NULL, 200, single_request()),
         step(Member, "DELETE", "/iam/group_requests/{shown}", NULL, 204, NULL),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Administrator, "GET", WAITING, NULL, 200, one()),
+        step(Administrator, "GET", WAITING, NULL, 200, single_request()),
         step(Administrator, "POST", "/iam/group_requests/{shown}/approve", NULL, 200, NULL),
     ]
 }
@@ -101,7 +101,7 @@ fn aup_steps() -> Vec<DashboardStep> {
     const TIME: &str = "2027-01-15T08:00:00.000Z";
     // Without a validity period, the form has no field for reminders.
     let form = |days: u32, reminders: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": reminders });
-    let shown = |days: u32, reminders: &str| {
+    let expected_aup = |days: u32, reminders: &str| {
         json!({
             "/url": URL, "/signatureValidityInDays": days, "/aupRemindersInDays": reminders, "/creationTime": TIME,
             "/lastUpdateTime": TIME,
@@ -111,9 +111,9 @@ fn aup_steps() -> Vec<DashboardStep> {
         step(Member, "GET", AUP, NULL, 404, NULL),
         step(Administrator, "POST", AUP, form(0, ""), 201, NULL),
         step(Administrator, "POST", AUP, form(0, ""), 409, json!({ "/error": "AUP already exists" })),
-        step(Member, "GET", AUP, NULL, 200, shown(0, "")),
+        step(Member, "GET", AUP, NULL, 200, expected_aup(0, "")),
         step(Administrator, "PATCH", AUP, form(365, "30,15,1"), 200, NULL),
-        step(Administrator, "GET", AUP, NULL, 200, shown(365, "30,15,1")),
+        step(Administrator, "GET", AUP, NULL, 200, expected_aup(365, "30,15,1")),
         step(Administrator, "POST", "/iam/aup/touch", NULL, 200, NULL),
         step(Member, "POST", "/iam/aup/signature", json!({ "signatureTime": TIME }), 201, NULL),
         step(Administrator, "DELETE", "/iam/aup/signature/{member}", NULL, 204, NULL),
@@ -149,7 +149,8 @@ async fn responses_have_every_field_that_the_new_dashboard_reads() {
             let actual = json.pointer(pointer).unwrap_or(&NULL);
             assert!(if expected.is_null() { !actual.is_null() } else { actual == expected }, "{pointer} of {context}");
         }
-        let shown = ["/0/uuid", "/Resources/0/uuid"].into_iter().find_map(|pointer| json.pointer(pointer)?.as_str());
-        last = shown.map_or(last, str::to_owned);
+        let returned_id =
+            ["/0/uuid", "/Resources/0/uuid"].into_iter().find_map(|pointer| json.pointer(pointer)?.as_str());
+        last = returned_id.map_or(last, str::to_owned);
     }
 }

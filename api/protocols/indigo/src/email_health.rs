@@ -14,8 +14,8 @@ use woad_identity::events::outbox;
 
 use crate::operation::{Operation, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with_public(&Operation::get("/actuator/health/mail", "Check whether emails are being delivered"), show)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table.with_public(&Operation::get("/actuator/health/mail", "Check whether emails are being delivered"), show)
 }
 
 /// The health of email delivery: `UP`, or `DOWN` with status 503.

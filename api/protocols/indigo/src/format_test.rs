@@ -25,8 +25,8 @@ async fn labels_and_attributes_are_set_listed_and_removed() {
     );
     let labels = json!([{ "name": "voms.test.id", "value": "123" }, { "prefix": "hr.cern", "name": "ignore" }]);
     assert_eq!(fixture.get(&at("labels")).await, labels);
-    let found = fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=123").await;
-    assert_eq!((&found["totalResults"], &found["Resources"][0]["userName"]), (&json!(1), &json!("mira")));
+    let page = fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=123").await;
+    assert_eq!((&page["totalResults"], &page["Resources"][0]["userName"]), (&json!(1), &json!("mira")));
     assert_eq!(fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=124").await["totalResults"], 0);
     // The dashboard specifies a label in a form, even if no such label exists.
     let form = [("content-type", "application/x-www-form-urlencoded")];
@@ -167,18 +167,18 @@ async fn groups_of_a_user_are_paged() {
         let joined = format!("/iam/account/{MIRA}/groups/{}", created["id"].as_str().unwrap());
         assert_eq!(fixture.send_change("POST", &joined, json!(null)).await.0, 201);
     }
-    let mut all = Vec::new();
+    let mut collected = Vec::new();
     for start in [1, 6, 11] {
         let page = fixture.get(&format!("/iam/account/{MIRA}/groups?startIndex={start}&count=5")).await;
         assert_eq!((&page["totalResults"], &page["startIndex"]), (&json!(12), &json!(start - 1)));
-        all.extend(
+        collected.extend(
             page["Resources"].as_array().unwrap().iter().map(|group| group["name"].as_str().unwrap().to_owned()),
         );
     }
-    let mut once = all.clone();
+    let mut once = collected.clone();
     once.sort();
     once.dedup();
-    assert_eq!((all.len(), once.len(), all[0].as_str()), (12, 12, "cms"));
+    assert_eq!((collected.len(), once.len(), collected[0].as_str()), (12, 12, "cms"));
     assert_eq!(
         fixture.send_change("GET", &format!("/iam/account/{MIRA}/groups?startIndex=0"), json!(null)).await.0,
         400
@@ -194,8 +194,8 @@ async fn groups_are_created_updated_and_found() {
     let parent = json!({ "uuid": CMS.to_string(), "name": "cms" });
     assert_eq!(status, 201);
     assert_eq!(created, json!({ "name": "cms/test", "id": created["id"], "description": null, "parent": parent }));
-    let found = fixture.get("/iam/group/find/byname?name=cms/test").await;
-    assert_eq!(found["Resources"][0]["displayName"], "cms/test");
+    let page = fixture.get("/iam/group/find/byname?name=cms/test").await;
+    assert_eq!(page["Resources"][0]["displayName"], "cms/test");
     assert_eq!(fixture.get("/iam/group/find/byname?name=cms/nothing").await["totalResults"], 0);
     let searched = fixture.get("/iam/group/search?filter=S/T").await;
     assert_eq!(searched["Resources"][0]["urn:indigo-dc:scim:schemas:IndigoGroup"]["parentGroup"]["display"], "cms");

@@ -22,9 +22,10 @@ const ITEM_PATH: &str = "/iam/group_requests/{id}";
 /// Default page size. INDIGO IAM's is ten, and its dashboard never requests further pages.
 const DEFAULT_PAGE_SIZE: i64 = 100;
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     let query = &["username", "groupName", "status", "count", "startIndex"];
-    all.with(&Operation::get(PATH, "List the group requests that you may see").query(query), handle_list)
+    table
+        .with(&Operation::get(PATH, "List the group requests that you may see").query(query), handle_list)
         .with(&Operation::post(PATH, "Request to join a group"), handle_create)
         .with(&Operation::get(ITEM_PATH, "Get a group request"), handle_show)
         .with(&Operation::delete(ITEM_PATH, "Delete a group request"), handle_delete)
@@ -127,9 +128,9 @@ async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResp
         if call.caller.user_id().is_none() {
             call.authorize(view, Permission::ReadRegistrations)?;
         }
-        let found = list(view, call.realm_id(), &filter, &call.caller)?
+        let requests = list(view, call.realm_id(), &filter, &call.caller)?
             .map_err(|error| IamError::bad_request(error.to_string()))?;
-        let (total, entries) = page.slice(found);
+        let (total, entries) = page.slice(requests);
         Ok(Json(
             page.to_response(total, entries.into_iter().map(GroupRequestResponse::from).collect()).with_page_numbers(),
         ))
@@ -139,8 +140,8 @@ async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResp
 
 async fn handle_show(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read(|view| {
-        let found = find_request(view, call.realm_id(), parse_request_id(&call.path), &call.caller)?;
-        Ok(Json(found.ok_or_else(|| request_not_found(&call.path.id))?.into()))
+        let request = find_request(view, call.realm_id(), parse_request_id(&call.path), &call.caller)?;
+        Ok(Json(request.ok_or_else(|| request_not_found(&call.path.id))?.into()))
     })
     .await
 }
@@ -150,7 +151,7 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
     let new = call.body(Permission::ManageSessions(user_id)).await?;
     let name = new.group_name.trim().trim_start_matches('/');
     let id = RequestId::from_random(call.services.random()?);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageSessions(user_id))?;
         let no_group = || IamError::bad_request("Invalid membership request: group does not exist");
         let group = call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(no_group)?;
@@ -175,7 +176,7 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
         }
         .into())
     });
-    load_written_request(&call, "", done.await?).await
+    load_written_request(&call, "", result.await?).await
 }
 
 /// Returns a request as a transaction left it, for the caller who created or changed it.
@@ -183,27 +184,27 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
 async fn load_written_request(
     call: &AuthenticatedCall,
     requested_id: &str,
-    done: StoreResponse<StoredRecord<GroupRequests>>,
+    result: StoreResponse<StoredRecord<GroupRequests>>,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
-    call.read_at(done.revision, |view| {
-        let found = build_view(view, call.realm_id(), done.value.clone())?;
-        Ok(Json(found.ok_or_else(|| request_not_found(requested_id))?.into()))
+    call.read_at(result.revision, |view| {
+        let request = build_view(view, call.realm_id(), result.value.clone())?;
+        Ok(Json(request.ok_or_else(|| request_not_found(requested_id))?.into()))
     })
     .await
 }
 
 fn load_caller_user_name(call: &AuthenticatedCall, read: &impl Read) -> Result<String, AbortError> {
     let Some(user) = call.caller.user_id() else { return Ok(String::new()) };
-    let found = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
-    Ok(found.map(|user| user.row.user_name).unwrap_or_default())
+    let stored = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
+    Ok(stored.map(|user| user.row.user_name).unwrap_or_default())
 }
 
 async fn handle_delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let removed = withdraw(tx, call.realm_id(), parse_request_id(&call.path), &call.caller)?.into_inner();
         removed.map_err(|GroupRequestNotFoundError| request_not_found(&call.path.id).into())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn handle_approve(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
@@ -221,7 +222,7 @@ async fn apply_decision(
     decision: &GroupRequestDecision,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
     let (id, random) = (parse_request_id(path), call.services.random()?);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, random, &call.caller)?.into_inner();
         decided.map_err(|error| {
@@ -237,5 +238,5 @@ async fn apply_decision(
             })
         })
     });
-    load_written_request(call, &path.id, done.await?).await
+    load_written_request(call, &path.id, result.await?).await
 }

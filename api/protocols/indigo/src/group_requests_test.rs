@@ -54,7 +54,11 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
         send_json(&fixture, pat, "POST", PATH, &new).await,
         bad_request("User [pat] is already member of the group [CMS]")
     );
-    assert_eq!(send_json(&fixture, pat, "DELETE", &item_path, &Value::Null).await.0, 403, "it waits no more");
+    assert_eq!(
+        send_json(&fixture, pat, "DELETE", &item_path, &Value::Null).await.0,
+        403,
+        "the requester cannot delete a request that is no longer pending"
+    );
     assert_eq!(fixture.call_as_admin("DELETE", &item_path, &Value::Null).await.status, 204);
     let gone = format!("Group request with UUID [{}] does not exist", created["uuid"].as_str().unwrap());
     assert_eq!(fixture.send_change("GET", &item_path, Value::Null).await, bad_request(&gone));
@@ -91,7 +95,7 @@ async fn only_permitted_callers_read_decide_and_delete_requests() {
         (TestCaller::ClientToken("iam:admin.read"), 200, 403, 403),
         (TestCaller::ClientToken("iam:admin.write"), 200, 200, 204),
     ] {
-        for (method, what, status) in [
+        for (method, suffix, status) in [
             ("GET", "", sees),
             ("POST", "/reject?motivation=No", decides),
             ("POST", "/approve", decides),
@@ -99,8 +103,8 @@ async fn only_permitted_callers_read_decide_and_delete_requests() {
         ] {
             let (_, created) = send_json(&fixture, TestCaller::Session(USER), "POST", PATH, &new).await;
             let item_path = format!("{PATH}/{}", created["uuid"].as_str().unwrap());
-            let response = fixture.send(by, method, &format!("{item_path}{what}"), &[], "").await;
-            assert_eq!(response.status, status, "{method} {what} by {by:?}: {}", response.text);
+            let response = fixture.send(by, method, &format!("{item_path}{suffix}"), &[], "").await;
+            assert_eq!(response.status, status, "{method} {suffix} by {by:?}: {}", response.text);
             // Reset for the next caller: no request exists, and the user is not a member.
             fixture.call_as_admin("DELETE", &item_path, &Value::Null).await;
             fixture.call_as_admin("DELETE", &format!("/iam/account/{USER}/groups/{CMS}"), &Value::Null).await;

@@ -7,8 +7,8 @@ use woad_http::{IamError, VERSION};
 
 use crate::operation::{IamCall, Operation, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/actuator/info", "Get the server's version"), show)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table.with(&Operation::get("/actuator/info", "Get the server's version"), show)
 }
 
 /// Information about the server software.

@@ -77,7 +77,7 @@ pub fn routes() -> Routes<Services> {
         info::add_operations,
         email_health::add_operations,
     ];
-    let all = operations.into_iter().fold(OperationTable::default(), |all, add| add(all));
+    let table = operations.into_iter().fold(OperationTable::default(), |table, add| add(table));
     let statistics = Operation::get("/stats", "Get the number of users");
-    all.with_public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM API")
+    table.with_public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM API")
 }

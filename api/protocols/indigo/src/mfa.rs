@@ -21,8 +21,9 @@ use crate::path::IdPath;
 
 const CODE_PARAMS: &[&str] = &["code"];
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), show_own_settings)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), show_own_settings)
         .with(&Operation::get("/iam/multi-factor-settings/{id}", "Get a user's MFA settings"), show_account_settings)
         .with(
             &Operation::put(
@@ -77,7 +78,8 @@ impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
         match reason {
             ChangeFactorError::VerificationFailed(VerifyFactorError::Throttled(throttled)) => {
                 let wait = throttled.retry_after.as_secs().saturating_add(1).to_string();
-                (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try later").into_response()
+                (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try again later")
+                    .into_response()
             }
             ChangeFactorError::VerificationFailed(VerifyFactorError::AppBlocked)
             | ChangeFactorError::ReauthenticationRequired
@@ -146,21 +148,21 @@ async fn add_secret(call: IamCall) -> Result<FactorResponse<Json<AddSecretRespon
 
 async fn enable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, IamError> {
     call.require_user()?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(factor::enable_app(tx, &realm, call.param("code").unwrap_or_default(), &call.caller)?.into_inner())
     });
-    Ok(FactorResponse(done.await?.value.map(|()| EmptyResponse)))
+    Ok(FactorResponse(result.await?.value.map(|()| EmptyResponse)))
 }
 
 async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, IamError> {
     let id = call.require_user()?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(factor::disable_app(tx, &realm, call.param("code").unwrap_or_default(), &call.caller)?.into_inner())
     });
-    let done = done.await?.value;
-    if matches!(done, Err(ChangeFactorError::VerificationFailed(_))) {
+    let result = result.await?.value;
+    if matches!(result, Err(ChangeFactorError::VerificationFailed(_))) {
         call.services.rejections.record(
             Some(call.realm_id()),
             RejectionKind::SignIn,
@@ -168,20 +170,20 @@ async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, Ia
             call.client_ip(),
         );
     }
-    Ok(FactorResponse(done.map(|()| EmptyResponse)))
+    Ok(FactorResponse(result.map(|()| EmptyResponse)))
 }
 
 /// Removes a user's second factors. A user who has none is left unchanged.
 async fn reset(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let id = parse_account_id(&call.path.id)?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize_read(tx, Permission::ResetFactors(id))?
             .user(id)?
             .ok_or_else(|| account_not_found(&id.to_string()))?;
         let _had_none = factor::reset(tx, call.realm_id(), id, &call.caller)?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 #[cfg(test)]
@@ -215,7 +217,7 @@ mod tests {
         assert_eq!([with("enable", 0).await.0, with("enable", 0).await.0], [200, 409]);
         assert_eq!(send(&fixture, "PUT", "authenticator-app/add-secret").await.0, 409);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":true"#));
-        assert_eq!(with("disable", 0).await, bad, "it was used");
+        assert_eq!(with("disable", 0).await, bad, "a code cannot be used twice");
         fixture.advance_time(Duration::from_secs(30));
         assert_eq!(with("disable", 30).await.0, 200);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":false"#));

@@ -19,8 +19,8 @@ use crate::operation::{IamCall, Operation, OperationTable};
 
 const FIELDS: &[&str] = &["currentPassword", "updatedPassword"];
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::post("/iam/password-update", "Change your own password").query(FIELDS), update)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table.with(&Operation::post("/iam/password-update", "Change your own password").query(FIELDS), update)
 }
 
 /// 200 without a body, or an error in plain text.
@@ -39,7 +39,8 @@ impl OperationResponse for UpdatePasswordResponse {
             Self::Rejected(status, text) => (status, text).into_response(),
             Self::Throttled(throttled) => {
                 let wait = throttled.retry_after.as_secs().saturating_add(1).to_string();
-                (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try later").into_response()
+                (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try again later")
+                    .into_response()
             }
         }
     }
@@ -88,14 +89,14 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
         return Ok(bad_request("Wrong password provided"));
     }
     if !attempt.can_replace_password(&old_password, &new) {
-        return Ok(invalid("updatedPassword", "it must differ from the temporary one"));
+        return Ok(invalid("updatedPassword", "The new password must differ from the temporary one"));
     }
     let new = hash_password(&call, new).await?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(signin::change_password(tx, &realm, &attempt, &proof, &new, &call.caller)?.into_inner())
     });
-    Ok(match done.await?.value {
+    Ok(match result.await?.value {
         Ok(()) => UpdatePasswordResponse::Updated,
         Err(ChangePasswordError::AuthenticationFailed(PasswordSignInError::UserBlocked(_))) => {
             UpdatePasswordResponse::Rejected(

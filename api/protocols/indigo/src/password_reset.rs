@@ -26,10 +26,11 @@ use crate::path::TokenPath;
 
 const TOKEN_PATH: &str = "/iam/password-reset/token/{token}";
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     let request_operation =
         Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
-    all.with_optional_auth(&request_operation, self::request_link)
+    table
+        .with_optional_auth(&request_operation, self::request_link)
         .with_optional_auth(&Operation::head(TOKEN_PATH, "Check whether a password reset link is valid"), check_link)
         .with_optional_auth(
             &Operation::get(TOKEN_PATH, "Redirect to the page of a password reset link"),
@@ -97,8 +98,8 @@ fn link_not_found() -> TextResponse {
 }
 
 async fn check_link(call: IamCall<(), TokenPath>) -> Result<TextResponse, IamError> {
-    let found = find_valid_link(&call, &call.path.token).await?;
-    Ok(found.map_or_else(link_not_found, |_| text_response(StatusCode::OK, "ok")))
+    let link = find_valid_link(&call, &call.path.token).await?;
+    Ok(link.map_or_else(link_not_found, |_| text_response(StatusCode::OK, "ok")))
 }
 
 /// Redirects to our own page, which has the form and explains what to do if the link is no longer valid.
@@ -125,7 +126,8 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     let bad_request = |text: String| Ok(text_response(StatusCode::BAD_REQUEST, text));
     let invalid =
         |error: &str| bad_request(format!("Invalid reset password: [resetPasswordDTO.updatedPassword : {error}]"));
-    let invalid_link = || bad_request("The reset key is unknown, used or too old: ask for a new link".to_owned());
+    let invalid_link =
+        || bad_request("The reset key is unknown, already used or expired: request a new link".to_owned());
     let Some((hash, link)) = find_valid_link(&call, &token).await? else { return invalid_link() };
     if new.is_empty() {
         return invalid("The password cannot be empty");
@@ -138,14 +140,14 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     if let Some(temporary) = temporary
         && call.services.passwords.verify(temporary, new.clone()).await?.matches
     {
-        return invalid("it must differ from the temporary one");
+        return invalid("The new password must differ from the temporary one");
     }
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
     let new = hashed.map_err(|_| IamError::from(PasswordPoolError::Failed))?;
-    let done =
+    let result =
         call.transact(|tx| Ok(one_time_link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
-    if done.await?.value.is_err() { invalid_link() } else { Ok(text_response(StatusCode::CREATED, "")) }
+    if result.await?.value.is_err() { invalid_link() } else { Ok(text_response(StatusCode::CREATED, "")) }
 }
 
 #[cfg(test)]
@@ -187,8 +189,8 @@ mod tests {
     /// Returns the tokens in the queued emails.
     fn emailed_tokens(fixture: &Fixture) -> Vec<String> {
         let read = fixture.memory.with_view(|view| {
-            let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
-            found
+            let entries = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            entries
                 .iter()
                 .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
                 .collect::<Result<Vec<_>, _>>()
@@ -238,8 +240,8 @@ mod tests {
     #[tokio::test]
     async fn reset_request_does_not_reveal_whether_an_account_exists() {
         let fixture = new_fixture();
-        let known = request_link(&fixture, "mira@example.org").await;
-        assert_eq!(known, request_link(&fixture, "nobody@example.org").await);
+        let known_response = request_link(&fixture, "mira@example.org").await;
+        assert_eq!(known_response, request_link(&fixture, "unknown@example.org").await);
         assert_eq!(emailed_tokens(&fixture).len(), 1);
         let malformed = request_link(&fixture, "mira").await;
         assert!(malformed.0 == 400 && malformed.1.starts_with("validation error: "), "{malformed:?}");

@@ -18,11 +18,12 @@ const CUSTOM_ID_OFFSET: u64 = 1_000;
 /// The suffix of a scope that takes paths.
 const PATH_SUFFIX: &str = ":/";
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [("/iam/api/scopes", "/iam/api/scopes/{id}"), ("/api/scopes", "/api/scopes/{id}")].into_iter().fold(
-        all,
-        |all, (path, item_path)| {
-            all.with(&Operation::get(path, "List the realm's scopes"), list)
+        table,
+        |table, (path, item_path)| {
+            table
+                .with(&Operation::get(path, "List the realm's scopes"), list)
                 .with(&Operation::post(path, "Create a scope"), create)
                 .with(&Operation::get(item_path, "Get a scope"), show)
                 .with(&Operation::put(item_path, "Update a scope"), replace)
@@ -86,7 +87,7 @@ fn load_scopes(
         (format!("{}{suffix}", custom.row.value), custom.key.1)
     });
     let custom: Vec<(String, RealmScopeId)> = custom.collect();
-    let all = realm_scope::list_known(read, realm)?.into_iter().zip(1..).map(|(scope, position)| {
+    let scopes = realm_scope::list_known(read, realm)?.into_iter().zip(1..).map(|(scope, position)| {
         let stored_id = custom.iter().find(|(value, _)| *value == scope.value).map(|(_, id)| *id);
         let is_system = SYSTEM_SCOPES.iter().any(|system| system.value == scope.value);
         let view = ScopeView {
@@ -100,7 +101,7 @@ fn load_scopes(
         };
         (view, stored_id)
     });
-    Ok(all.collect())
+    Ok(scopes.collect())
 }
 
 /// Loads the scope whose ID is in the path.
@@ -133,17 +134,15 @@ async fn show(call: IamCall<(), IdPath>) -> Result<Json<ScopeView>, IamError> {
 async fn create(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, IamError> {
     let body = call.body(Permission::Administer).await?;
     let value = body.value.as_deref().unwrap_or_default();
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         if let Some((existing, _)) = load_scopes(&call, tx)?.into_iter().find(|(existing, _)| existing.value == value) {
-            return Err(
-                IamError::conflict(format!("The scope {value} exists already, with the id {}", existing.id)).into()
-            );
+            return Err(IamError::conflict(format!("The scope {value} already exists, with ID {}", existing.id)).into());
         }
         realm_scope::create(tx, call.realm_id(), &body.to_new_scope(value), &call.caller).into_result()?;
         load_saved_scope(&call, tx, value)
     });
-    done.await.map(|done| Json(done.value))
+    transaction.await.map(|transaction| Json(transaction.value))
 }
 
 fn load_saved_scope(call: &AuthenticatedCall, tx: &Tx<'_>, value: &str) -> Result<ScopeView, HandlerError<IamError>> {
@@ -153,32 +152,31 @@ fn load_saved_scope(call: &AuthenticatedCall, tx: &Tx<'_>, value: &str) -> Resul
 
 async fn replace(call: IamCall<SaveScopeRequest, IdPath>) -> Result<Json<ScopeView>, IamError> {
     let body = call.body(Permission::Administer).await?;
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let (old, _) = load_scope(&call, &call.path, tx)?;
         if body.value.as_ref().is_some_and(|value| !value.is_empty() && *value != old.value) {
-            let text = format!("The value of a scope never changes: remove {} and add another one", old.value);
+            let text = format!("A scope's value cannot be changed: delete {} and create a new scope", old.value);
             return Err(IamError::bad_request(text).into());
         }
         realm_scope::upsert(tx, call.realm_id(), &body.to_new_scope(&old.value), &call.caller).into_result()?;
         load_saved_scope(&call, tx, &old.value)
     });
-    done.await.map(|done| Json(done.value))
+    transaction.await.map(|transaction| Json(transaction.value))
 }
 
 async fn delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         match load_scope(&call, &call.path, tx)? {
             (scope, Some(id)) if scope.id > CUSTOM_ID_OFFSET => {
                 Ok(realm_scope::delete(tx, call.realm_id(), id, &call.caller).into_result()?)
             }
-            (scope, _) => Err(IamError::bad_request(format!(
-                "Every installation has the scope {}: it can't be removed",
-                scope.value
-            ))
-            .into()),
+            (scope, _) => {
+                Err(IamError::bad_request(format!("The scope {} is built in and cannot be deleted", scope.value))
+                    .into())
+            }
         }
     });
-    done.await.map(|_| EmptyResponse)
+    transaction.await.map(|_| EmptyResponse)
 }

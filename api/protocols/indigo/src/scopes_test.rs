@@ -7,13 +7,13 @@ const PATH: &str = "/iam/api/scopes";
 #[tokio::test]
 async fn scopes_are_created_updated_and_deleted() {
     let fixture = Fixture::new();
-    let all = fixture.get(PATH).await;
+    let listing = fixture.get(PATH).await;
     let openid = json!({
         "id": 1, "value": "openid", "description": null, "icon": null, "defaultScope": true, "restricted": false,
         "structured": false,
     });
-    assert_eq!(all[0], openid);
-    assert_eq!(fixture.get("/api/scopes").await, all);
+    assert_eq!(listing[0], openid);
+    assert_eq!(fixture.get("/api/scopes").await, listing);
 
     let (status, jobs) =
         fixture.send_change("POST", PATH, json!({ "id": 3, "value": "jobs:/", "description": "Run jobs" })).await;
@@ -34,7 +34,7 @@ async fn scopes_are_created_updated_and_deleted() {
     assert_eq!((status, &profile["id"], &profile["defaultScope"]), (200, &json!(2), &json!(false)));
     assert_eq!(fixture.get(&format!("{PATH}/2")).await, profile);
     assert_eq!(fixture.send_change("DELETE", &format!("{PATH}/2"), json!(null)).await.0, 400);
-    let administration = all.as_array().unwrap().iter().find(|scope| scope["value"] == "iam:admin.write").unwrap();
+    let administration = listing.as_array().unwrap().iter().find(|scope| scope["value"] == "iam:admin.write").unwrap();
     let path = format!("{PATH}/{}", administration["id"]);
     assert_eq!(fixture.send_change("PUT", &path, json!({ "defaultScope": true })).await.0, 400);
 

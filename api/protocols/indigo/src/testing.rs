@@ -123,25 +123,30 @@ impl Fixture {
         headers: &[(&str, &str)],
         body: &str,
     ) -> TestResponse {
-        let mut all: Vec<(&str, String)> = headers.iter().map(|(name, value)| (*name, (*value).to_owned())).collect();
+        let mut request_headers: Vec<(&str, String)> =
+            headers.iter().map(|(name, value)| (*name, (*value).to_owned())).collect();
         match caller {
             TestCaller::Anonymous => {}
             TestCaller::Session(id) => {
-                all.push(("cookie", format!("__Host-woad={}", self.sign_in_user(lookup_user_name(id)).reveal())));
-                all.push(("sec-fetch-site", "same-origin".into()));
+                request_headers
+                    .push(("cookie", format!("__Host-woad={}", self.sign_in_user(lookup_user_name(id)).reveal())));
+                request_headers.push(("sec-fetch-site", "same-origin".into()));
             }
             TestCaller::ClientToken(scopes) => {
-                all.push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[]))));
+                request_headers
+                    .push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[]))));
             }
             TestCaller::UserToken(id, scopes) => {
-                all.push(("authorization", format!("Bearer {}", self.issue_robot_token(Some(id), scopes, &[]))));
+                request_headers
+                    .push(("authorization", format!("Bearer {}", self.issue_robot_token(Some(id), scopes, &[]))));
             }
         }
         if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
-            all.push(("content-type", "application/json".into()));
+            request_headers.push(("content-type", "application/json".into()));
         }
-        let all: Vec<(&str, &str)> = all.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        let response = call(&self.router, method, path, &all, body).await;
+        let request_headers: Vec<(&str, &str)> =
+            request_headers.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        let response = call(&self.router, method, path, &request_headers, body).await;
         assert!(response.status != 500, "{method} {path}: {} {}", response.status, response.text);
         response
     }

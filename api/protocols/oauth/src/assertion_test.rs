@@ -77,12 +77,12 @@ async fn assertion_is_single_use_across_endpoints() {
         ("/introspect", format!("token={token}")),
         ("/revoke", "token=unknown".to_owned()),
     ];
-    for (place, (path, form)) in endpoints.iter().enumerate() {
+    for (index, (path, form)) in endpoints.iter().enumerate() {
         let writes = fixture.revision();
-        let used = service.assertion_params("signer", &format!("{place}"));
+        let used = service.assertion_params("signer", &format!("{index}"));
         let response = post(&fixture, path, &format!("{form}{used}")).await;
         assert_eq!(response.status, 200, "{path}: {}", response.text);
-        assert_eq!(fixture.revision().0, writes.0 + 1, "{path}: one commit a request");
+        assert_eq!(fixture.revision().0, writes.0 + 1, "{path}: each request commits once");
         for (again, form) in &endpoints {
             let response = post(&fixture, again, &format!("{form}{used}")).await;
             assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{path}, then {again}");
@@ -106,7 +106,7 @@ async fn assertion_errors_are_reported_without_revealing_clients() {
     );
     let good = service.assertion_params("signer", "1");
     let bad = "Bad client credentials";
-    for (name, form, status, words) in [
+    for (name, form, status, description) in [
         ("another key", other.assertion_params("signer", "2"), 401, bad),
         ("an unknown client", service.assertion_params("ghost", "3"), 401, bad),
         ("a client with a secret", service.assertion_params("reader", "4"), 401, bad),
@@ -119,7 +119,7 @@ async fn assertion_errors_are_reported_without_revealing_clients() {
     ] {
         let response = post(&fixture, "/token", &format!("{GRANT}{form}")).await;
         assert_eq!(response.status, status, "{name}: {}", response.text);
-        assert!(response.text.contains(words), "{name}: {}", response.text);
+        assert!(response.text.contains(description), "{name}: {}", response.text);
     }
     let used = service.assertion_params("signer", "5");
     assert_eq!(post(&fixture, "/token", &format!("{GRANT}{used}")).await.status, 200);

@@ -24,15 +24,15 @@ async fn no_tokens_are_issued_for_user_who_must_sign_the_aup() {
     });
     assert_eq!(fixture.refresh("web", refresh, "").await.json(), rejected);
     assert_eq!(fixture.redeem(&code, "").await.json(), rejected);
-    assert_eq!(fixture.userinfo(access).await.status, 200, "what there is goes on until it ends");
-    assert_eq!(fixture.introspect(refresh).await["active"], true, "it was not revoked");
+    assert_eq!(fixture.userinfo(access).await.status, 200, "an existing access token stays valid until it expires");
+    assert_eq!(fixture.introspect(refresh).await["active"], true, "the refresh token is not revoked");
     let waiting = fixture.authorize(WEB, Some(&cookie)).await;
     assert!(waiting.location().starts_with("/rules?continue="), "{}", waiting.location());
     let silent = fixture.authorize(&format!("{WEB}&prompt=none"), Some(&cookie)).await;
     assert_eq!(silent.redirect_parameter("error").as_deref(), Some("interaction_required"));
 
     fixture.run_operation(|tx| aup::sign(tx, &vo, ANNA, None, &Caller::system()));
-    assert_eq!(fixture.refresh("web", refresh, "").await.status, 200, "the same token goes on");
+    assert_eq!(fixture.refresh("web", refresh, "").await.status, 200, "the same refresh token works after signing");
     assert_eq!(fixture.redeem(&code, "").await.status, 200);
     let continue_param = format!("continue={}", waiting.redirect_parameter("continue").unwrap());
     assert!(!fixture.authorize(&continue_param, Some(&cookie)).await.location().starts_with("/rules"));

@@ -88,14 +88,14 @@ async fn bound_token_requires_fresh_proof_of_its_key() {
         (&json!("DPoP"), &json!({"jkt": key.thumbprint()}))
     );
 
-    let ask = async |scheme: &str, token: &str, proof: Option<&str>| {
+    let send_request = async |scheme: &str, token: &str, proof: Option<&str>| {
         let authorization = format!("{scheme} {token}");
         let headers: Vec<_> =
             [("authorization", authorization.as_str())].into_iter().chain(proof.map(|value| ("dpop", value))).collect();
         fixture.call("GET", "/userinfo", &headers, "").await
     };
     let used = key.userinfo_proof(token);
-    assert_eq!(ask("DPoP", token, Some(&used)).await.status, 200);
+    assert_eq!(send_request("DPoP", token, Some(&used)).await.status, 200);
     for (name, scheme, proof, error) in [
         ("a bearer", "Bearer", None, "invalid_token"),
         ("a bearer with a proof", "Bearer", Some(key.userinfo_proof(token)), "invalid_token"),
@@ -105,13 +105,13 @@ async fn bound_token_requires_fresh_proof_of_its_key() {
         ("another token's", "DPoP", Some(key.userinfo_proof("another")), "invalid_dpop_proof"),
         ("another request's", "DPoP", Some(key.proof()), "invalid_dpop_proof"),
     ] {
-        let response = ask(scheme, token, proof.as_deref()).await;
+        let response = send_request(scheme, token, proof.as_deref()).await;
         assert_eq!(response.error(), (401, error.to_owned()), "{name}");
         assert!(response.header("www-authenticate").starts_with("DPoP "), "{name}");
     }
     let unbound = fixture.obtain_user_tokens().await;
     let unbound = string_field(&unbound, "access_token");
-    assert_eq!(ask("DPoP", unbound, Some(&key.userinfo_proof(unbound))).await.status, 401);
+    assert_eq!(send_request("DPoP", unbound, Some(&key.userinfo_proof(unbound))).await.status, 401);
 }
 
 #[tokio::test]
@@ -255,15 +255,15 @@ async fn bound_token_is_exchanged_only_with_its_proof() {
 async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     let mut fixture = Fixture::with_user();
     fixture.update_client("web", json!({"tls_client_certificate_bound_access_tokens": true}));
-    let (plain, own) =
+    let (plain, alice_chain) =
         (fixture.router.clone(), certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem")));
     let with =
         |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
-    fixture.router = with(&own);
+    fixture.router = with(&alice_chain);
     let tokens = fixture.obtain_user_tokens().await;
     let token = string_field(&tokens, "access_token");
     assert_eq!(tokens["token_type"], "Bearer");
-    assert_eq!(fixture.introspect(token).await["cnf"], json!({"x5t#S256": hash(&own[0])}));
+    assert_eq!(fixture.introspect(token).await["cnf"], json!({"x5t#S256": hash(&alice_chain[0])}));
     assert_eq!(fixture.userinfo(token).await.status, 200);
     for router in
         [with(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))), plain.clone()]

@@ -49,15 +49,19 @@ pub(crate) fn load_chain(path: &Path) -> Vec<rustls::pki_types::CertificateDer<'
 
 #[tokio::test]
 async fn certificate_authenticates_the_matching_client() {
-    let own = std::fs::read_to_string(testdata_dir().join("alice.pem")).unwrap();
+    let alice_pem = std::fs::read_to_string(testdata_dir().join("alice.pem")).unwrap();
     for (file, status) in [("alice.pem", 200), ("proxy.pem", 401), ("revoked.pem", 401)] {
         let fixture = fixture_with_certificate(file);
-        let named = json!({"token_endpoint_auth_method": "tls_client_auth",
+        let subject_metadata = json!({"token_endpoint_auth_method": "tls_client_auth",
             "tls_client_auth_subject_dn": "/C=IT/O=Test Grid/CN=Alice Example"});
-        register(&fixture, "named", &named);
+        register(&fixture, "named", &subject_metadata);
         let response = post(&fixture, "/token", &format!("{GRANT}&client_id=named")).await;
         assert_eq!(response.status, status, "{file}: {}", response.text);
-        register(&fixture, "keyed", &json!({"token_endpoint_auth_method": "self_signed_tls_client_auth", "jwk": own}));
+        register(
+            &fixture,
+            "keyed",
+            &json!({"token_endpoint_auth_method": "self_signed_tls_client_auth", "jwk": alice_pem}),
+        );
         let response = post(&fixture, "/token", &format!("{GRANT}&client_id=keyed")).await;
         assert_eq!(response.status, status, "{file}: {}", response.text);
         // Neither a secret nor the client ID alone is enough, and a certificate does not replace a secret.
@@ -114,7 +118,7 @@ async fn other_certificates_are_rejected_with_a_reason() {
             fixture_with_linked_certificate("alice.pem"),
             "&subject_token=x",
             "invalid_request",
-            "subject_token must be left out",
+            "subject_token must be omitted",
         ),
         (fixture_with_linked_certificate("alice.pem"), "&actor_token=x", "invalid_request", "actor_token"),
         (fixture_with_linked_certificate("alice.pem"), "&scope=email", "invalid_scope", "'email' not allowed"),

@@ -53,9 +53,9 @@ async fn public_client_may_send_empty_secret() {
     let empty_secret = basic("app", "");
     let redirect = "redirect_uri=https%3A%2F%2Fapp.example%2Fcb";
     let form = format!("grant_type=authorization_code&code={code}&{redirect}&code_verifier={VERIFIER}&client_id=app");
-    let given = post(&fixture, "/token", Some(&empty_secret), &form).await;
-    assert_eq!(given.status, 200, "{}", given.text);
-    let token = given.json()["refresh_token"].as_str().unwrap().to_owned();
+    let response = post(&fixture, "/token", Some(&empty_secret), &form).await;
+    assert_eq!(response.status, 200, "{}", response.text);
+    let token = response.json()["refresh_token"].as_str().unwrap().to_owned();
     let form = format!("grant_type=refresh_token&refresh_token={token}");
     let refreshed = post(&fixture, "/token", Some(&empty_secret), &form).await;
     assert_eq!(refreshed.status, 200, "{}", refreshed.text);
@@ -109,7 +109,10 @@ async fn id_tokens_are_signed_as_relying_parties_expect() {
     let again = fixture.refresh("web", body["refresh_token"].as_str().unwrap(), "").await.json();
     assert_eq!(alg(&again, "id_token"), "RS256");
     let document = fixture.get("/.well-known/openid-configuration").await.json();
-    assert_eq!(document["id_token_signing_alg_values_supported"][0], "RS256", "some take the first");
+    assert_eq!(
+        document["id_token_signing_alg_values_supported"][0], "RS256",
+        "some clients use the first algorithm listed"
+    );
 }
 
 #[tokio::test]
@@ -121,7 +124,7 @@ async fn grants_are_valid_again_when_client_is_re_enabled() {
     assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
     assert_eq!(fixture.introspect(access).await, json!({"active": false}));
     fixture.set_client_active("web", true);
-    assert_eq!(fixture.introspect(access).await, json!({"active": false}), "an access token that ended stays ended");
+    assert_eq!(fixture.introspect(access).await, json!({"active": false}), "a revoked access token stays revoked");
     let refreshed = fixture.refresh("web", refresh, "").await;
     assert_eq!(refreshed.status, 200, "{}", refreshed.text);
     assert_eq!(fixture.introspect(refreshed.json()["access_token"].as_str().unwrap()).await["active"], true);
@@ -175,7 +178,11 @@ async fn only_resource_parameter_restricts_later_tokens() {
             let token = refreshed.json();
             assert_eq!(decode_jwt_part(&token["access_token"], 1)["aud"], "https://b.example");
             let plain = fixture.refresh("web", token["refresh_token"].as_str().unwrap(), "").await.json();
-            assert_eq!(decode_jwt_part(&plain["access_token"], 1)["aud"], "https://a.example", "as first asked for");
+            assert_eq!(
+                decode_jwt_part(&plain["access_token"], 1)["aud"],
+                "https://a.example",
+                "the audience is the one originally requested"
+            );
         }
     }
 }

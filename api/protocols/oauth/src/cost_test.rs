@@ -70,14 +70,14 @@ async fn requests_read_expected_number_of_keys_and_ranges() {
         ("refresh", count_reads(&fixture, fixture.refresh("web", &refresh, "")).await),
         ("revocation", count_reads(&fixture, revoke(&fixture, &client_token)).await),
     ];
-    let of = |keys, ranges| ReadCounts { keys, ranges };
+    let read_counts = |keys, ranges| ReadCounts { keys, ranges };
     let expected = [
-        ("token", of(9, 0)),
-        ("introspection of a client's token", of(9, 0)),
-        ("introspection of a user's token", of(16, 1)),
-        ("userinfo", of(27, 2)),
-        ("refresh", of(26, 1)),
-        ("revocation", of(13, 0)),
+        ("token", read_counts(9, 0)),
+        ("introspection of a client's token", read_counts(9, 0)),
+        ("introspection of a user's token", read_counts(16, 1)),
+        ("userinfo", read_counts(27, 2)),
+        ("refresh", read_counts(26, 1)),
+        ("revocation", read_counts(13, 0)),
     ];
     assert_eq!(read, expected);
 }
@@ -94,11 +94,11 @@ async fn transactions_have_expected_guards_mutations_events_and_bytes() {
         ("refresh with rotation", measure_writes(&fixture, fixture.refresh("web", &refresh, "")).await),
         ("redemption of a code", measure_writes(&fixture, fixture.redeem(&code, "")).await),
     ];
-    let of = |guards, mutations, events, bytes| EntrySize { guards, mutations, events, bytes };
+    let entry_size = |guards, mutations, events, bytes| EntrySize { guards, mutations, events, bytes };
     let expected = [
-        ("revocation", of(7, 1, 1, 490)),
-        ("refresh with rotation", of(15, 2, 0, 601)),
-        ("redemption of a code", of(17, 4, 0, 877)),
+        ("revocation", entry_size(7, 1, 1, 490)),
+        ("refresh with rotation", entry_size(15, 2, 0, 601)),
+        ("redemption of a code", entry_size(17, 4, 0, 877)),
     ];
     assert_eq!(came, expected);
 }

@@ -109,7 +109,7 @@ async fn approved_device_gets_tokens() {
         assert_eq!(
             string_field(&again, "refresh_token"),
             string_field(&tokens, "refresh_token"),
-            "one family, also for a lost answer"
+            "a repeated poll returns the same refresh token"
         );
         let refreshed = fixture.refresh(client, &string_field(&tokens, "refresh_token"), "").await;
         assert_eq!(refreshed.status, 200, "{}", refreshed.text);
@@ -145,7 +145,7 @@ async fn each_poll_error_has_its_error_code() {
     let response = fixture.call("POST", "/token", &wrong, &form(&format!("&device_code={pending}"))).await;
     assert_eq!(response.error(), (401, "invalid_client".to_owned()));
     let response = fixture.post_plain_form("/token", &form(&format!("&device_code={pending}&client_id=web"))).await;
-    assert_eq!(response.error(), (401, "invalid_client".to_owned()), "a confidential client must prove itself");
+    assert_eq!(response.error(), (401, "invalid_client".to_owned()), "a confidential client must authenticate");
     fixture.advance_time(Duration::from_secs(600));
     assert_eq!(fixture.poll("web", &pending).await.error(), (400, "expired_token".to_owned()));
 }
@@ -167,7 +167,11 @@ async fn rejected_device_requests_report_the_reason() {
         let response = fixture.post_plain_form("/devicecode", form).await;
         assert_eq!(response.error(), (status, error.to_owned()), "{form}: {}", response.text);
     }
-    assert_eq!(fixture.post_form("/devicecode", "web", "scope=openid").await.status, 200, "with credentials");
+    assert_eq!(
+        fixture.post_form("/devicecode", "web", "scope=openid").await.status,
+        200,
+        "an authenticated request is accepted"
+    );
     assert_eq!(fixture.call("GET", "/devicecode", &[], "").await.status, 405);
     let before = fixture.revision();
     fixture.post_plain_form("/devicecode", "client_id=other").await;
@@ -201,7 +205,7 @@ async fn device_is_told_to_keep_polling_without_quorum() {
         }
         for code in [&*string_field(&denied, "device_code"), "unknown"] {
             let response = fixture.poll("web", code).await;
-            assert_eq!(response.error().1, "temporarily_unavailable", "no error is permanent: {error}");
+            assert_eq!(response.error().1, "temporarily_unavailable", "no permanent error is returned: {error}");
         }
         assert_ne!(fixture.post_plain_form("/devicecode", "client_id=web").await.status, 200);
     }

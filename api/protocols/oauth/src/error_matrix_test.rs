@@ -37,13 +37,13 @@ fn string_field<'a>(body: &'a Value, name: &str) -> &'a str {
 fn unsigned_variants(token: &str) -> Vec<String> {
     let parts: Vec<&str> = token.split('.').collect();
     let mut header: Value = serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(parts[0]).unwrap()).unwrap();
-    let mut all = Vec::new();
+    let mut variants = Vec::new();
     for alg in ["none", "None", "nOnE", "NONE"] {
         header["alg"] = json!(alg);
         let header = BASE64_URL_SAFE_NO_PAD.encode(header.to_string());
-        all.extend(["", parts[2]].map(|signature| format!("{header}.{}.{signature}", parts[1])));
+        variants.extend(["", parts[2]].map(|signature| format!("{header}.{}.{signature}", parts[1])));
     }
-    all
+    variants
 }
 
 /// Creates the client `fts`, which exchanges tokens where a policy permits it.
@@ -93,7 +93,7 @@ async fn unsigned_token_is_rejected_everywhere() {
         assert_eq!(exchanged.error(), (400, "invalid_request".to_owned()), "{forged}");
         assert_eq!(fixture.post_form("/revoke", "web", &format!("token={forged}")).await.status, 200, "{forged}");
     }
-    assert_eq!(fixture.introspect(access).await["active"], true, "none of them revoked the real one");
+    assert_eq!(fixture.introspect(access).await["active"], true, "no forged token revoked the real token");
 
     let hinted =
         async |hint: &str| fixture.authorize(&format!("{WEB}&prompt=none&id_token_hint={hint}"), Some(&cookie)).await;
@@ -137,8 +137,8 @@ async fn invalid_assertion_yields_invalid_client() {
         assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{assertion}: {}", response.text);
         assert!(response.header("www-authenticate").starts_with("Basic "), "{assertion}");
     }
-    assert_eq!(present(&good).await.status, 200, "none of them used its id up");
-    assert_eq!(present(&good).await.error(), (401, "invalid_client".to_owned()), "once is enough");
+    assert_eq!(present(&good).await.status, 200, "no rejected assertion consumed the jti");
+    assert_eq!(present(&good).await.error(), (401, "invalid_client".to_owned()), "an assertion cannot be reused");
 }
 
 #[tokio::test]
@@ -155,7 +155,7 @@ async fn each_rejected_exchange_has_its_error_code() {
         fixture.obtain_client_token("reader", "&expires_in=60").await,
         fixture.obtain_client_token("reader", "").await,
     );
-    let (own, others) =
+    let (own_token, other_token) =
         (fixture.obtain_client_token("fts", "").await, fixture.obtain_client_token("watcher", "").await);
     fixture.advance_time(Duration::from_secs(60));
 
@@ -169,9 +169,9 @@ async fn each_rejected_exchange_has_its_error_code() {
     for (subject, more, error) in [
         (&*ended, String::new(), "invalid_request"),
         (string_field(&foreign, "access_token"), String::new(), "invalid_request"),
-        (&live, format!("&actor_token={others}"), "invalid_request"),
-        (&own, format!("&actor_token={own}"), "invalid_request"),
-        (&own, lasting, "access_denied"),
+        (&live, format!("&actor_token={other_token}"), "invalid_request"),
+        (&own_token, format!("&actor_token={own_token}"), "invalid_request"),
+        (&own_token, lasting, "access_denied"),
     ] {
         let response = exchange(subject, &more).await;
         assert_eq!(response.error(), (400, error.to_owned()), "{more:.40}: {}", response.text);
@@ -183,7 +183,11 @@ async fn each_rejected_exchange_has_its_error_code() {
         assert_eq!(response.status, 200, "{}", response.text);
         subject = string_field(&response.json(), "access_token").to_owned();
     }
-    assert_eq!(exchange(&subject, "").await.error(), (400, "invalid_request".to_owned()), "the chain of actors ends");
+    assert_eq!(
+        exchange(&subject, "").await.error(),
+        (400, "invalid_request".to_owned()),
+        "the length of the actor chain is limited"
+    );
 }
 
 #[tokio::test]
@@ -233,13 +237,13 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
     let grants = [DEVICE, "authorization_code"].map(str::to_owned).to_vec();
     fixture.patch_client("web", &ClientPatch { grant_types: Some(grants), ..ClientPatch::default() });
     let codes = fixture.post_form("/devicecode", "web", "scope=openid").await.json();
-    let (entered, shown) =
+    let (user_code, shown_scopes) =
         (UserCode::parse(string_field(&codes, "user_code")).unwrap(), ScopeList::parse("openid").unwrap());
     let hash = fixture.sign_in_anna().hash();
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
         let session = session::validate(tx, &vo(), &hash)?.unwrap();
-        approve(tx, &realm, &session, (entered, &shown), &[9; 16], &Caller::session(&session, None, "r"))
+        approve(tx, &realm, &session, (user_code, &shown_scopes), &[9; 16], &Caller::session(&session, None, "r"))
     });
     let poll = format!("grant_type={DEVICE}&device_code={}&scope=openid+email", string_field(&codes, "device_code"));
     let response = fixture.post_form("/token", "web", &poll).await;
@@ -250,21 +254,22 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
 async fn registration_token_is_valid_only_for_its_own_client() {
     let fixture = Fixture::with_user();
     open_registration(&fixture);
-    let (own, other) = (register_anonymously(&fixture).await.json(), register_anonymously(&fixture).await.json());
-    let path = format!("{REGISTRATION}/{}", string_field(&own, "client_id"));
+    let (own_client, other_client) =
+        (register_anonymously(&fixture).await.json(), register_anonymously(&fixture).await.json());
+    let path = format!("{REGISTRATION}/{}", string_field(&own_client, "client_id"));
     let change = json!({"client_name": "Changed", "redirect_uris": ["https://app.example/cb"]}).to_string();
     let call = async |method: &str, token: &str| {
         let bearer = format!("Bearer {token}");
         fixture.call(method, &path, &[("authorization", &bearer), ("content-type", "application/json")], &change).await
     };
     for method in ["GET", "PUT", "DELETE"] {
-        for token in [string_field(&other, "registration_access_token"), "nonsense"] {
+        for token in [string_field(&other_client, "registration_access_token"), "nonsense"] {
             let response = call(method, token).await;
             assert_eq!(response.error(), (401, "invalid_token".to_owned()), "{method} {token}");
             assert!(response.header("www-authenticate").contains("error=\"invalid_token\""), "{method} {token}");
         }
     }
-    let read = call("GET", string_field(&own, "registration_access_token")).await;
+    let read = call("GET", string_field(&own_client, "registration_access_token")).await;
     assert_eq!((read.status, &read.json()["client_name"]), (200, &json!("App")), "nothing was changed or deleted");
 }
 
@@ -298,7 +303,7 @@ async fn responses_about_clients_and_users_are_not_cacheable() {
         ("a revocation", fixture.post_form("/revoke", "web", "token=unknown").await, 200),
         ("an unknown device", post(&fixture, "/devicecode", "client_id=unknown").await, 401),
         ("a user", fixture.userinfo(access).await, 200),
-        ("nobody", fixture.get("/userinfo").await, 401),
+        ("anonymous", fixture.get("/userinfo").await, 401),
         ("no user", fixture.userinfo(&robot).await, 403),
         ("a new client's secret", register_anonymously(&fixture).await, 201),
         ("a code", fixture.authorize(WEB, Some(&cookie)).await, 303),

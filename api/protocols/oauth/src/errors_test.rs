@@ -68,7 +68,7 @@ async fn unauthenticated_clients_all_get_the_same_error() {
     let correct = secret("reader");
     let basics = [
         basic("reader", "wrong"),
-        basic("nobody", "wrong"),
+        basic("unknown-client", "wrong"),
         basic("reader", ""),
         basic("reader", &correct[..correct.len() - 1]),
         basic("reader", &format!("{correct}x")),

@@ -80,7 +80,7 @@ async fn exchanged_user_token_keeps_its_subject() {
     let form = format!("{EXCHANGE}&subject_token={}&scope=openid", subject["access_token"].as_str().unwrap());
     let body = fixture.post_form("/token", "fts", &form).await.json();
     assert_eq!(decode_claims(&body["access_token"])["sub"], ANNA.to_string());
-    assert!(body.get("refresh_token").is_none(), "none was asked for");
+    assert!(body.get("refresh_token").is_none(), "no refresh token was requested");
 }
 
 #[tokio::test]
@@ -88,8 +88,8 @@ async fn invalid_exchanges_are_rejected_with_a_reason() {
     let fixture = Fixture::with_fts();
     let subject = fixture.obtain_client_token("reader", "").await;
     let id_token = fixture.obtain_user_tokens().await["id_token"].as_str().unwrap().to_owned();
-    let one = format!("&subject_token={subject}");
-    let with = |more: &str| format!("{one}{more}");
+    let subject_param = format!("&subject_token={subject}");
+    let with = |more: &str| format!("{subject_param}{more}");
     for (client, more, status, error) in [
         ("fts", String::new(), 400, "invalid_request"),
         ("fts", "&subject_token=x.y.z".to_owned(), 400, "invalid_request"),
@@ -100,14 +100,14 @@ async fn invalid_exchanges_are_rejected_with_a_reason() {
         ("fts", with("&resource=https%3A%2F%2Fa%23f"), 400, "invalid_target"),
         ("fts", with("&scope=openid%20scim:read"), 400, "invalid_scope"),
         ("fts", with("&scope=storage.read:/other"), 400, "invalid_scope"),
-        ("web", one.clone(), 400, "unauthorized_client"),
+        ("web", subject_param.clone(), 400, "unauthorized_client"),
     ] {
         let response = fixture.post_form("/token", client, &format!("{EXCHANGE}{more}")).await;
         assert_eq!(response.error(), (status, error.to_owned()), "{client} {more:.80}: {}", response.text);
-        assert!(!response.text.contains(&subject), "no token comes back in an error");
+        assert!(!response.text.contains(&subject), "an error must not echo the token");
     }
     let revoked = fixture.post_form("/revoke", "reader", &format!("token={subject}")).await;
     assert_eq!(revoked.status, 200);
-    let response = fixture.post_form("/token", "fts", &format!("{EXCHANGE}{one}")).await;
+    let response = fixture.post_form("/token", "fts", &format!("{EXCHANGE}{subject_param}")).await;
     assert_eq!(response.json()["error_description"], "Invalid subject token");
 }

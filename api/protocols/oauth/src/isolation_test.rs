@@ -74,12 +74,12 @@ async fn realm_documents_mention_only_that_realm() {
 #[tokio::test]
 async fn no_request_can_widen_the_scope() {
     let fixture = two_realm_fixture();
-    let all = "storage.read:/data wlcg.groups openid";
+    let all_scopes = "storage.read:/data wlcg.groups openid";
     for (requested, granted) in [
-        ("", Some(all)),
-        ("&scope=", Some(all)),
-        ("&scope=+", Some(all)),
-        ("&scope=+++", Some(all)),
+        ("", Some(all_scopes)),
+        ("&scope=", Some(all_scopes)),
+        ("&scope=+", Some(all_scopes)),
+        ("&scope=+++", Some(all_scopes)),
         ("&scope=openid+openid++openid", Some("openid")),
         ("&scope=storage.read:/data/+storage.read:/data", Some("storage.read:/data")),
         ("&scope=wlcg.groups:/a", Some("wlcg.groups:/a")),

@@ -70,14 +70,14 @@ async fn opened_request_survives_slow_sign_in_and_reload_only_in_its_browser() {
     assert!(posted.location().starts_with("/authorize?client_id=web&request_uri=urn"), "{}", posted.location());
     let opened = fixture.authorize(&query, None).await;
     let (browser, continuation) = (response_cookie(&opened), opened.location().strip_prefix("/login?").unwrap());
-    assert_eq!(browser.len(), "__Host-woad-request=".len() + 43, "a token, and nothing of the request");
+    assert_eq!(browser.len(), "__Host-woad-request=".len() + 43, "the cookie holds only a token, no request data");
     let carried = BASE64_URL_SAFE_NO_PAD.decode(continuation.strip_prefix("continue=").unwrap()).unwrap();
     assert!(!String::from_utf8_lossy(&carried).contains("not-for-the-browser"));
 
     fixture.advance_time(Duration::from_secs(600));
     assert!(fixture.authorize(&query, Some(browser)).await.location().starts_with("/login?"));
     for address in [query.as_str(), continuation] {
-        assert!(is_stale(&fixture.authorize(address, Some(&session)).await), "another browser");
+        assert!(is_stale(&fixture.authorize(address, Some(&session)).await), "another browser cannot use the request");
     }
     let both = format!("{session}; {browser}");
     let response = fixture.authorize(continuation, Some(&both)).await;
@@ -100,9 +100,17 @@ async fn invalid_pushed_request_is_rejected_immediately() {
     ] {
         assert_eq!(fixture.post_form("/par", "web", &form).await.error(), (400, error.to_owned()), "{form}");
     }
-    assert_eq!(post(&fixture, "/par", WEB).await.status, 401, "without its secret");
-    assert_eq!(fixture.post_form("/par", "other", WEB).await.status, 401, "in another's name");
-    assert_eq!(post(&fixture, "/par", &APP.replace("code_challenge", "x")).await.status, 400, "public, without PKCE");
+    assert_eq!(post(&fixture, "/par", WEB).await.status, 401, "the client secret is required");
+    assert_eq!(
+        fixture.post_form("/par", "other", WEB).await.status,
+        401,
+        "a client cannot push another client's request"
+    );
+    assert_eq!(
+        post(&fixture, "/par", &APP.replace("code_challenge", "x")).await.status,
+        400,
+        "a public client must use PKCE"
+    );
     assert_eq!(fixture.revision(), before);
     assert_eq!(post(&fixture, "/par", APP).await.status, 201);
 }

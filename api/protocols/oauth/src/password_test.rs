@@ -38,7 +38,7 @@ async fn username_or_email_with_password_yields_tokens() {
 #[tokio::test]
 async fn password_guessing_reveals_nothing_and_is_throttled() {
     let fixture = password_grant_fixture();
-    for name in ["anna", "nobody"] {
+    for name in ["anna", "unknown-user"] {
         let response = post(&fixture, "/token", &format!("{GRANT}&username={name}&password=guess")).await;
         assert_eq!(response.error(), (400, "invalid_grant".to_owned()));
         assert_eq!(response.json()["error_description"], "Bad credentials");

@@ -62,7 +62,7 @@ async fn revocation_with_unknown_outcome_is_neither_success_nor_failure() {
     }
 }
 
-/// store.md 1: a node returns a rejection only if it is known to be correct. Within the grace period, a client that was
+/// A node returns a rejection only if it is known to be correct. Within the grace period, a client that was
 /// created or had its secret rotated on another node is told to retry, and a client that was disabled earlier gets no
 /// token.
 #[tokio::test]

@@ -64,8 +64,8 @@ async fn sign_in_yields_tokens_for_the_user() {
         (string_field(&introspection, "name"), string_field(&introspection, "email")),
         ("Anna Müller", "anna@example.org")
     );
-    let seen = fixture.introspect(string_field(&body, "access_token")).await;
-    assert_eq!((&seen["active"], string_field(&seen, "username")), (&json!(true), "anna"));
+    let token_info = fixture.introspect(string_field(&body, "access_token")).await;
+    assert_eq!((&token_info["active"], string_field(&token_info, "username")), (&json!(true), "anna"));
 }
 
 #[tokio::test]
@@ -75,7 +75,11 @@ async fn tokens_match_the_granted_scopes() {
     let plain = WEB.replace("openid+profile+email+offline_access", "storage.read:/a");
     let body = fixture.redeem(&fixture.obtain_code(&cookie, &plain, "storage.read:/a").await, "").await.json();
     assert!(body.get("id_token").is_none() && body.get("refresh_token").is_none());
-    assert_eq!(fixture.userinfo(string_field(&body, "access_token")).await.status, 403, "no openid, no userinfo");
+    assert_eq!(
+        fixture.userinfo(string_field(&body, "access_token")).await.status,
+        403,
+        "userinfo requires the openid scope"
+    );
 
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let body = fixture.redeem(&code, "&expires_in=60").await.json();
@@ -116,7 +120,7 @@ async fn code_is_bound_to_client_redirect_uri_and_verifier() {
     }
     let none = fixture.post_form("/token", "web", "grant_type=authorization_code").await;
     assert_eq!(none.error(), (400, "invalid_request".to_owned()));
-    assert_eq!(fixture.redeem(&code, "").await.status, 200, "none of this used the code up");
+    assert_eq!(fixture.redeem(&code, "").await.status, 200, "no rejected request consumed the code");
     assert_eq!(fixture.redeem_public(&public).await.status, 200);
     let more =
         fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
@@ -146,7 +150,7 @@ async fn each_client_authenticates_with_its_own_method() {
     assert_eq!(fixture.redeem_public(&public).await.status, 200);
     let headers = [(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
     let requested = fixture.call("POST", "/introspect", &headers, "token=x&client_id=app").await;
-    assert_eq!(requested.error(), (401, "invalid_client".to_owned()), "a public client is told nothing");
+    assert_eq!(requested.error(), (401, "invalid_client".to_owned()), "a public client cannot introspect tokens");
     let own = post("grant_type=client_credentials&client_id=app".to_owned()).await;
     assert_eq!(own.error(), (400, "unauthorized_client".to_owned()));
 }
@@ -167,16 +171,16 @@ async fn code_reuse_revokes_tokens_from_first_use() {
 }
 
 async fn post_concurrently(fixture: &Arc<Fixture>, form: String) -> Vec<TestResponse> {
-    let mut all = JoinSet::new();
+    let mut requests = JoinSet::new();
     for _ in 0..CONCURRENT_REQUESTS {
         let (fixture, form) = (Arc::clone(fixture), form.clone());
-        all.spawn(async move {
+        requests.spawn(async move {
             let authorization = web_basic();
             let headers = [("authorization", authorization.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
             fixture.call("POST", "/token", &headers, &form).await
         });
     }
-    all.join_all().await
+    requests.join_all().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -186,10 +190,10 @@ async fn concurrent_code_use_succeeds_once_and_its_tokens_are_revoked() {
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let form = format!("grant_type=authorization_code&code={code}&redirect_uri=https%3A%2F%2Frp.example%2Fcb");
     let responses = post_concurrently(&fixture, form).await;
-    let (given, rejected): (Vec<_>, Vec<_>) = responses.iter().partition(|response| response.status == 200);
-    assert_eq!((given.len(), rejected.len()), (1, CONCURRENT_REQUESTS - 1));
+    let (accepted, rejected): (Vec<_>, Vec<_>) = responses.iter().partition(|response| response.status == 200);
+    assert_eq!((accepted.len(), rejected.len()), (1, CONCURRENT_REQUESTS - 1));
     assert!(rejected.iter().all(|response| response.error() == (400, "invalid_grant".to_owned())));
-    let body = given[0].json();
+    let body = accepted[0].json();
     assert_eq!(fixture.introspect(string_field(&body, "access_token")).await, json!({"active": false}));
 }
 
@@ -200,7 +204,7 @@ async fn concurrent_refreshes_leave_one_successor() {
     let first = fixture.obtain_user_tokens().await;
     let form = format!("grant_type=refresh_token&refresh_token={}", string_field(&first, "refresh_token"));
     let responses = post_concurrently(&fixture, form).await;
-    assert!(responses.iter().all(|response| response.status == 200), "within the grace all get the answer");
+    assert!(responses.iter().all(|response| response.status == 200), "all requests succeed within the grace period");
     let mut successors: Vec<_> =
         responses.iter().map(|response| string_field(&response.json(), "refresh_token").to_owned()).collect();
     successors.sort();
@@ -218,7 +222,7 @@ async fn public_client_refresh_token_is_single_use() {
     let second = fixture.refresh("app", first, "").await.json();
     assert_eq!(fixture.refresh("app", first, "").await.error(), (400, "invalid_grant".to_owned()));
     let again = fixture.refresh("app", string_field(&second, "refresh_token"), "").await;
-    assert_eq!(again.error(), (400, "invalid_grant".to_owned()), "the family has ended");
+    assert_eq!(again.error(), (400, "invalid_grant".to_owned()), "the token family is revoked");
     assert_eq!(fixture.introspect(string_field(&second, "access_token")).await, json!({"active": false}));
 }
 
@@ -273,7 +277,7 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
     ] {
         let response = fixture.refresh(client, token, more).await;
         assert_eq!(response.error(), (400, error.to_owned()), "{client} {more}: {}", response.text);
-        assert!(token.is_empty() || !response.text.contains(token), "no error repeats a token");
+        assert!(token.is_empty() || !response.text.contains(token), "an error must not echo the token");
     }
     let narrow =
         fixture.refresh("web", token, "&scope=openid&resource=https%3A%2F%2Fse.example&expires_in=30").await.json();
@@ -281,7 +285,7 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
     assert_eq!(decode_claims(string_field(&narrow, "access_token"))["aud"], "https://se.example");
     assert_eq!(string_field(&narrow, "refresh_token"), token, "the client keeps its token");
     assert!(narrow["id_token"].is_string() && decode_claims(string_field(&narrow, "id_token")).get("nonce").is_none());
-    assert_eq!(fixture.revision(), before, "and nothing is written");
+    assert_eq!(fixture.revision(), before, "the refresh writes nothing");
     let whole = fixture.refresh("web", token, "").await.json();
     assert_eq!(string_field(&whole, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
 }
@@ -307,7 +311,7 @@ async fn suspended_users_tokens_and_codes_are_invalid() {
     assert_eq!(
         fixture.refresh("web", refresh, "").await.error(),
         (400, "invalid_grant".to_owned()),
-        "nor is it revived"
+        "reactivating the user does not restore the token"
     );
     assert_eq!(fixture.userinfo(access).await.status, 401);
     assert_eq!(fixture.userinfo(string_field(&fixture.obtain_user_tokens().await, "access_token")).await.status, 200);
@@ -320,7 +324,11 @@ async fn revoking_refresh_token_revokes_its_access_tokens() {
     let (access, refresh) = (string_field(&body, "access_token"), string_field(&body, "refresh_token"));
     assert_eq!(fixture.introspect(refresh).await["active"], true);
     let others = fixture.post_form("/revoke", "other", &format!("token={refresh}")).await;
-    assert_eq!((others.status, &fixture.introspect(refresh).await["active"]), (200, &json!(true)), "by another client");
+    assert_eq!(
+        (others.status, &fixture.introspect(refresh).await["active"]),
+        (200, &json!(true)),
+        "another client cannot revoke the token"
+    );
     let own = fixture.post_form("/revoke", "web", &format!("token={refresh}&token_type_hint=nonsense")).await;
     assert_eq!(own.status, 200);
     assert_eq!(fixture.introspect(access).await, json!({"active": false}));

@@ -25,8 +25,11 @@ impl IntoResponse for UserinfoError {
             Self::Store(error) => return OAuthError::from(error).into_response(),
             Self::Denied(UserinfoDenial::KeyUnavailable(_)) | Self::Sign(_) => {
                 tracing::error!(reason = %self, "failed to sign the userinfo response");
-                return OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Userinfo can't be signed now")
-                    .into_response();
+                return OAuthError::new(
+                    OAuthErrorCode::TemporarilyUnavailable,
+                    "The userinfo response cannot be signed at the moment",
+                )
+                .into_response();
             }
             Self::Denied(UserinfoDenial::Inactive(_)) => BearerError::Invalid,
             Self::Denied(UserinfoDenial::NotAUserToken) => BearerError::UserRequired,

@@ -56,7 +56,7 @@ impl ScimApiError {
 
     /// Creates the error for a resource whose version does not meet the condition in `If-Match` or `If-None-Match`.
     pub(crate) fn precondition_failed() -> Self {
-        Self::from_status(StatusCode::PRECONDITION_FAILED, "The resource was changed meanwhile")
+        Self::from_status(StatusCode::PRECONDITION_FAILED, "The resource has been modified since it was read")
     }
 }
 

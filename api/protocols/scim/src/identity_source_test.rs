@@ -15,7 +15,8 @@ async fn source_can_read_and_change_only_its_own_resources() {
         fixture.create_group("cms", json!({})).await.id(),
     );
     fixture.act_as_source("hr");
-    let own = (fixture.create_user("cleo", json!({})).await.id(), fixture.create_group("lhcb", json!({})).await.id());
+    let local_ids =
+        (fixture.create_user("cleo", json!({})).await.id(), fixture.create_group("lhcb", json!({})).await.id());
 
     for path in ["/Users", "/Groups", "/Users?sortBy=userName", "/Groups?cursor="] {
         assert_eq!(fixture.get(path).await.json()["Resources"].as_array().map(Vec::len), Some(1), "{path}");
@@ -31,8 +32,8 @@ async fn source_can_read_and_change_only_its_own_resources() {
             }
         }
         let join = |user: &str| json!({ "op": "add", "path": "members", "value": [{ "value": user }] });
-        assert!(fixture.patch(&format!("/Groups/{}", own.1), join(user)).await.status >= 400);
-        assert_eq!(fixture.patch(&format!("/Groups/{group}"), join(&own.0)).await.status, 404);
+        assert!(fixture.patch(&format!("/Groups/{}", local_ids.1), join(user)).await.status >= 400);
+        assert_eq!(fixture.patch(&format!("/Groups/{group}"), join(&local_ids.0)).await.status, 404);
     }
 }
 

@@ -29,7 +29,7 @@ impl IgnoredAttributes {
         if self.count > 0 {
             metrics.record_scim_ignored(kind.name, self.count);
             let (resource, count) = (kind.name, self.count);
-            tracing::info!(client_id = client, resource, count, names = ?self.names, "attributes that no schema declares ignored");
+            tracing::info!(client_id = client, resource, count, names = ?self.names, "ignored undeclared attributes");
         }
     }
 }

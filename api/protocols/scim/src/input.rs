@@ -24,7 +24,7 @@ pub(crate) enum InputError {
     #[error("{0} is required")]
     Missing(String),
     /// The attribute appears twice: with and without the schema's URN.
-    #[error("{0} is given twice")]
+    #[error("{0} is specified more than once")]
     Duplicate(String),
     /// The attribute has more values than any record can hold.
     #[error("{0} has too many values")]

@@ -65,7 +65,7 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
     let group = fixture.create_group("g", json!({ "members": (10..22).map(member).collect::<Vec<_>>() })).await.id();
     let in_group = format!("groups.value eq \"{group}\"");
     let in_memory = build_lists(&fixture);
-    for (users, filter, found, without_lists) in [
+    for (users, filter, expected_count, without_lists) in [
         (true, "userName ew \"9\"", 2, ListError::ListsNotReady),
         (true, "userName sw \"user\"", 20, ListError::ListsNotReady),
         (true, "title pr", 0, ListError::TooManyToScan),
@@ -77,10 +77,10 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
         assert_eq!(run_query(&fixture, None, 5, users, &filter), Err(without_lists), "{filter}");
         for lists in [None, Some(&in_memory)] {
             let mut ids = collect_ids_by_cursor(&fixture, lists, users, &filter);
-            let all = ids.len();
+            let total = ids.len();
             ids.sort();
             ids.dedup();
-            assert_eq!((ids.len(), all), (found, found), "{filter}");
+            assert_eq!((ids.len(), total), (expected_count, expected_count), "{filter}");
         }
     }
     let ordered = |by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": by }));

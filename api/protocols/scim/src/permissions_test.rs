@@ -27,7 +27,7 @@ async fn each_role_is_limited_to_its_token_scopes() {
         ("garbage", Some("abc".into()), false, &[]),
         ("client without scope", Some(fixture.issue_token(None, "storage.read:/")), false, &[Capability::Nothing]),
         ("reading client", Some(fixture.issue_token(None, "scim:read")), false, &[Capability::Read]),
-        ("person", Some(fixture.issue_token(Some(ADMIN), "openid")), true, &[Capability::ReadSelf]),
+        ("user", Some(fixture.issue_token(Some(ADMIN), "openid")), true, &[Capability::ReadSelf]),
         (
             "reading administrator",
             Some(fixture.issue_token(Some(ADMIN), "openid scim:read")),
@@ -61,11 +61,11 @@ async fn each_role_is_limited_to_its_token_scopes() {
                 let text = if body.is_null() { String::new() } else { body.to_string() };
                 let response = fixture.send(method, path, token.as_deref(), &[], &text).await;
                 let (search, me) = (path.ends_with(".search"), path == "/Me");
-                let one = path.matches('/').count() == 2 && !search;
+                let is_single_resource = path.matches('/').count() == 2 && !search;
                 let offered = match method {
                     "GET" => !search,
-                    "POST" => search || (!one && !me),
-                    _ => one || me,
+                    "POST" => search || (!is_single_resource && !me),
+                    _ => is_single_resource || me,
                 };
                 let reads = method == "GET" || search;
                 let allowed = match reads {
@@ -181,7 +181,7 @@ async fn me_returns_only_attributes_released_by_scopes() {
     ] {
         assert_eq!(fixture.patch(&path, operation).await.status, 200);
     }
-    for (scopes, told) in [
+    for (scopes, visible_attributes) in [
         ("openid", &["active"][..]),
         ("openid profile", &["userName", "nickName", "active"]),
         ("openid email phone", &["active", "emails", "phoneNumbers"]),
@@ -197,8 +197,11 @@ async fn me_returns_only_attributes_released_by_scopes() {
             let me = fixture.send("GET", &format!("/Me{query}"), Some(&token), &[], "").await.json();
             let names: Vec<&str> = me.as_object().unwrap().keys().map(String::as_str).collect();
             let names: Vec<&str> = names.into_iter().filter(|name| !["schemas", "id", "meta"].contains(name)).collect();
-            assert_eq!(names, told, "{scopes} {query}");
-            assert_eq!(me["schemas"].as_array().unwrap().len(), if told.contains(&INDIGO_USER) { 2 } else { 1 });
+            assert_eq!(names, visible_attributes, "{scopes} {query}");
+            assert_eq!(
+                me["schemas"].as_array().unwrap().len(),
+                if visible_attributes.contains(&INDIGO_USER) { 2 } else { 1 }
+            );
         }
         // The response to a write reveals no more than a read.
         let token = fixture.issue_token(Some(ADMIN), &format!("{scopes} iam:self.write"));

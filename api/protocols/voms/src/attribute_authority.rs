@@ -121,11 +121,11 @@ impl AttributeAuthority {
         };
         validated.map_err(|error| match error {
             ClientCertError::Missing => {
-                VomsError::new(VomsErrorCode::UnauthenticatedClient, "a client certificate is needed")
+                VomsError::new(VomsErrorCode::UnauthenticatedClient, "a client certificate is required")
             }
             ClientCertError::NoTrustedCas => VomsError::new(VomsErrorCode::Unavailable, error.to_string()),
             error => {
-                VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate was refused: {error}"))
+                VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate was rejected: {error}"))
             }
         })
     }
@@ -140,9 +140,10 @@ impl AttributeAuthority {
         let identity = CertificateIdentity::from_der(&presented.certificate).map_err(|error| {
             VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}"))
         })?;
-        let held = voms::proxy_fqans(&presented.attribute_certificates, Some(vo));
-        let plan =
-            self.authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held, ..params.fqans.clone() }).await??;
+        let held_fqans = voms::proxy_fqans(&presented.attribute_certificates, Some(vo));
+        let plan = self
+            .authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held_fqans, ..params.fqans.clone() })
+            .await??;
         if let Dialect::Xml { base64, .. } = params.dialect
             && params.list_only
         {
@@ -211,10 +212,7 @@ impl AttributeAuthority {
         requested: &FqanRequest,
     ) -> Result<Result<IssuancePlan, VomsError>, AbortError> {
         let Some(vo) = voms::find_by_name(view, name)? else {
-            return Ok(Err(VomsError::new(
-                VomsErrorCode::InternalError,
-                format!("the VO {name} is not served any more"),
-            )));
+            return Ok(Err(VomsError::new(VomsErrorCode::InternalError, format!("the VO {name} is no longer served"))));
         };
         let attributes = match voms::resolve_attributes(view, &vo, identity, requested)? {
             Ok(attributes) => attributes,
@@ -225,7 +223,7 @@ impl AttributeAuthority {
         let Some(signer) = signer else {
             return Ok(Err(VomsError::new(
                 VomsErrorCode::InternalError,
-                format!("the VO {name} has no certificate to sign with yet"),
+                format!("the VO {name} has no signing certificate yet"),
             )));
         };
         Ok(Ok(IssuancePlan {
@@ -260,7 +258,10 @@ impl AttributeAuthority {
                 qualifier: vo.to_string(),
             })
             .collect();
-        let random = self.services.random().map_err(|_| VomsError::new(VomsErrorCode::Unavailable, "try again"))?;
+        let random = self
+            .services
+            .random()
+            .map_err(|_| VomsError::new(VomsErrorCode::Unavailable, "temporary failure, try again"))?;
         let serial = SerialNumber::from_random(random);
         let issued = plan.signer.issue(&AttributeCertificateContent {
             holder: presented.subject.der(),
@@ -328,7 +329,7 @@ impl AttributeAuthority {
             let page = store.view(&request, Freshness::Linearizable, page).await.map_err(unavailable)?.value?;
             subjects.extend(page.members.into_iter().flat_map(|member| member.subjects));
             if subjects.len() > MAX_MEMBERS {
-                let failure = format!("more than {MAX_MEMBERS} members: ask for a group");
+                let failure = format!("more than {MAX_MEMBERS} members match: request a single group");
                 return Err(VomsError::new(VomsErrorCode::BadRequest, failure));
             }
             after = page.next;
@@ -349,7 +350,7 @@ fn authority_uri(name: &VoName, vo: &Vo) -> String {
 #[expect(clippy::needless_pass_by_value, reason = "for map_err")]
 fn unavailable(error: StoreError) -> VomsError {
     tracing::debug!(%error, "a VOMS request could not be served");
-    VomsError::new(VomsErrorCode::Unavailable, "the cluster can't answer now, try again")
+    VomsError::new(VomsErrorCode::Unavailable, "the cluster is temporarily unavailable, try again")
 }
 
 impl From<VomsDenial> for VomsError {
@@ -365,9 +366,9 @@ impl From<VomsDenial> for VomsError {
 }
 
 impl From<IssuanceError> for VomsError {
-    fn from(fault: IssuanceError) -> Self {
-        tracing::error!(%fault, "an attribute certificate could not be issued");
-        Self::new(VomsErrorCode::InternalError, fault.to_string())
+    fn from(error: IssuanceError) -> Self {
+        tracing::error!(fault = %error, "an attribute certificate could not be issued");
+        Self::new(VomsErrorCode::InternalError, error.to_string())
     }
 }
 

@@ -66,19 +66,19 @@ async fn delegated_proxy_cannot_add_attributes_to_earlier_ones() {
     let plain = "proxies/proxy_rfc.pem";
     let pilot = extract_certificate(&request_fqans(&fixture, plain, "/test.vo/Role=pilot").await.1).unwrap();
     let groups = extract_certificate(&request_fqans(&fixture, plain, "").await.1).unwrap();
-    let held = |proxies: &[Vec<Vec<u8>>], vo: Option<&str>| {
+    let fqans_of = |proxies: &[Vec<Vec<u8>>], vo: Option<&str>| {
         let vo = vo.map(|name| VoName::parse(name).unwrap());
         voms::proxy_fqans(proxies, vo.as_ref())
             .map(|fqans| fqans.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "))
     };
-    let (all, some) = ("/test.vo /test.vo/Role=pilot /test.vo/production", "/test.vo /test.vo/production");
-    assert_eq!(held(&[vec![pilot.clone()]], None).as_deref(), Some(all));
-    assert_eq!(held(&[vec![groups.clone(), pilot.clone()]], None).as_deref(), Some(all));
-    assert_eq!(held(&[vec![pilot.clone()], vec![groups]], None).as_deref(), Some(some));
+    let (all_fqans, group_fqans) = ("/test.vo /test.vo/Role=pilot /test.vo/production", "/test.vo /test.vo/production");
+    assert_eq!(fqans_of(&[vec![pilot.clone()]], None).as_deref(), Some(all_fqans));
+    assert_eq!(fqans_of(&[vec![groups.clone(), pilot.clone()]], None).as_deref(), Some(all_fqans));
+    assert_eq!(fqans_of(&[vec![pilot.clone()], vec![groups]], None).as_deref(), Some(group_fqans));
     // An unreadable attribute certificate names no FQANs and belongs to no VO.
-    assert_eq!(held(&[vec![pilot.clone()], vec![vec![0]]], None).as_deref(), Some(""));
-    assert_eq!(held(&[vec![pilot.clone()], vec![vec![0]]], Some("test.vo")).as_deref(), Some(all));
-    assert_eq!((held(&[], None), held(&[vec![pilot]], Some("other.vo"))), (None, None));
+    assert_eq!(fqans_of(&[vec![pilot.clone()], vec![vec![0]]], None).as_deref(), Some(""));
+    assert_eq!(fqans_of(&[vec![pilot.clone()], vec![vec![0]]], Some("test.vo")).as_deref(), Some(all_fqans));
+    assert_eq!((fqans_of(&[], None), fqans_of(&[vec![pilot]], Some("other.vo"))), (None, None));
 }
 
 #[tokio::test]

@@ -60,10 +60,8 @@ mod tests {
                 body.contains(&format!("soapenc:arrayType=\"soapenc:string[{count}]\" xsi:type=\"soapenc:Array\""))
             );
             let elements = xml::parse(body.as_bytes()).unwrap();
-            let found = elements
-                .iter()
-                .filter(|render_item| render_item.depth == 4 && render_item.name == "getGridmapUsersReturn");
-            assert_eq!(found.map(|render_item| render_item.text.clone()).collect::<Vec<_>>(), subjects);
+            let items = elements.iter().filter(|element| element.depth == 4 && element.name == "getGridmapUsersReturn");
+            assert_eq!(items.map(|element| element.text.clone()).collect::<Vec<_>>(), subjects);
         }
     }
 

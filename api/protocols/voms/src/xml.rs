@@ -29,10 +29,10 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
     // The indexes of the currently open elements.
     let mut open: Vec<usize> = Vec::new();
     loop {
-        let text = match reader.read_event().map_err(|error| format!("the XML is damaged: {error}"))? {
+        let text = match reader.read_event().map_err(|error| format!("the XML is malformed: {error}"))? {
             Event::Start(element) => {
                 if (open.is_empty() && !elements.is_empty()) || open.len() == MAX_DEPTH {
-                    return Err("the XML is not one document of a few levels".to_owned());
+                    return Err(format!("the XML must have a single root element and at most {MAX_DEPTH} levels"));
                 }
                 let name = String::from_utf8_lossy(element.local_name().as_ref()).into_owned();
                 open.push(elements.len());
@@ -64,10 +64,10 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
         match open.last().and_then(|index| elements.get_mut(*index)) {
             Some(element) => element.text.push_str(&text),
             None if text.trim().is_empty() => {}
-            None => return Err("the XML has text outside of its element".to_owned()),
+            None => return Err("the XML has text outside the root element".to_owned()),
         }
     }
-    if open.is_empty() && !elements.is_empty() { Ok(elements) } else { Err("the XML is cut off".to_owned()) }
+    if open.is_empty() && !elements.is_empty() { Ok(elements) } else { Err("the XML is truncated".to_owned()) }
 }
 
 /// Resolves a reference such as `&lt;` or `&#60;` to its character.
@@ -111,10 +111,10 @@ mod tests {
             ("<a>&b;</a>", "the entity &b;"),
             ("<a>&#0;</a>", "the entity &#0;"),
             ("<?xml version=\"1.0\" encoding=\"UTF-16\"?><a/>", "declared to be utf-16; send"),
-            ("<a><b></a></b>", "damaged"),
-            ("<a><b></b>", "cut off"),
-            ("", "cut off"),
-            ("<a/><a/>", "one document"),
+            ("<a><b></a></b>", "malformed"),
+            ("<a><b></b>", "truncated"),
+            ("", "truncated"),
+            ("<a/><a/>", "single root element"),
             ("<a/>x", "outside"),
             (&deep, "levels"),
         ] {

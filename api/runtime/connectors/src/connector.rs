@@ -89,19 +89,19 @@ impl SourceConnector {
         realm: &RealmId,
         id: &SourceId,
     ) -> Result<Option<Arc<Self>>, AbortError> {
-        let (all, key) = (services.extension::<ConnectorCache>(), (realm.clone(), id.clone()));
+        let (cache, key) = (services.extension::<ConnectorCache>(), (realm.clone(), id.clone()));
         let revision = identity_source::get(read, realm, id)?.map(|stored| stored.revision);
-        let cached = all.0.lock().get(&key).cloned();
+        let cached = cache.0.lock().get(&key).cloned();
         if let Some(cached) = cached.filter(|cached| Some(cached.source().revision) == revision) {
             return Ok(Some(cached));
         }
         let Some(source) = SourceConfig::load(read, realm, id)? else {
-            all.0.lock().remove(&key);
+            cache.0.lock().remove(&key);
             return Ok(None);
         };
         let connector =
             Self::new(services, &source).map_err(|_| AbortError::corrupt("settings of an identity source"))?;
-        Ok(Some(if source.revision.is_committed() { all.insert_or_reuse(key, connector) } else { connector }))
+        Ok(Some(if source.revision.is_committed() { cache.insert_or_reuse(key, connector) } else { connector }))
     }
 
     /// Returns the connectors of a realm's enabled sources that `predicate` accepts, sorted by ID.
@@ -114,10 +114,10 @@ impl SourceConnector {
         realm: &RealmId,
         predicate: impl Fn(&SourceConfig) -> bool,
     ) -> Result<Vec<Arc<Self>>, AbortError> {
-        let all = SourceConfig::list(read, realm)?
+        let sources = SourceConfig::list(read, realm)?
             .into_iter()
             .filter(|source| source.is_on(setting::ENABLED) && predicate(source));
-        all.filter_map(|source| Self::get(services, read, realm, &source.id).transpose()).collect()
+        sources.filter_map(|source| Self::get(services, read, realm, &source.id).transpose()).collect()
     }
 
     /// Returns the source's settings.

@@ -17,7 +17,7 @@ pub enum ConnectorError {
     #[error(transparent)]
     Fetch(#[from] FetchError),
     /// The source did not respond in time.
-    #[error("no response in time")]
+    #[error("the identity source did not respond in time")]
     Timeout,
     /// The source failed recently and was not queried again.
     #[error("the identity source failed recently and was not queried again")]

@@ -45,10 +45,10 @@ impl Services {
             Err(throttled) if throttled.unknown_principals_only => {
                 // Boxed, so that this future does not enlarge the futures of all other requests.
                 let request = context.store_request();
-                let known = Box::pin(self.store.view(&request, Freshness::Local, |view| {
+                let client_exists = Box::pin(self.store.view(&request, Freshness::Local, |view| {
                     Ok(client::load_auth_method(view, &realm.key, id)?.is_some())
                 }));
-                if known.await.is_ok_and(|candidate| candidate.value) {
+                if client_exists.await.is_ok_and(|candidate| candidate.value) {
                     Ok(())
                 } else {
                     Err(self.reject_throttled(throttled))

@@ -213,7 +213,7 @@ mod tests {
         for _ in 0..3 {
             assert_eq!(keys.find_matching(client(), &uri, |_| true).await.unwrap().keys, first.keys);
         }
-        assert_eq!(server.connections(), 2, "and the server is left alone for a while");
+        assert_eq!(server.connections(), 2, "a failed fetch is not retried immediately");
         slot.cached.lock().as_mut().unwrap().expires_at = Instant::now();
         assert!(matches!(keys.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::BackingOff)));
     }

@@ -36,19 +36,19 @@ fn cache_for(server: &Server) -> ClientKeyCache {
 async fn key_mismatch_triggers_a_rate_limited_refetch() {
     let server = Server::start().await;
     let (first, second) = (generate_key_set(), generate_key_set());
-    let (one, other) = (KeySet::parse(&first).unwrap(), KeySet::parse(&second).unwrap());
+    let (first_keys, second_keys) = (KeySet::parse(&first).unwrap(), KeySet::parse(&second).unwrap());
     let (keys, uri) = (cache_for(&server), server.url("localhost"));
     server.set_response("200 OK", "cache-control: max-age=600\r\n", &first);
     for _ in 0..3 {
-        assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == one).await.unwrap().keys, one);
+        assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == first_keys).await.unwrap().keys, first_keys);
     }
-    assert_eq!(server.connections(), 1, "they are kept");
+    assert_eq!(server.connections(), 1, "the keys are cached");
     server.set_response("200 OK", "", &second);
-    assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == other).await.unwrap().keys, other);
-    assert_eq!(server.connections(), 2, "the key changed under its old id");
+    assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == second_keys).await.unwrap().keys, second_keys);
+    assert_eq!(server.connections(), 2, "a key that changed under the same ID is fetched again");
     let wrong = (0..100).map(|_| keys.find_matching(client(), &uri, |_| false));
     for found in futures::future::join_all(wrong).await {
-        assert_eq!(*found.unwrap().keys, other);
+        assert_eq!(*found.unwrap().keys, second_keys);
     }
     assert_eq!(server.connections(), 3, "100 wrong signatures lead to one request");
 }

@@ -117,8 +117,9 @@ impl ProofResolver<'_> {
             };
             return Some(KeyProof::Certificate(leaf, fetched));
         }
-        let log_rejection =
-            |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate rejected");
+        let log_rejection = |reason: &dyn std::fmt::Display| {
+            tracing::info!(client_id = id, why = %reason, "client certificate rejected");
+        };
         match self.services.verify_host_certificate(self.context) {
             // The holder of a delegated proxy certificate is not the service itself.
             Ok(presented) if presented.proxy_count > 0 => log_rejection(&"proxy certificates are not accepted"),

@@ -229,7 +229,11 @@ mod tests {
         assert_eq!(parse(Some(&header(b"a:b")), "client_id=a"), basic("a", "b"));
         assert_eq!(parse(Some(&[b"basic  ".as_slice(), b"YTpi"].concat()), ""), basic("a", "b"));
         assert_eq!(parse(Some(&header(b"a:b")), "client_id=a&client_secret=b"), basic("a", "b"));
-        assert_eq!(parse(Some(&header(b"a%zz:b%00")), ""), basic("a%zz", "b%00"), "as it stands");
+        assert_eq!(
+            parse(Some(&header(b"a%zz:b%00")), ""),
+            basic("a%zz", "b%00"),
+            "invalid percent-encoding is taken literally"
+        );
         let post = Ok(("a".to_owned(), "b".to_owned(), AuthMethod::ClientSecretPost));
         assert_eq!(parse(None, "client_id=a&client_secret=b"), post);
         let public = || Ok(("a".to_owned(), String::new(), AuthMethod::None));

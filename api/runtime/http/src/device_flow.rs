@@ -95,8 +95,8 @@ mod tests {
         let poll = |code, ms| flow.record_poll(code, Duration::from_millis(ms));
         assert!(!poll("one", 10_000));
         assert!(poll("one", 11_000));
-        assert!(poll("one", 14_999), "counted from the last one");
-        assert!(!poll("one", 19_000), "the gap asked for does not grow");
+        assert!(poll("one", 14_999), "the interval is measured from the last poll");
+        assert!(!poll("one", 19_000), "the required interval does not grow");
         assert!(!poll("two", 19_001));
     }
 }

@@ -48,7 +48,7 @@ impl Form {
     }
 
     /// Validates parameters as they were sent, and builds a form from them.
-    pub(crate) fn from_pairs(mut all: Vec<(String, String)>) -> Result<Self, FormError> {
+    pub(crate) fn from_pairs(mut pairs: Vec<(String, String)>) -> Result<Self, FormError> {
         let is_multiline = |name: &str| {
             let name = name.strip_prefix("was-").unwrap_or(name);
             MULTILINE_FIELDS.contains(&name) || name.starts_with(MULTILINE_PREFIX)
@@ -57,16 +57,16 @@ impl Form {
         let has_control = |(name, value): &(String, String)| {
             name.chars().any(char::is_control) || value.chars().any(|c| c.is_control() && !is_line_end(name, c))
         };
-        if all.iter().any(has_control) {
+        if pairs.iter().any(has_control) {
             return Err(FormError::ControlCharacter);
         }
-        let is_repeated = |index: usize, name: &str| all.iter().take(index).any(|(earlier, _)| earlier == name);
-        let mut names = all.iter().enumerate();
+        let is_repeated = |index: usize, name: &str| pairs.iter().take(index).any(|(earlier, _)| earlier == name);
+        let mut names = pairs.iter().enumerate();
         if names.any(|(index, (name, _))| !REPEATABLE.contains(&name.as_str()) && is_repeated(index, name)) {
             return Err(FormError::RepeatedParameter);
         }
-        all.retain(|(_, value)| !value.is_empty());
-        Ok(Self(all))
+        pairs.retain(|(_, value)| !value.is_empty());
+        Ok(Self(pairs))
     }
 
     /// Builds a form from these parameters without validating them.
@@ -106,17 +106,17 @@ impl Form {
 /// # Errors
 /// See [`FormError`]; never [`FormError::RepeatedParameter`] nor [`FormError::ControlCharacter`].
 pub fn parse_pairs(body: &[u8]) -> Result<Vec<(String, String)>, FormError> {
-    let mut all: Vec<(String, String)> = Vec::new();
+    let mut pairs: Vec<(String, String)> = Vec::new();
     for pair in body.split(|byte| *byte == b'&').filter(|pair| !pair.is_empty()) {
         let mut halves = pair.splitn(2, |byte| *byte == b'=');
         let name = decode_utf8(halves.next().unwrap_or_default())?;
         let value = decode_utf8(halves.next().unwrap_or_default())?;
-        if all.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
+        if pairs.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
             return Err(FormError::LimitExceeded);
         }
-        all.push((name, value));
+        pairs.push((name, value));
     }
-    Ok(all)
+    Ok(pairs)
 }
 
 fn decode_utf8(encoded: &[u8]) -> Result<String, FormError> {

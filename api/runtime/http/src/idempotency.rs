@@ -64,13 +64,13 @@ pub struct IdempotencyKey {
 
 fn hash(parts: &[&[u8]]) -> [u8; 32] {
     // Each part is prefixed with its length, so that different lists of parts never produce the same input.
-    let mut all = Vec::new();
+    let mut buffer = Vec::new();
     for part in parts {
-        all.extend_from_slice(&(part.len() as u64).to_be_bytes());
-        all.extend_from_slice(part);
+        buffer.extend_from_slice(&(part.len() as u64).to_be_bytes());
+        buffer.extend_from_slice(part);
     }
     let mut out = [0; 32];
-    out.copy_from_slice(digest(&SHA256, &all).as_ref());
+    out.copy_from_slice(digest(&SHA256, &buffer).as_ref());
     out
 }
 
@@ -87,11 +87,11 @@ impl IdempotencyKey {
         path: &str,
         body: &[u8],
     ) -> Result<Option<Self>, InvalidKeyError> {
-        let mut all = headers.get_all(HEADER).iter();
-        let Some(value) = all.next() else { return Ok(None) };
+        let mut values = headers.get_all(HEADER).iter();
+        let Some(value) = values.next() else { return Ok(None) };
         let value = value.as_bytes();
         let is_visible_ascii = value.iter().all(u8::is_ascii_graphic);
-        if all.next().is_some() || !is_visible_ascii || !(1..=MAX_KEY_LEN).contains(&value.len()) {
+        if values.next().is_some() || !is_visible_ascii || !(1..=MAX_KEY_LEN).contains(&value.len()) {
             return Err(InvalidKeyError);
         }
         let record_key = (realm.to_owned(), hash(&[caller.as_bytes(), value]));
@@ -163,14 +163,14 @@ mod tests {
     #[test]
     fn request_is_matched_by_key_caller_and_content_for_a_day() {
         let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<IdempotencyRecords>()]);
-        let known = key("k", "me", b"{}").unwrap().unwrap();
-        store.run(|tx| known.save(tx, "c").map(TxDecision::Commit)).unwrap();
+        let saved_key = key("k", "me", b"{}").unwrap().unwrap();
+        store.run(|tx| saved_key.save(tx, "c").map(TxDecision::Commit)).unwrap();
         let created = |key: &IdempotencyKey| store.with_view(|view| key.find_created(view)).unwrap();
-        assert_eq!(created(&known), Ok(Some("c".to_owned())));
+        assert_eq!(created(&saved_key), Ok(Some("c".to_owned())));
         assert_eq!(created(&key("k", "me", b"{ }").unwrap().unwrap()), Err(KeyReusedError));
         assert_eq!(created(&key("k", "you", b"{}").unwrap().unwrap()), Ok(None));
         store.set_now(Timestamp(1 + RETENTION_MS));
-        assert_eq!(created(&known), Ok(None));
+        assert_eq!(created(&saved_key), Ok(None));
     }
 
     #[test]

@@ -88,7 +88,10 @@ impl ListingCache {
         access: (&RealmId, &Caller, Permission),
         f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
     ) -> Result<Option<A>, StoreError> {
-        Ok(self.view_complete_at(store, request, access, Freshness::Linearizable, f).await?.map(|done| done.value))
+        Ok(self
+            .view_complete_at(store, request, access, Freshness::Linearizable, f)
+            .await?
+            .map(|response| response.value))
     }
 
     /// Like [`Self::view_complete`], but reads from a view of this freshness, and also returns the view's age.

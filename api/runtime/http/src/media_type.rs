@@ -44,9 +44,10 @@ impl MediaType {
         if !headers.get_all(CONTENT_ENCODING).iter().all(identity) {
             return Err(HttpRequestError::UnsupportedEncoding);
         }
-        let mut all = headers.get_all(CONTENT_TYPE).iter();
-        let value = all.next().and_then(|value| value.to_str().ok()).ok_or(HttpRequestError::UnsupportedMediaType)?;
-        if all.next().is_some() {
+        let mut values = headers.get_all(CONTENT_TYPE).iter();
+        let value =
+            values.next().and_then(|value| value.to_str().ok()).ok_or(HttpRequestError::UnsupportedMediaType)?;
+        if values.next().is_some() {
             return Err(HttpRequestError::ConflictingHeaders);
         }
         let mut parts = value.split(';').map(str::trim);

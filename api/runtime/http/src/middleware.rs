@@ -296,14 +296,14 @@ mod tests {
         let metrics = Metrics::register(&registry).unwrap();
         let services = Services::new(woad_test_realm::TestRealm::new(crate::tables()).store(), metrics.clone());
         let router = wrap(router, RejectionResponder::from(ErrorFormat::OAuth).with_pages(services), metrics);
-        let ask = async |path: &str| {
+        let fetch = async |path: &str| {
             let response = woad_test_realm::call(&router, "GET", path, &[], "").await;
             (response.status, response.text)
         };
-        let (status, body) = ask("/broken").await;
+        let (status, body) = fetch("/broken").await;
         assert_eq!(status, 500);
         assert!(body.contains("server_error") && !body.contains("secret"), "{body}");
-        assert_eq!(ask("/good").await, (200, "good".to_owned()));
+        assert_eq!(fetch("/good").await, (200, "good".to_owned()));
         let page = woad_test_realm::call(&router, "GET", "/broken", &[("accept", "text/html")], "").await;
         assert_eq!(page.status, 500);
         assert!(page.text.starts_with("Error: internal."), "{}", page.text);

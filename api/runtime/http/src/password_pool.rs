@@ -156,7 +156,7 @@ impl PasswordPool {
         drop(waiting);
         let permits: (OwnedSemaphorePermit, OwnedSemaphorePermit) = (slot, thread);
         let idle = Arc::clone(&self.idle_memory);
-        let done = tokio::task::spawn_blocking(move || {
+        let task = tokio::task::spawn_blocking(move || {
             // A panic loses the job's memory buffer. A new one is allocated later.
             let mut memory = idle.lock().pop().unwrap_or_default();
             let out = run_at_low_priority(|| work(&mut memory))?;
@@ -164,7 +164,7 @@ impl PasswordPool {
             drop(permits);
             Some(out)
         });
-        match done.await {
+        match task.await {
             Ok(Some(out)) => {
                 self.metrics.record_hash(HashOutcome::Computed);
                 Ok(out)
@@ -299,7 +299,11 @@ mod tests {
             gone.abort();
         }
         assert!(waiting.await.is_err() && computing.await.is_err());
-        assert_eq!((pool.slots.available_permits(), pool.threads.available_permits()), (1, 0), "still computing");
+        assert_eq!(
+            (pool.slots.available_permits(), pool.threads.available_permits()),
+            (1, 0),
+            "the running hash still holds its thread"
+        );
         go.send(()).unwrap();
         while pool.threads.available_permits() == 0 {
             tokio::task::yield_now().await;
@@ -320,10 +324,13 @@ mod tests {
 
     #[tokio::test]
     async fn hash_runs_at_low_priority() {
-        let own = || rustix::process::getpriority_process(None).unwrap();
-        let before = own();
-        assert_eq!(pool(1, 0, &Registry::new()).run(move |_| own()).await, Ok((before + NICENESS).min(19)));
-        assert_eq!(own(), before);
+        let current_priority = || rustix::process::getpriority_process(None).unwrap();
+        let before = current_priority();
+        assert_eq!(
+            pool(1, 0, &Registry::new()).run(move |_| current_priority()).await,
+            Ok((before + NICENESS).min(19))
+        );
+        assert_eq!(current_priority(), before);
     }
 
     #[tokio::test]

@@ -205,7 +205,7 @@ async fn resolve_basic_ambiguity(
     let request = context.store_request();
     for freshness in [Freshness::Local, Freshness::Linearizable] {
         let mut by_name = true;
-        let found = services.store.view(&request, freshness, |view| {
+        let auth_result = services.store.view(&request, freshness, |view| {
             let lookup = |candidate: &Credentials| client::load_auth_method(view, &realm.key, &candidate.client_id);
             let verify = |candidate: &Credentials| client::authenticate(view, &realm.key, &candidate.to_presented());
             Ok(match (lookup(&credentials)?, lookup(&other)?) {
@@ -219,7 +219,7 @@ async fn resolve_basic_ambiguity(
                 }
             })
         });
-        let Ok(StoreResponse { value: Some(use_literal), revision, .. }) = found.await else { continue };
+        let Ok(StoreResponse { value: Some(use_literal), revision, .. }) = auth_result.await else { continue };
         if by_name {
             services.basic_auth_is_undecoded.insert(id, use_literal, revision);
         }

@@ -253,8 +253,8 @@ impl Services {
         request: &StoreRequest,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<E>> + Send,
     ) -> Result<StoreResponse<T>, E> {
-        let done = self.store.transact(request, |tx| transaction_step::run_all(tx, &mut steps)).await?;
-        Ok(StoreResponse { value: done.value?, revision: done.revision, age: done.age })
+        let response = self.store.transact(request, |tx| transaction_step::run_all(tx, &mut steps)).await?;
+        Ok(StoreResponse { value: response.value?, revision: response.revision, age: response.age })
     }
 
     /// Verifies the password of a sign-in attempt that has already been counted. If that is impossible, for example

@@ -61,7 +61,7 @@ mod tests {
         cache.insert("b", 2, Revision(5));
         assert_eq!([now(5), now(4), now(6), None].map(|now| cache.get(&"a", now)), [Some(1), Some(1), None, None]);
         cache.insert("c", 3, Revision(4));
-        assert_eq!(cache.get(&"c", now(4)), None, "an older state's");
+        assert_eq!(cache.get(&"c", now(4)), None, "a value from an older revision is not cached");
         cache.insert("a", 4, Revision(7));
         assert_eq!((cache.get(&"a", now(7)), cache.get(&"b", now(7))), (Some(4), None));
     }

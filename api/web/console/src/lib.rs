@@ -30,7 +30,7 @@ use woad_http::{ErrorFormat, Routes, Services};
 /// Returns all routes, each with its access requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    let all = [
+    let route_sets = [
         home::routes(),
         own_clients::routes(),
         dashboard::routes(),
@@ -46,5 +46,5 @@ pub fn routes() -> Routes<Services> {
         settings::routes(),
         token_preview::routes(),
     ];
-    all.into_iter().flatten().fold(Routes::new(ErrorFormat::OAuth), Routes::with)
+    route_sets.into_iter().flatten().fold(Routes::new(ErrorFormat::OAuth), Routes::with)
 }

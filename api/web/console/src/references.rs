@@ -45,15 +45,15 @@ impl DeletionNotice {
         permission: Permission,
         targets: &[ReferenceTarget],
     ) -> Result<Self, PageError> {
-        let all = visitor.read(|view| {
+        let references = visitor.read(|view| {
             let reader = visitor.authorize_read(view, permission)?;
             targets.iter().map(|target| reader.referrers(target)).collect::<Result<Vec<_>, _>>()
         });
         let (blocking, removed) =
-            all.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
+            references.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
         let lang = visitor.lang();
-        let sentence = |key, all: Vec<Reference>| {
-            (!all.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &all).as_str()))
+        let sentence = |key, references: Vec<Reference>| {
+            (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))
         };
         Ok(Self { error: sentence("referrers-reject", blocking), cascade: sentence("referrers-cascade", removed) })
     }

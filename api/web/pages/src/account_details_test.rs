@@ -18,10 +18,10 @@ const PROVENANCE: Provenance = Provenance::Administrator;
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
 fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, ends_ms: u64) -> GroupId {
-    let (id, span) = (GroupId([id; 16]), MembershipPeriod { starts_ms: 0, ends_ms });
+    let (id, period) = (GroupId([id; 16]), MembershipPeriod { starts_ms: 0, ends_ms });
     let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(span), PROVENANCE, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(period), PROVENANCE, &Caller::system()));
     id
 }
 
@@ -90,7 +90,7 @@ async fn user_leaves_group_after_confirming_the_consequences() {
     assert_eq!(
         browser.submit_form("/account/groups", &confirmation, &[]).await.location(),
         "/account/groups",
-        "once is enough"
+        "resubmitting the form has no further effect"
     );
     let other = fixture.signed_in("bob").await.open_and_submit("/account/groups", &[("leave", "river")]).await;
     assert_eq!(other.status, 400);

@@ -32,19 +32,19 @@ async fn session_can_be_terminated_from_another_session() {
     }
     assert!(
         first.get("/account").await.contains_text("You are signed in at 2 places."),
-        "a stranger ends none of them"
+        "another user cannot terminate these sessions"
     );
     let csrf = page.field_value("csrf");
     let id = |browser: &Browser<'_>| {
         let token = browser.jar.borrow()["__Host-woad"].clone();
         SessionId::from_hash(&TokenHash::from_presented(&token).unwrap()).to_string()
     };
-    let (other, own) = (id(&second), id(&first));
-    assert!(ids.contains(&other.as_str()) && ids.contains(&own.as_str()));
-    let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &other)]).await;
+    let (other_id, own_id) = (id(&second), id(&first));
+    assert!(ids.contains(&other_id.as_str()) && ids.contains(&own_id.as_str()));
+    let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &other_id)]).await;
     assert!(first.get(response.location()).await.contains_text("The session is ended."));
     assert!(is_login_redirect(&second.get("/account").await));
-    let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &own)]).await;
+    let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &own_id)]).await;
     assert_eq!(response.location(), "/login?done=logout");
     assert!(is_login_redirect(&first.get("/account").await));
     assert_eq!(stranger.get("/account").await.status, 200);
@@ -93,7 +93,10 @@ async fn password_change_terminates_all_sessions() {
         let response = first.post("/account/password", &fields).await;
         assert_eq!(response.status, status, "{text}");
         assert!(response.contains_text(text), "{text}: {}", response.text);
-        assert!(!response.text.contains(NEW_PASSWORD) && !response.text.contains(PASSWORD), "no password comes back");
+        assert!(
+            !response.text.contains(NEW_PASSWORD) && !response.text.contains(PASSWORD),
+            "the response must not echo a password"
+        );
     }
     let response = first.post("/account/password", &change(PASSWORD, NEW_PASSWORD, NEW_PASSWORD)).await;
     assert_eq!((response.status, response.location()), (303, "/login?done=password&login_hint=alice"));
@@ -144,7 +147,7 @@ async fn link_sets_password_once_and_opening_it_does_not_consume_it() {
     assert_eq!((response.status, response.location()), (303, "/login?done=password&login_hint=alice"));
     let page = browser.get(response.location()).await;
     assert!(page.contains_text("Your password is set.") && page.field_value("username") == "alice", "{}", page.text);
-    assert!(is_login_redirect(&session.get("/account").await), "the old sessions are over");
+    assert!(is_login_redirect(&session.get("/account").await), "existing sessions are terminated");
     for response in
         [browser.get(&path).await, browser.post(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await]
     {
@@ -248,9 +251,9 @@ async fn user_can_download_their_data() {
     assert_eq!(response.status, 200);
     assert_eq!(response.headers["content-type"], "application/json");
     assert_eq!(response.headers["content-disposition"], "attachment; filename=\"account.json\"");
-    let held: serde_json::Value = serde_json::from_str(&response.text).unwrap();
-    assert_eq!(held["person"]["user_name"], "alice");
-    assert_eq!(held["history"]["complete"], true);
+    let export: serde_json::Value = serde_json::from_str(&response.text).unwrap();
+    assert_eq!(export["person"]["user_name"], "alice");
+    assert_eq!(export["history"]["complete"], true);
     assert!(!response.text.contains("bob"), "{}", response.text);
     assert_eq!(fixture.browser().get("/account/data").await.location(), "/login");
 }

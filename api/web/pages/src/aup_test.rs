@@ -29,13 +29,13 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     let (browser, request) = (fixture.browser(), fixture.continuation("rp", &[]));
     let response = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
-    assert!(is_login_redirect(&browser.get("/account").await), "she is not signed in");
+    assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");
     let page = browser.get("/login/rules").await;
     for text in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "Then you go on."] {
         assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let policy = page.headers["content-security-policy"].to_str().unwrap();
-    assert!(!policy.contains("form-action"), "the answer leads to the application: {policy}");
+    assert!(!policy.contains("form-action"), "the form must be able to redirect to the client: {policy}");
     let response = browser.submit_form("/login/rules", &page, &[]).await;
     assert_eq!((response.status, response.location()), (303, format!("/authorize?continue={request}").as_str()));
     assert!(browser.get("/account").await.contains_text("Your signature counts until"));
@@ -75,7 +75,7 @@ async fn signed_in_user_signs_and_continues() {
 async fn member_can_sign_again_before_signature_expires() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
-    assert_eq!(browser.get("/rules").await.status, 404, "there are none");
+    assert_eq!(browser.get("/rules").await.status, 404, "the realm has no AUP");
     set_aup(&fixture, SignatureRenewal::IfChanged);
     let account = browser.get("/account").await;
     assert!(account.contains_text("Please sign by"), "{}", account.text);

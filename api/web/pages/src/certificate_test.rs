@@ -62,13 +62,13 @@ async fn linked_certificate_signs_in_after_a_click() {
         "{}",
         page.text
     );
-    assert!(page.cookie("__Host-woad").is_none(), "nothing happens by a link");
+    assert!(page.cookie("__Host-woad").is_none(), "a GET request does not sign the user in");
     let response = browser.submit_form("/login/certificate", &page, &[]).await;
     assert_eq!((response.status, response.location()), (303, "/home"));
     let account = browser.get("/account").await;
     assert!(
         account.contains_text("alice") && account.contains_text("17 November 2046"),
-        "its end is known now: {}",
+        "the certificate's expiry is now shown: {}",
         account.text
     );
 
@@ -115,7 +115,7 @@ async fn cross_site_form_cannot_sign_in() {
     assert_eq!(browser.post("/login/certificate", &[]).await.status, 403);
     let csrf = fixture.browser().get("/login").await.field_value("csrf");
     let response = browser.post("/login/certificate", &[("csrf", &csrf)]).await;
-    assert_eq!(response.status, 403, "a proof of another browser");
+    assert_eq!(response.status, 403, "another browser's CSRF token is rejected");
     let csrf = browser.get("/login/certificate").await.field_value("csrf");
     let foreign = [("content-type", crate::testing::FORM_CONTENT_TYPE), ("origin", "https://evil.example")];
     let response = browser.send("POST", "/login/certificate", &foreign, &format!("csrf={csrf}")).await;
@@ -127,7 +127,10 @@ async fn cross_site_form_cannot_sign_in() {
 async fn user_is_redirected_to_certificate_port_and_back() {
     let fixture = fixture_with_certificate(Some(ALICE), Some(8444));
     link_certificate(&fixture, 1, ALICE);
-    assert!(!fixture.browser().get("/login").await.text.contains("/login/certificate"), "the realm is not there");
+    assert!(
+        !fixture.browser().get("/login").await.text.contains("/login/certificate"),
+        "certificate sign-in is not offered yet"
+    );
     assert_eq!(fixture.browser().get("/login/certificate").await.status, 404);
 
     let tls_host = format!("{HOST}:8444");
@@ -182,7 +185,10 @@ async fn user_links_and_unlinks_their_certificate() {
         browser.post("/account/certificates/remove", &fields).await
     };
     assert_eq!(remove(&bob).await.location(), "/account?done=unlinked");
-    assert!(fixture.browser().get("/login/certificate").await.contains_text("as alice"), "it was not Bob's");
+    assert!(
+        fixture.browser().get("/login/certificate").await.contains_text("as alice"),
+        "Bob cannot unlink Alice's certificate"
+    );
     assert_eq!(remove(&browser).await.location(), "/account?done=unlinked");
     assert!(fixture.browser().get("/login/certificate").await.contains_text("belongs to no account"));
 }

@@ -88,12 +88,12 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 async fn load_pending(visit: &PageRequest, continuation: &str) -> Result<PendingAuthorization, PageError> {
     let browser_token = visit.call.pushed_request_binding();
     for freshness in [Freshness::Local, Freshness::Linearizable] {
-        let found = visit
+        let resume_result = visit
             .view(freshness, |view| {
                 PendingAuthorization::resume(view, &visit.call.realm, continuation, browser_token.as_ref())
             })
             .await?;
-        if let Some(pending) = found {
+        if let Some(pending) = resume_result {
             return Ok(pending);
         }
     }
@@ -165,17 +165,18 @@ fn build_page(
 fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
     let is_read_only = scopes.iter().all(|scope| scopes::is_read_only(scope.as_str()));
     let preselected = if is_read_only { ConsentDuration::UntilRevoked } else { ConsentDuration::OneHour };
-    let all = [
+    let durations = [
         (ConsentDuration::Once, "consent-remember-none"),
         (ConsentDuration::OneHour, "consent-remember-one-hour"),
         (ConsentDuration::UntilRevoked, "consent-remember-until-revoked"),
     ];
-    all.map(|(choice, key)| RememberOption {
-        value: choice.name(),
-        text: lang.text(key),
-        chosen: choice == preselected,
-    })
-    .into()
+    durations
+        .map(|(choice, key)| RememberOption {
+            value: choice.name(),
+            text: lang.text(key),
+            chosen: choice == preselected,
+        })
+        .into()
 }
 
 /// Describes for the user where the code is sent: the redirect URI's host or, if it has none, its scheme.

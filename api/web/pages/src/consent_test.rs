@@ -32,8 +32,11 @@ async fn login_and_consent_lead_to_a_code() {
             && page.contains_text("rp.example")
     );
     assert!(page.text.contains("read data in <bdi dir=\"auto\">/data</bdi>"));
-    let (who, heading) = ("Signed in as <bdi dir=\"auto\">alice</bdi>.", "<h1>");
-    assert!(page.text.find(who).unwrap() < page.text.find(heading).unwrap(), "first who is asked");
+    let (signed_in_as, heading) = ("Signed in as <bdi dir=\"auto\">alice</bdi>.", "<h1>");
+    assert!(
+        page.text.find(signed_in_as).unwrap() < page.text.find(heading).unwrap(),
+        "the signed-in user is shown before the heading"
+    );
     assert!(page.text.contains("<li>It can read data in <bdi dir=\"auto\">/data</bdi>.</li>"));
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action"), "{policy}");
@@ -87,8 +90,8 @@ async fn scopes_other_than_those_displayed_are_rejected() {
     let response = browser.submit_form(&path, &page, &[]).await;
     assert_eq!(response.redirect_parameter("error").as_deref(), Some("invalid_scope"));
     assert_eq!(response.redirect_parameter("code"), None);
-    let held = fixture.read_as_system(|access| access.client_access(UserId([1; 16])));
-    assert!(held.clients.is_empty(), "nothing was remembered");
+    let consents = fixture.read_as_system(|access| access.client_access(UserId([1; 16])));
+    assert!(consents.clients.is_empty(), "no consent is stored");
 }
 
 #[tokio::test]

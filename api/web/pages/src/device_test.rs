@@ -92,7 +92,11 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
             page.text
         );
         assert!(page.text.contains("read data in <bdi dir=\"auto\">/data</bdi>") && page.contains_text("192.0.2.7"));
-        assert_eq!(fixture.poll("tool", &authorization), Err(PollError::Pending), "opening the page allows nothing");
+        assert_eq!(
+            fixture.poll("tool", &authorization),
+            Err(PollError::Pending),
+            "opening the page does not approve the request"
+        );
         let response = browser.submit_form(&at, &page, &[("authorize", "true"), ("remember", "until-revoked")]).await;
         assert_eq!(response.location(), "/device?done=allowed", "{}", response.text);
         assert!(browser.get(response.location()).await.contains_text("Access allowed"));
@@ -174,7 +178,7 @@ async fn code_guessing_is_throttled() {
     }
     assert_eq!(statuses, [400, 400, 400, 400, 400, 400, 429, 429, 429, 429]);
     let page = browser.get(&verification_link(&fixture.begin_device_authorization("tool", 1))).await;
-    assert_eq!((page.status, page.header("retry-after")), (429, "1"), "also with the right code");
+    assert_eq!((page.status, page.header("retry-after")), (429, "1"), "a valid code is throttled too");
     fixture.advance_time(Duration::from_secs(1));
     open_verification_page(&browser, &fixture.begin_device_authorization("tool", 2)).await;
 }

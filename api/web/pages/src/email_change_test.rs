@@ -54,15 +54,15 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
         page.text
     );
     assert_eq!(stored_email(&fixture), "alice@example.org", "opening the link changes nothing");
-    let done = phone.submit_form(&link, &page, &[]).await;
-    assert!(phone.get(done.location()).await.contains_text("Your e-mail address is alice@new.example now."));
+    let confirmed = phone.submit_form(&link, &page, &[]).await;
+    assert!(phone.get(confirmed.location()).await.contains_text("Your e-mail address is alice@new.example now."));
     assert_eq!(stored_email(&fixture), NEW_EMAIL);
     let notices: Vec<_> = queued_emails(&fixture).into_iter().filter(|(to, _)| to == "alice@example.org").collect();
     assert!(
         notices.len() == 1 && !notices[0].1.contains(NEW_EMAIL),
-        "the old address is told, but not the new one: {notices:?}"
+        "the old address gets one notice, which omits the new address: {notices:?}"
     );
-    assert_eq!(phone.get(&link).await.status, 410, "it works once");
+    assert_eq!(phone.get(&link).await.status, 410, "the link works only once");
 }
 
 #[tokio::test]

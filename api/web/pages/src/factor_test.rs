@@ -84,7 +84,7 @@ async fn authenticator_app_is_added_required_and_removed() {
     let (browser, app, codes) = sign_in_with_app(&fixture).await;
     assert_eq!(codes.len(), 10);
     assert!(browser.get("/account").await.contains_text("10 recovery codes are left."));
-    assert!(!is_signed_in(&other).await, "it rests on the password alone");
+    assert!(!is_signed_in(&other).await, "the password-only session is terminated");
 
     let later = browser_after_password(&fixture, VERIFY_PATH).await;
     let wrong = later.open_and_submit(VERIFY_PATH, &[("code", "000000")]).await;
@@ -287,8 +287,8 @@ async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
     assert!(browser.get("/account").await.contains_text("<Phone>"));
 
     let (alone, continuation) = (fixture.browser(), fixture.continuation("rp", &[]));
-    let done = submit_passkey(&alone, &format!("/login/passkey?continue={continuation}"), &mut phone, &[]).await;
-    assert_eq!(done.location(), format!("/authorize?continue={continuation}"));
+    let signed_in = submit_passkey(&alone, &format!("/login/passkey?continue={continuation}"), &mut phone, &[]).await;
+    assert_eq!(signed_in.location(), format!("/authorize?continue={continuation}"));
     phone.flags = Passkey::USER_PRESENT;
     for passkey in [&mut phone, &mut key] {
         let other = fixture.browser();

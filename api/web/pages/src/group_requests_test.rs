@@ -55,7 +55,7 @@ async fn member_requests_to_join_and_manager_approves() {
     assert!(alice.get(response.location()).await.contains_text("Somebody has to decide."));
     assert!(request_join("atlas", "again").await.contains_text("You have asked to join this group already."));
 
-    assert!(checkbox_names(&alice).await.is_empty(), "she decides on nothing");
+    assert!(checkbox_names(&alice).await.is_empty(), "Alice has no requests to decide");
     let page = bob.get(PAGE).await;
     assert!(
         page.contains_text("alice <b>")
@@ -74,9 +74,9 @@ async fn member_requests_to_join_and_manager_approves() {
     let tried = decide(&alice, &[(request, "true"), ("act", "approve")]).await;
     assert!(alice.get(tried.location()).await.contains_text("still waits for the group"));
 
-    let done = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "31.12.2027")]).await;
-    assert_eq!(done.status, 303, "{}", done.text);
-    let after = bob.get(done.location()).await;
+    let approval = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "31.12.2027")]).await;
+    assert_eq!(approval.status, 303, "{}", approval.text);
+    let after = bob.get(approval.location()).await;
     assert!(after.contains_text("is in the group") && after.contains_text("Nobody waits for a decision of yours."));
     let member = fixture.read_as_system(|access| access.membership(UserId([1; 16]), ATLAS)).unwrap();
     assert_eq!(member.row.ends_ms, 1_830_297_600_000);
@@ -128,9 +128,9 @@ async fn manager_extends_expiring_memberships() {
     let send = async |fields: &[(&str, &str)]| bob.post(&page, &[&[("csrf", csrf.as_str())], fields].concat()).await;
     assert!(send(&[("ends", "2030-01-01")]).await.contains_text("You have chosen nobody"));
     assert!(send(&[(&user, "true"), ("ends", "2020-01-01")]).await.contains_text("Choose a day that is later"));
-    let done = send(&[(&user, "true"), ("ends", "2030-01-01")]).await;
-    assert_eq!(done.status, 303, "{}", done.text);
-    let after = bob.get(done.location()).await;
+    let accepted = send(&[(&user, "true"), ("ends", "2030-01-01")]).await;
+    assert_eq!(accepted.status, 303, "{}", accepted.text);
+    let after = bob.get(accepted.location()).await;
     assert!(
         after.contains_text("The memberships are extended.") && after.contains_text("No membership in this group ends")
     );
@@ -153,7 +153,11 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let (bob, page) = (fixture.signed_in("bob").await, format!("{PAGE}/{ATLAS}"));
     let fetched = bob.get(&page).await;
     assert!(fetched.contains_text("70 memberships") && fetched.contains_text("There are more."), "{}", fetched.text);
-    assert_eq!(woad_test_realm::accessible_names::find_ambiguous_names(&fetched.text), [""; 0], "all have one name");
+    assert_eq!(
+        woad_test_realm::accessible_names::find_ambiguous_names(&fetched.text),
+        [""; 0],
+        "no accessible name is ambiguous"
+    );
     let boxes =
         (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| fetched.contains_text(name));
     let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), fetched.field_value("csrf"));

@@ -31,12 +31,12 @@ async fn invite(fixture: &Fixture, inviter: &Browser<'_>, email: &str) -> String
         let response = inviter.post("/requests/invitations", &fields).await;
         assert_eq!(response.location(), "/requests/invitations?done=invited", "{}", response.text);
     }
-    assert_eq!(queued_emails(fixture).len(), before + 1, "sent twice, the form invites once");
+    assert_eq!(queued_emails(fixture).len(), before + 1, "submitting the form twice sends one invitation");
     latest_emailed_link(fixture)
 }
 
 fn group_names(fixture: &Fixture, name: &str) -> Vec<String> {
-    let id = fixture.read_as_system(|access| access.user_by_name(name)).expect("an account").key.1;
+    let id = fixture.read_as_system(|access| access.user_by_name(name)).expect("the account exists").key.1;
     fixture.read_as_system(|access| access.user_groups(id)).into_iter().map(|group| group.full_name).collect()
 }
 
@@ -65,7 +65,7 @@ async fn administrator_opening_an_invitation_keeps_their_profile() {
     assert_eq!(chosen.location(), "/login?done=password&login_hint=blund");
     assert_eq!(group_names(&fixture, "blund"), ["team"]);
     assert_eq!(fixture.read_as_system(|access| access.user(UserId([1; 16]))).unwrap().row, before);
-    assert_eq!(alice.get(&path).await.status, 410, "it is used up");
+    assert_eq!(alice.get(&path).await.status, 410, "the invitation has been used");
 }
 
 #[tokio::test]
@@ -97,7 +97,11 @@ async fn member_with_another_email_joins_after_inviter_approval() {
         .elements()
         .into_iter()
         .find_map(|item| item.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
-    assert_eq!(stranger.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(), path, "back to the invitation");
+    assert_eq!(
+        stranger.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(),
+        path,
+        "sign-in returns to the invitation"
+    );
     let page = stranger.get(&path).await;
     assert!(page.contains_text("is asked first"));
     let csrf = page.field_value("csrf");

@@ -22,7 +22,10 @@ async fn chosen_language_is_remembered_and_overrides_ui_locales() {
     let cookie = switched.cookie("__Host-woad-language").unwrap();
     assert!(cookie.starts_with("de; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age="), "{cookie}");
     assert!(browser.get(&path).await.text.contains("<html lang=\"de\""));
-    assert!(browser.get("/link/x").await.contains_text("Dieser Link funktioniert nicht mehr"), "error pages too");
+    assert!(
+        browser.get("/link/x").await.contains_text("Dieser Link funktioniert nicht mehr"),
+        "error pages are translated too"
+    );
     // On the response to a form, the language links point to the form's own URL.
     let rejected = browser.sign_in(&path, "alice", "wrong horse").await;
     let back = browser.get(&language_link(&rejected, "en")).await;
@@ -47,7 +50,7 @@ async fn every_page_is_available_in_another_language() {
     let rejected = browser.post("/account/password", &[("csrf", &csrf)]).await;
     assert_eq!(browser.get(&language_link(&rejected, "de")).await.location(), "/account");
     let other = browser.get("/login?done=logout&lang=pl").await;
-    assert_eq!((other.status, other.cookie("__Host-woad-language")), (200, None), "none of ours changes nothing");
+    assert_eq!((other.status, other.cookie("__Host-woad-language")), (200, None), "an unsupported language is ignored");
 }
 
 #[tokio::test]
@@ -76,7 +79,11 @@ async fn forgot_password_hint_shows_support_contact() {
         let error = fixture.browser().get("/link/x").await;
         let links = error.elements().into_iter().filter(|element| element.name == "a");
         let links: Vec<_> = links.filter_map(|link| link.get("href").map(str::to_owned)).collect();
-        assert_eq!(links.iter().find(|href| !href.starts_with('/')).map(String::as_str), help, "an error page");
+        assert_eq!(
+            links.iter().find(|href| !href.starts_with('/')).map(String::as_str),
+            help,
+            "an error page has the same help link"
+        );
     }
 }
 

@@ -102,26 +102,26 @@ async fn sign_in_terminates_the_previous_session() {
 async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     let fixture = Fixture::new();
     let (mine, other) = (fixture.browser(), fixture.browser());
-    let theirs = other.get("/login").await.field_value("csrf");
-    let own = mine.get("/login").await.field_value("csrf");
+    let other_csrf = other.get("/login").await.field_value("csrf");
+    let own_csrf = mine.get("/login").await.field_value("csrf");
     let fields = |csrf: &'static str| [("username", "alice"), ("password", PASSWORD), ("csrf", csrf)];
-    for csrf in ["", "x", Box::leak(theirs.into_boxed_str())] {
+    for csrf in ["", "x", Box::leak(other_csrf.into_boxed_str())] {
         let response = mine.post("/login", &fields(csrf)).await;
         assert_eq!(response.status, 403, "{csrf}");
         assert!(response.contains_text("This form had expired."), "{csrf}");
         assert_eq!(response.field_value("username"), "alice");
         assert!(response.cookie(SESSION_COOKIE).is_none());
     }
-    let own: &'static str = Box::leak(own.into_boxed_str());
+    let own_csrf: &'static str = Box::leak(own_csrf.into_boxed_str());
     for headers in [[("origin", "https://evil.example")], [("sec-fetch-site", "cross-site")]] {
         let [header] = headers;
         let headers = [header, ("content-type", crate::testing::FORM_CONTENT_TYPE)];
-        let response = mine.send("POST", "/login", &headers, &crate::testing::encode_form(&fields(own))).await;
+        let response = mine.send("POST", "/login", &headers, &crate::testing::encode_form(&fields(own_csrf))).await;
         assert_eq!(response.status, 403, "{header:?}");
     }
     // The cookie is gone: the entered text is kept, and the form works again.
     mine.jar.borrow_mut().clear();
-    let again = mine.post("/login", &fields(own)).await;
+    let again = mine.post("/login", &fields(own_csrf)).await;
     assert_eq!(again.status, 403);
     let response = mine.submit_form("/login", &again, &[("username", "alice"), ("password", PASSWORD)]).await;
     assert_eq!(response.status, 303, "{}", response.text);
@@ -213,7 +213,7 @@ async fn signing_out_terminates_the_session_on_the_server() {
 #[tokio::test]
 async fn login_page_leads_only_to_registered_redirect_uris() {
     let fixture = Fixture::new();
-    for (client, redirect_uri, named) in [
+    for (client, redirect_uri, is_registered) in [
         ("rp", CALLBACK, true),
         ("rp", "https://evil.example/cb", false),
         ("rp", "https://rp.example/cb/", false),
@@ -222,7 +222,7 @@ async fn login_page_leads_only_to_registered_redirect_uris() {
         let text = fixture.continuation(client, &[("redirect_uri", redirect_uri)]);
         let page = fixture.browser().get(&format!("/login?continue={text}")).await;
         let policy = page.headers["content-security-policy"].to_str().unwrap();
-        assert_eq!(policy.ends_with("form-action 'self'"), !named, "{redirect_uri}: {policy}");
+        assert_eq!(policy.ends_with("form-action 'self'"), !is_registered, "{redirect_uri}: {policy}");
         assert!(!page.text.contains("evil"));
     }
 }

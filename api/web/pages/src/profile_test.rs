@@ -45,10 +45,14 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
             && empty.contains_text("Please fill this in.")
             && empty.field_value("affiliation") == "<b>CERN"
     );
-    let done = filled("0000-0002").await;
-    assert_eq!((done.status, done.location()), (303, format!("/authorize?continue={request}").as_str()));
+    let saved = filled("0000-0002").await;
+    assert_eq!((saved.status, saved.location()), (303, format!("/authorize?continue={request}").as_str()));
     assert_eq!((load_alice(&fixture).affiliation.as_str(), load_alice(&fixture).attributes.len()), ("<b>CERN", 1));
-    assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), "/home", "asked once");
+    assert_eq!(
+        fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(),
+        "/home",
+        "the profile is requested only once"
+    );
 }
 
 #[tokio::test]
@@ -62,8 +66,8 @@ async fn user_can_edit_only_the_fields_the_realm_allows() {
         }
         browser.open_and_submit("/account/profile", fields).await
     };
-    let done = change(&[("given_name", "Alice"), ("family_name", "Liddell"), ("phone", "2"), ("website", "x")]).await;
-    assert_eq!((done.status, done.location()), (303, "/account?done=profile"), "{}", done.text);
+    let saved = change(&[("given_name", "Alice"), ("family_name", "Liddell"), ("phone", "2"), ("website", "x")]).await;
+    assert_eq!((saved.status, saved.location()), (303, "/account?done=profile"), "{}", saved.text);
     let row = load_alice(&fixture);
     assert_eq!((row.phones[0].value.as_str(), row.website.as_str()), ("2", ""));
     assert_eq!(row.name.unwrap().family, "Liddell");
@@ -88,8 +92,8 @@ async fn form_does_not_overwrite_concurrent_changes() {
         user::update(tx, &realm, ALICE, &concurrent_patch, None, Provenance::Administrator, &Caller::system())
     });
     let sent = [("nickname", ""), ("website", "https://alice.example/")];
-    let done = browser.submit_form("/account/profile", &page, &sent).await;
-    assert_eq!(done.status, 303, "she has changed another field: {}", done.text);
+    let saved = browser.submit_form("/account/profile", &page, &sent).await;
+    assert_eq!(saved.status, 303, "changes to different fields do not conflict: {}", saved.text);
     assert_eq!(
         (load_alice(&fixture).nick_name.as_str(), load_alice(&fixture).website.as_str()),
         ("Al", "https://alice.example/")
@@ -97,6 +101,6 @@ async fn form_does_not_overwrite_concurrent_changes() {
     let both = browser.submit_form("/account/profile", &page, &[("nickname", "Ali")]).await;
     assert!(both.status == 400 && both.contains_text("to “Al”") && both.field_value("nickname") == "Ali");
     let again = browser.submit_form("/account/profile", &both, &[("nickname", "Ali")]).await;
-    assert_eq!(again.status, 303, "she knows it now");
+    assert_eq!(again.status, 303, "resubmitting after the conflict was shown succeeds");
     assert_eq!(load_alice(&fixture).nick_name, "Ali");
 }

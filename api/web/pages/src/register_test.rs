@@ -95,7 +95,7 @@ async fn opening_emailed_link_changes_nothing_and_another_browser_can_confirm_a_
     assert_eq!(count_requests(&fixture, RequestStatus::New), 1);
     let page = other.get(&path).await;
     for _ in 0..2 {
-        assert_eq!(other.submit_form(&path, &page, &[]).await.location(), path, "pressed twice, it does the same once");
+        assert_eq!(other.submit_form(&path, &page, &[]).await.location(), path, "confirming twice is idempotent");
     }
     assert_eq!(count_requests(&fixture, RequestStatus::Confirmed), 1);
 }
@@ -112,8 +112,8 @@ async fn in_open_realm_emailed_link_leads_to_password_page() {
     let browser = fixture.browser();
     fill_slowly(&fixture, &browser, "/register", &MIRA).await;
     let path = latest_emailed_link(&fixture);
-    let done = browser.open_and_submit(&path, &[]).await;
-    let page = browser.get(done.location()).await;
+    let confirmed = browser.open_and_submit(&path, &[]).await;
+    let page = browser.get(confirmed.location()).await;
     assert!(page.contains_text("Now choose your password."), "{}", page.text);
     let link_path = path.replace("/register/confirm/", "/link/");
     assert!(page.text.contains(&format!("href=\"{link_path}\"")));
@@ -128,7 +128,7 @@ async fn registration_does_not_reveal_existing_members() {
     let taken = [&fields[..], &[("email", "Bob@example.org")]].concat();
     let member = fill_slowly(&fixture, &fixture.browser(), "/register", &taken).await;
     assert_eq!((stranger.status, stranger.location()), (member.status, member.location()));
-    assert_eq!(queued_emails(&fixture).last().unwrap().0, "bob@example.org", "the mail tells them");
+    assert_eq!(queued_emails(&fixture).last().unwrap().0, "bob@example.org", "the existing user is notified by email");
 }
 
 #[tokio::test]

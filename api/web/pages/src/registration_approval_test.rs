@@ -39,10 +39,10 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
         .await;
     let mut fields = vec![("csrf", csrf.as_str()), ("act", "approve")];
     fields.extend(chosen.iter().map(|name| (name.as_str(), "true")));
-    let mut seen = Vec::new();
+    let mut outcomes = Vec::new();
     for _ in 0..2 {
-        let done = alice.post("/requests", &fields).await;
-        let page = alice.get(done.location()).await;
+        let decision = alice.post("/requests", &fields).await;
+        let page = alice.get(decision.location()).await;
         assert!(
             page.contains_text("Ann Lund</bdi> was refused by <bdi dir=\"auto\">bob <b></bdi>.")
                 && page.contains_text("Ben Lund</bdi> has an account."),
@@ -50,9 +50,9 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
             page.text
         );
         assert_eq!(page.text.matches("has an account.").count(), 4);
-        seen.push(queued_emails(&fixture).len());
+        outcomes.push(queued_emails(&fixture).len());
     }
-    assert_eq!(seen[0], seen[1], "no second email is sent");
+    assert_eq!(outcomes[0], outcomes[1], "no second email is sent");
     assert!(alice.get("/requests").await.contains_text("Nobody waits for your decision."));
 }
 
@@ -67,8 +67,8 @@ async fn lapsed_request_does_not_block_other_selected_requests() {
     let team = team.to_string();
     for (name, user) in [("Ben", "ben"), ("Ann", "ann"), ("Ann", "ann.lund")] {
         let email = format!("{name}@lab.example");
-        let who = [("given_name", name), ("family_name", "Lund"), ("email", &email), ("username", user)];
-        let fields = [&who[..], &[("notes", "Hello"), ("group", &team)]].concat();
+        let applicant = [("given_name", name), ("family_name", "Lund"), ("email", &email), ("username", user)];
+        let fields = [&applicant[..], &[("notes", "Hello"), ("group", &team)]].concat();
         let sent = fill_slowly(&fixture, &fixture.browser(), "/register", &fields).await;
         assert_eq!(sent.location(), "/register?done=sent", "{}", sent.text);
     }
@@ -79,8 +79,8 @@ async fn lapsed_request_does_not_block_other_selected_requests() {
     fixture.browser().open_and_submit(&latest_emailed_link(&fixture), &[]).await;
     let mut fields = vec![("csrf", csrf.as_str()), ("act", "approve")];
     fields.extend(chosen.iter().map(|name| (name.as_str(), "true")));
-    let done = bob.post("/requests", &fields).await;
-    let page = bob.get(done.location()).await;
+    let decision = bob.post("/requests", &fields).await;
+    let page = bob.get(decision.location()).await;
     assert!(
         page.contains_text("This has changed meanwhile") && page.contains_text("Ben Lund</bdi> has an account."),
         "{}",
@@ -148,7 +148,7 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
         assert_eq!(alice.post(&item_path, &fields).await.status, status, "{email}");
     }
     assert_eq!(queued_emails(&fixture).last().unwrap().0, "ann.lund@lab.example");
-    assert_eq!(fixture.browser().get(&first).await.status, 410, "the old link is dead");
+    assert_eq!(fixture.browser().get(&first).await.status, 410, "the old link is no longer valid");
     fixture.advance_time(Duration::from_secs(1));
     assert!(fixture.browser().get(&latest_emailed_link(&fixture)).await.contains_text("Is this you?"));
 }
@@ -161,11 +161,11 @@ async fn search_finds_a_name_on_any_page() {
     }
     let alice = fixture.signed_in("alice").await;
     assert!(alice.get("/requests").await.text.contains("id=\"search\""));
-    let found = alice.get("/requests?search=+n11").await;
+    let search_page = alice.get("/requests?search=+n11").await;
     assert!(
-        found.contains_text("1 person who waits")
-            && found.contains_text("N11 Lund")
-            && !found.contains_text("N10 Lund")
+        search_page.contains_text("1 person who waits")
+            && search_page.contains_text("N11 Lund")
+            && !search_page.contains_text("N10 Lund")
     );
     assert!(alice.get("/requests?search=zzz").await.contains_text("Nobody who waits has these words"));
 }

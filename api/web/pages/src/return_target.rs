@@ -49,16 +49,17 @@ impl PendingAuthorization {
         text: &str,
         request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, AbortError>,
     ) -> Result<Option<Self>, AbortError> {
-        let opened = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?;
-        let Some(opened) = opened else { return Ok(None) };
-        let Some(request) = request(&opened.payload)? else { return Ok(None) };
+        let verified_token =
+            continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?;
+        let Some(verified_token) = verified_token else { return Ok(None) };
+        let Some(request) = request(&verified_token.payload)? else { return Ok(None) };
         let client_name = match ClientId::parse(request.client_id()) {
             Ok(id) => client::load_name(read, &realm.key, &id)?,
             Err(_) => None,
         };
         Ok(Some(Self {
             text: text.to_owned(),
-            issued_ms: opened.issued_ms,
+            issued_ms: verified_token.issued_ms,
             client_name: client_name.filter(|name| !name.is_empty()),
             redirects_to_client: authorize::resolve_redirect_uri(read, realm, &request)?.is_ok(),
             request,

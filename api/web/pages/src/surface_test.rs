@@ -164,7 +164,7 @@ async fn invalid_requests_get_html_error_pages() {
         assert_eq!(
             browser.send("GET", file, &[("host", "evil.example")], "").await.status,
             200,
-            "that page needs {file}"
+            "the error page needs {file}"
         );
     }
     let password = format!("/login?password={}", PASSWORD.replace(' ', "+"));
@@ -199,7 +199,7 @@ async fn every_error_page_shows_the_organisation_and_one_next_step() {
         let links: Vec<_> = links.iter().filter_map(|link| link.get("href")).collect();
         assert_eq!(links, ["/account", "mailto:help@river.example"], "{path}");
     }
-    assert!(browser.get("/nothing").await.text.starts_with('{'), "programs get no page");
+    assert!(browser.get("/nothing").await.text.starts_with('{'), "API clients get JSON, not a page");
 }
 
 #[tokio::test]
@@ -208,12 +208,12 @@ async fn stylesheet_and_icon_are_cached_forever_under_versioned_urls() {
     let browser = fixture.browser();
     let page = browser.get("/login").await.elements();
     let style = page.iter().find(|element| element.get("rel") == Some("stylesheet")).unwrap();
-    let named = browser.get(style.get("href").unwrap()).await;
-    assert_eq!(named.headers["content-type"], "text/css; charset=utf-8");
-    assert_eq!(named.headers["cache-control"], "public, max-age=31536000, immutable");
+    let versioned = browser.get(style.get("href").unwrap()).await;
+    assert_eq!(versioned.headers["content-type"], "text/css; charset=utf-8");
+    assert_eq!(versioned.headers["cache-control"], "public, max-age=31536000, immutable");
     let plain = browser.get("/woad/style.css?v=other").await;
     assert_eq!(plain.headers["cache-control"], "public, no-cache");
-    assert_eq!(plain.text, named.text);
+    assert_eq!(plain.text, versioned.text);
     let tag = plain.headers["etag"].to_str().unwrap();
     assert_eq!(browser.send("GET", "/woad/style.css", &[("if-none-match", tag)], "").await.status, 304);
     assert_eq!(browser.get("/woad/icon.svg").await.headers["content-type"], "image/svg+xml");
@@ -221,5 +221,5 @@ async fn stylesheet_and_icon_are_cached_forever_under_versioned_urls() {
     let files = page.iter().filter(|element| matches!(element.name.as_str(), "link" | "img"));
     let mut files = files.filter_map(|file| file.get("src").or_else(|| file.get("href")));
     assert!(files.all(|file| !file.starts_with("/ui/")));
-    assert_eq!(browser.get("/ui/style.css").await.text, named.text, "pages of release 0.2 are still open");
+    assert_eq!(browser.get("/ui/style.css").await.text, versioned.text, "the URL of release 0.2 still works");
 }

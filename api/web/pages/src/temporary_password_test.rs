@@ -39,7 +39,7 @@ async fn user_replaces_temporary_password_and_continues_to_client() {
     let response = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
     assert_eq!((response.status, response.location()), (303, PAGE));
     assert!(response.cookie("__Host-woad").is_none() && response.cookie(SIGN_IN_COOKIE).is_some());
-    assert!(is_login_redirect(&browser.get("/account").await), "she is not signed in");
+    assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");
     let page = browser.get(PAGE).await;
     assert!(page.contains_text("Choose your own password") && page.contains_text("alice"), "{}", page.text);
     let policy = page.headers["content-security-policy"].to_str().unwrap();
@@ -58,8 +58,8 @@ async fn user_replaces_temporary_password_and_continues_to_client() {
 
     let again = fixture.browser();
     again.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), before);
-    assert_eq!(again.get(PAGE).await.location(), "/login", "a step is done once");
-    assert_eq!(again.sign_in("/login", "alice", PASSWORD).await.status, 403, "the temporary password is gone");
+    assert_eq!(again.get(PAGE).await.location(), "/login", "a completed step cannot be repeated");
+    assert_eq!(again.sign_in("/login", "alice", PASSWORD).await.status, 403, "the temporary password is invalid");
     assert_eq!(again.sign_in("/login", "alice", NEW_PASSWORD).await.location(), "/home");
     let text = prometheus::TextEncoder::new().encode_to_string(&fixture.registry.gather()).unwrap();
     for (outcome, count) in [("incomplete", 1), ("signed_in", 2)] {
@@ -82,11 +82,11 @@ async fn choosing_a_password_requires_pending_sign_in_and_csrf_token() {
     let browser = fixture.browser();
     browser.sign_in("/login", "alice", PASSWORD).await;
     let response = browser.post(PAGE, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD), ("csrf", &csrf)]).await;
-    assert_eq!(response.status, 403, "not the form of this browser");
+    assert_eq!(response.status, 403, "another browser's CSRF token is rejected");
     let page = browser.get(PAGE).await;
     fixture.advance_time(Duration::from_secs(600));
     let response = browser.submit_form(PAGE, &page, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
-    assert_eq!(response.status, 400, "too late");
+    assert_eq!(response.status, 400, "the step has expired");
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), PAGE);
 }
 
@@ -105,7 +105,7 @@ async fn form_for_one_user_cannot_set_another_users_password() {
     assert!(response.contains_text("This form had expired") && response.contains_text("bob"), "{}", response.text);
     let response = browser.submit_form(PAGE, &response, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
     assert_eq!(response.location(), "/home");
-    assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), PAGE, "hers is as it was");
+    assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), PAGE, "alice is unchanged");
 }
 
 #[tokio::test]

@@ -55,7 +55,7 @@ pub(crate) fn queued_emails(fixture: &Fixture) -> Vec<(String, String)> {
             .content
         {
             Some(outbox::MessageContent::Email(email)) => Ok((email.to, email.text)),
-            other => panic!("no mail: {other:?}"),
+            other => panic!("expected an email, got {other:?}"),
         };
         queued.iter().rev().map(to_entry).collect::<Result<Vec<_>, AbortError>>()
     };

@@ -59,13 +59,13 @@ async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
     // More tries than a username is allowed without throttling: a password that was never checked is not a failed
     // attempt.
     for _ in 0..8 {
-        let (one, other) = (fixture.browser(), fixture.browser());
-        let (one, other) =
-            tokio::join!(one.sign_in("/login", "alice", PASSWORD), other.sign_in("/login", "bob", PASSWORD));
-        let mut statuses = [one.status, other.status];
+        let (alice, bob) = (fixture.browser(), fixture.browser());
+        let (first, second) =
+            tokio::join!(alice.sign_in("/login", "alice", PASSWORD), bob.sign_in("/login", "bob", PASSWORD));
+        let mut statuses = [first.status, second.status];
         statuses.sort_unstable();
         assert_eq!(statuses, [303, 503]);
-        let error = if one.status == 503 { one } else { other };
+        let error = if first.status == 503 { first } else { second };
         assert!(error.contains_text("Not possible right now"));
         assert!(error.headers.contains_key("retry-after"));
     }

@@ -104,8 +104,8 @@ fn describe_disclosures(
     profile: JwtProfile,
 ) -> Option<String> {
     let requested = |name: &str| {
-        let mut all = scopes.iter().map(Scope::as_str);
-        all.any(|scope| split_scope(scope).0 == name && !custom.has_description(scope))
+        let mut scope_names = scopes.iter().map(Scope::as_str);
+        scope_names.any(|scope| split_scope(scope).0 == name && !custom.has_description(scope))
     };
     // Tokens of these profiles include groups even if they were not requested.
     let groups = profile == JwtProfile::Kc || profile == JwtProfile::Iam && scopes.has("profile");
@@ -234,7 +234,11 @@ mod tests {
             assert_eq!(summarise(Lang::En, scopes, profile), [expected], "{scopes} {profile:?}");
         }
         assert!(summarise(Lang::En, "wlcg", JwtProfile::Wlcg).is_empty());
-        assert_eq!(summarise(Lang::En, "storage.read storage.modify", JwtProfile::Wlcg).len(), 2, "no folder, no data");
+        assert_eq!(
+            summarise(Lang::En, "storage.read storage.modify", JwtProfile::Wlcg).len(),
+            2,
+            "scopes without a path are not grouped"
+        );
     }
 
     #[test]

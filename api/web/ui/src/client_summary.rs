@@ -96,12 +96,12 @@ pub fn render_audiences(
 
 /// Returns the client's links to its home page, policy and terms, if they are HTTP or HTTPS URLs.
 fn list_links(lang: Lang, client: &Client) -> Vec<ClientInfoLink> {
-    let all = [
+    let candidates = [
         ("consent-home", &client.client_uri),
         ("consent-policy", &client.policy_uri),
         ("consent-terms", &client.tos_uri),
     ];
     let is_web_url = |href: &str| Url::parse(href).is_ok_and(|url| matches!(url.scheme(), "https" | "http"));
-    let links = all.into_iter().filter(|(_, href)| is_web_url(href));
+    let links = candidates.into_iter().filter(|(_, href)| is_web_url(href));
     links.map(|(key, href)| ClientInfoLink { href: href.clone(), text: lang.text(key) }).collect()
 }

@@ -78,8 +78,8 @@ impl FlashMessage {
         user_id: UserId,
         text: &str,
     ) -> Result<Option<Self>, AbortError> {
-        let opened = continuation::verify(read, realm, ContinuationKind::ActionOutcome, text, LIFETIME)?;
-        let payload = opened.and_then(|opened| serde_json::from_slice::<(String, Self)>(&opened.payload).ok());
+        let verified = continuation::verify(read, realm, ContinuationKind::ActionOutcome, text, LIFETIME)?;
+        let payload = verified.and_then(|verified| serde_json::from_slice::<(String, Self)>(&verified.payload).ok());
         Ok(payload.filter(|(recipient, _)| *recipient == user_id.to_string()).map(|(_, flash_message)| flash_message))
     }
 }

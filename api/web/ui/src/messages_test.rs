@@ -42,7 +42,7 @@ fn parse_messages(lang: Lang) -> MessageArguments {
                 line.split_once(" =").filter(|_| line.starts_with(|c: char| c.is_ascii_lowercase()))
             {
                 key = name;
-                assert!(out.insert(key.to_owned(), BTreeSet::new()).is_none(), "{key} stands twice");
+                assert!(out.insert(key.to_owned(), BTreeSet::new()).is_none(), "{key} is defined twice");
             }
             let arguments = line.split('$').skip(1).filter_map(|after| after.split(' ').next());
             out.entry(key.to_owned()).or_default().extend(arguments.map(str::to_owned));
@@ -80,15 +80,15 @@ fn every_message_is_used_and_every_used_message_exists() {
     let crates = ["ui", "pages", "console"].map(|name| api.join(name));
     let sources: String =
         crates.iter().flat_map(|dir| ["src", "templates"].map(|part| read_sources(&dir.join(part)))).collect();
-    let known = parse_messages(Lang::En);
+    let messages = parse_messages(Lang::En);
     let errors: Vec<String> = PAGE_ERRORS.iter().map(|error| format!("error-{}", error.name())).collect();
     for error in &errors {
-        assert!(known.contains_key(error) && known.contains_key(&format!("{error}-title")), "{error} is not there");
+        assert!(messages.contains_key(error) && messages.contains_key(&format!("{error}-title")), "{error} is missing");
     }
     let quoted: BTreeSet<&str> = sources.split('"').collect();
-    for key in known.keys() {
-        let of_fault = errors.iter().any(|error| key.strip_suffix("-title").unwrap_or(key) == error);
-        assert!(of_fault || quoted.contains(key.as_str()), "{key} is not used");
+    for key in messages.keys() {
+        let is_error_message = errors.iter().any(|error| key.strip_suffix("-title").unwrap_or(key) == error);
+        assert!(is_error_message || quoted.contains(key.as_str()), "{key} is not used");
     }
     // Whitespace is removed so that calls that span several lines are found too.
     let compact: String = sources.split_whitespace().collect();
@@ -102,7 +102,7 @@ fn every_message_is_used_and_every_used_message_exists() {
     ] {
         for after in compact.split(called).skip(1) {
             let key = after.split('"').next().unwrap();
-            assert!(known.contains_key(key), "{key} is not there");
+            assert!(messages.contains_key(key), "{key} is missing");
         }
     }
 }
@@ -122,7 +122,7 @@ fn numbers_select_the_right_plural_form() {
 fn french_punctuation_uses_non_breaking_spaces() {
     let files = Lang::Fr.files().iter().flat_map(|file| file.lines()).filter(|line| !line.starts_with('#'));
     for line in files {
-        let breakable = [" :", " ;", " !", " ?", " »", "« "].into_iter().find(|mark| line.contains(mark));
-        assert_eq!(breakable, None, "a narrow no-break space belongs here, U+202F: {line}");
+        let breakable = [" :", " ;", " !", " ?", " »", "« "].into_iter().find(|pattern| line.contains(pattern));
+        assert_eq!(breakable, None, "expected a narrow no-break space (U+202F): {line}");
     }
 }

@@ -79,8 +79,8 @@ impl PageRequest {
         freshness: Freshness,
         f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let done = self.services.store.view(&self.call.context.store_request(), freshness, f).await;
-        done.map(|done| done.value).map_err(|error| self.store_error(error))
+        let result = self.services.store.view(&self.call.context.store_request(), freshness, f).await;
+        result.map(|output| output.value).map_err(|error| self.store_error(error))
     }
 
     /// Runs a transaction.
@@ -91,8 +91,8 @@ impl PageRequest {
         &self,
         f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let done = self.services.store.transact(&self.call.context.store_request(), f).await;
-        done.map(|done| done.value).map_err(|error| self.store_error(error))
+        let result = self.services.store.transact(&self.call.context.store_request(), f).await;
+        result.map(|output| output.value).map_err(|error| self.store_error(error))
     }
 
     /// Returns `N` cryptographically random bytes.

@@ -23,6 +23,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
+use crate::units::pluralise;
 use search::SearchAuditArgs;
 use verify::{ChainReader, ExportLine, VerifyAuditArgs};
 
@@ -178,7 +179,7 @@ async fn export(operator: &OperatorContext, args: ExportAuditArgs) -> Result<(),
         }
     }
     out.flush().map_err(file_error)?;
-    print_note(&format!("{written} events written"));
+    print_note(&format!("{} written", pluralise(written, "event")));
     Ok(())
 }
 
@@ -195,10 +196,18 @@ async fn set_retention(operator: &OperatorContext, args: RetainAuditArgs) -> Res
     };
     operator
         .call_and_show(call, |response| match response.get("keep_days").and_then(Value::as_u64) {
-            Some(days) => format!("events are kept for {days} days\n"),
+            Some(days) => format!("events are kept for {}\n", pluralise(days, "day")),
             None => "events are kept forever\n".to_owned(),
         })
         .await
+        .map_err(|failure| {
+            // The API's `null` is --forever here.
+            let reason = failure.reason().replace("null, or ", "");
+            match reason.strip_prefix("keep_days") {
+                Some(rest) => failure.with_message(format!("--keep-for (in days){rest}")),
+                None => failure,
+            }
+        })
 }
 
 async fn erase(operator: &OperatorContext, args: EraseAuditArgs) -> Result<(), CliError> {

@@ -11,6 +11,7 @@ use super::{AuditChainArgs, MAX_PAGE_SIZE, OperatorContext};
 use crate::audit_chain::{ChainAnchors, ChainEnd, ChainRecord, ChainVerifier};
 use crate::error::CliError;
 use crate::input;
+use crate::units::pluralise;
 
 #[derive(Args)]
 pub(crate) struct VerifyAuditArgs {
@@ -124,8 +125,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Re
     });
     operator.output.print(&summary, |_| {
         format!(
-            "the chain is valid: {} records verified, {} of them erased; signed through record {} of {}\n",
-            verifier.verified,
+            "the chain is valid: {} verified, {} of them erased; signed through record {} of {}\n",
+            pluralise(verifier.verified, "record"),
             verifier.erased,
             verifier.signed_through,
             verifier.count()

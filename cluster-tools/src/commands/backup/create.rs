@@ -110,7 +110,7 @@ fn render_summary(backup: &Backup, location: &TargetAddress, elapsed: f64) -> St
     let (size, state) = (units::format_bytes(backup.sealed_bytes), units::format_bytes(backup.manifest.plain_bytes));
     format!(
         "backup {} is in {location}\nstate   as of {at}, log index {}\nsize    {size} (state: {state}), {elapsed:.1} \
-         s\nopens   with the recovery bundle, which must be stored separately\n",
+         s\nkey     in the recovery bundle, which must be stored separately\n",
         backup.manifest.name, metadata.index
     )
 }
@@ -129,9 +129,9 @@ mod tests {
         }
         let user = fs::metadata(&socket).unwrap().uid();
         create_target_dir(&location.path().join("backup/woad"), &AdminClient::unix(socket)).unwrap();
-        for made in ["backup", "backup/woad"] {
-            let made = fs::metadata(location.path().join(made)).unwrap();
-            assert_eq!((made.uid(), made.mode() & 0o777), (user, 0o700));
+        for dir in ["backup", "backup/woad"] {
+            let metadata = fs::metadata(location.path().join(dir)).unwrap();
+            assert_eq!((metadata.uid(), metadata.mode() & 0o777), (user, 0o700));
         }
     }
 }

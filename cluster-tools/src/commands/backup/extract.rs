@@ -107,11 +107,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
         })?;
     flushed.map_err(|error| to_failure(error.into()))?;
     print_note(&format!(
-        "{} groups, {} users, {} memberships and {} managers written as of {}; passwords are never included",
-        exported.groups,
-        exported.users,
-        exported.memberships,
-        exported.managers,
+        "{}, {}, {} and {} written as of {}; passwords are never included",
+        units::pluralise(exported.groups, "group"),
+        units::pluralise(exported.users, "user"),
+        units::pluralise(exported.memberships, "membership"),
+        units::pluralise(exported.managers, "manager"),
         units::format_timestamp(restore_point).unwrap_or_default()
     ));
     for warning in &warnings {
@@ -119,8 +119,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     }
     if !left_out.is_empty() {
         print_note(&format!(
-            "{} members were deleted later and are omitted; --deleted-users includes them as suspended",
-            left_out.len()
+            "omitted {} deleted later; --deleted-users includes them as suspended",
+            units::pluralise(left_out.len(), "member")
         ));
     }
     if was_deleted {
@@ -144,10 +144,10 @@ async fn is_deleted(
     operator.call(call).await.is_ok_and(|user| deleted.contains(&format_cell(&user, "id")))
 }
 
-async fn resolve_realm(operator: &OperatorContext, given: Option<&str>) -> Result<String, CliError> {
-    let given = given.map(str::to_owned).or_else(|| std::env::var(REALM_VARIABLE).ok());
-    if let Some(given) = given.filter(|given| !given.is_empty()) {
-        return Ok(given);
+async fn resolve_realm(operator: &OperatorContext, requested: Option<&str>) -> Result<String, CliError> {
+    let requested = requested.map(str::to_owned).or_else(|| std::env::var(REALM_VARIABLE).ok());
+    if let Some(requested) = requested.filter(|requested| !requested.is_empty()) {
+        return Ok(requested);
     }
     let response = operator.call(ApiCall::new(&LIST, &[])).await?;
     let realms: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
@@ -204,8 +204,8 @@ async fn find_deletion(operator: &OperatorContext, realm: &str, name: &str) -> R
         let from = end.saturating_sub(PAGE_SIZE - 1).max(1);
         let response = page(from).await?;
         let deleted = array_field(&response, "events").iter().rev().find(|event| {
-            let given = event.pointer("/event/changes/name").and_then(Value::as_str).map(str::to_lowercase);
-            event.pointer("/event/what") == Some(&json!("group.delete")) && given.as_deref() == Some(&leaf)
+            let deleted_name = event.pointer("/event/changes/name").and_then(Value::as_str).map(str::to_lowercase);
+            event.pointer("/event/what") == Some(&json!("group.delete")) && deleted_name.as_deref() == Some(&leaf)
         });
         if let Some(event) = deleted {
             let number = |name: &str| event.get(name).and_then(Value::as_u64).unwrap_or_default();

@@ -26,7 +26,7 @@ pub(super) async fn collect_warnings(
 ) -> Result<Vec<String>, CliError> {
     let realm = realm.to_ascii_lowercase();
     let kind = if matches!(selection, ExtractTarget::Group(_)) { "group" } else { "user" };
-    let omissions = report.get("extract_omissions").and_then(|all| all.get(&realm));
+    let omissions = report.get("extract_omissions").and_then(|realms| realms.get(&realm));
     let omitted: Vec<&str> = omissions
         .iter()
         .flat_map(|realm_omissions| array_field(realm_omissions, kind))
@@ -34,7 +34,7 @@ pub(super) async fn collect_warnings(
         .collect();
     let mut warnings = Vec::new();
     if !omitted.is_empty() {
-        warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
+        warnings.push(format!("records of these kinds are in the realm but not in the file: {}", omitted.join(", ")));
     }
     for (repeated, heading) in [(true, REAPPLIED_HEADING), (false, NOT_REAPPLIED_HEADING)] {
         let mut users: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();

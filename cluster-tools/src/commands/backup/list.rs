@@ -37,8 +37,8 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
     if earlier > 0 {
         let _ = writeln!(
             out,
-            "\n{earlier} with an older key: recovery bundles from before the cluster key was rotated also open \
-             them. If such a bundle is compromised, remove these backups: woadctl backup prune --keep {}",
+            "\nbackups with an older key: {earlier}. Recovery bundles from before the cluster key was rotated also \
+             decrypt them. If such a bundle is compromised, remove these backups: woadctl backup prune --keep {}",
             incarnation.backups.len() - earlier
         );
     }
@@ -59,7 +59,7 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
         let log = if segments == 0 {
             "no log shipped since the last backup".to_owned()
         } else {
-            format!("{segments} log segments")
+            units::pluralise(segments, "log segment")
         };
         let _ = writeln!(out, "\ncan be restored up to {} ({log})", format_time(until));
     }

@@ -48,5 +48,5 @@ fn render_table(pruned: &PruneReport) -> String {
     let rows: Vec<_> = removed.chain(not_removed).chain(kept).collect();
     let rows = render_columns(&["BACKUP", "STATUS", "REASON"], &rows);
     let (log, bytes) = (pruned.removed_segments, units::format_bytes(pruned.removed_bytes));
-    format!("{rows}\n{bytes} freed, including {log} log segments\n")
+    format!("{rows}\n{bytes} freed, including {}\n", units::pluralise(log, "log segment"))
 }

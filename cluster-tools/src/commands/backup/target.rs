@@ -63,11 +63,11 @@ impl TargetLocation {
     pub(crate) async fn resolve(
         operator: &OperatorContext,
         option: &str,
-        given: Option<&TargetAddress>,
+        target: Option<&TargetAddress>,
         store: &ObjectStoreArgs,
     ) -> Result<Self, CliError> {
-        match given {
-            Some(given) => Ok(Self { address: given.clone(), credentials: store.credentials.clone() }),
+        match target {
+            Some(target) => Ok(Self { address: target.clone(), credentials: store.credentials.clone() }),
             None => Self::from_schedule(operator, option, store).await,
         }
     }
@@ -165,7 +165,7 @@ impl BackupKeyArgs {
         let bytes = fs::File::open(path)
             .and_then(|bundle| woad_text_file::read(bundle, MAX_BUNDLE_BYTES))
             .map_err(file_error)?;
-        let text = std::str::from_utf8(&bytes).map_err(|_| file_error(io::Error::other("is not a recovery bundle")))?;
+        let text = std::str::from_utf8(&bytes).map_err(|_| file_error(io::Error::other("not a recovery bundle")))?;
         BackupKeyRing::from_bundle(text).map_err(|error| file_error(io::Error::other(error.to_string())))
     }
 }

@@ -41,12 +41,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> R
     let keys = args.keys.load_keys(operator).await?;
     let progress = Progress::new(print_note);
     let mut reported = 0;
-    let verification = woad_backup::verify(&target, backup, &keys, |done, total| {
-        if done == 0 {
+    let verification = woad_backup::verify(&target, backup, &keys, |bytes_read, total| {
+        if bytes_read == 0 {
             progress.begin("bytes", Some(total));
         }
-        progress.advance(done - reported);
-        reported = done;
+        progress.advance(bytes_read - reported);
+        reported = bytes_read;
     });
     let verified = verification.await.map_err(backup_error)?;
     progress.end();
@@ -73,11 +73,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> R
     });
     operator.output.print(&response, |_| {
         format!(
-            "backup {} is intact: {} read, state digest {}\nwith {} log segments it can be restored up to {}\n",
+            "backup {} is intact: {} read, state digest {}\nwith {}, it can be restored up to {}\n",
             verified.name,
             units::format_bytes(backup.sealed_bytes),
             verified.sha256,
-            chain.segments.len(),
+            units::pluralise(chain.segments.len(), "log segment"),
             units::format_timestamp(until).unwrap_or_default()
         )
     })

@@ -19,8 +19,8 @@ pub(super) async fn find_id_by_name(
     name: &str,
     failure: CliError,
 ) -> Result<String, CliError> {
-    let all = Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[realm])).fetch_all().await?;
-    select_unique(&all, name, failure)
+    let clients = Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[realm])).fetch_all().await?;
+    select_unique(&clients, name, failure)
 }
 
 fn select_unique(clients: &[Value], name: &str, failure: CliError) -> Result<String, CliError> {
@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn name_must_be_unique_and_not_dynamically_registered() {
         let client = |id: &str, name: &str, registered: bool| json!({ "client_id": id, "client_name": name, "dynamically_registered": registered });
-        let all = [
+        let clients = [
             client("1", "Portal", false),
             client("2", "portal", true),
             client("3", "Job", false),
@@ -74,7 +74,7 @@ mod tests {
             client("5", "Editor", true),
         ];
         let find =
-            |name: &str| select_unique(&all, name, CliError::NotConfirmed).map_err(|failure| failure.to_string());
+            |name: &str| select_unique(&clients, name, CliError::NotConfirmed).map_err(|failure| failure.to_string());
         assert_eq!(find("portal"), Ok("1".to_owned()));
         assert!(find("Job").unwrap_err().ends_with("specify the ID: 3, 4"));
         assert!(find("Editor").unwrap_err().ends_with("specify its ID: 5"));

@@ -182,8 +182,9 @@ const TRAILING_FIELDS: [(&str, &str); 16] = [
 ];
 
 fn render_client(client: &Value) -> String {
-    let all: Vec<_> = LEADING_FIELDS.into_iter().chain(field_labels::<ClientFields>()).chain(TRAILING_FIELDS).collect();
-    table::render_key_values(client, &all)
+    let fields: Vec<_> =
+        LEADING_FIELDS.into_iter().chain(field_labels::<ClientFields>()).chain(TRAILING_FIELDS).collect();
+    table::render_key_values(client, &fields)
 }
 
 /// Renders a new client, followed by its secret.
@@ -252,8 +253,9 @@ async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<()
 }
 
 async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
-    let all = Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
-    let matched = args.search.apply(all, &["client_name", "client_id", "client_description"]);
+    let clients =
+        Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    let matched = args.search.apply(clients, &["client_name", "client_id", "client_description"]);
     operator.output.print(&matched.to_json("clients"), |response| {
         let mut keys = vec!["client_id", "client_name", "active", "grant_types"];
         let mut headings = vec!["ID", "NAME", "ACTIVE", "GRANT TYPES"];

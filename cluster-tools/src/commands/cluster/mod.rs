@@ -29,6 +29,7 @@ use crate::error::CliError;
 use crate::output::print_note;
 use crate::password;
 use crate::table::{array_field, format_cell, is_true};
+use crate::units::pluralise;
 use bundle::{BundleDestination, RecoveryBundleArgs};
 
 #[derive(Subcommand)]
@@ -151,7 +152,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClusterCommand) -> 
         ClusterCommand::Recover(args) => recover::run(operator, args).await,
         ClusterCommand::Transfer(args) => {
             let call = ApiCall::with_body(&TRANSFER, &[], &TransferLeadershipRequest { to: args.to });
-            operator.call_and_show(call, |response| format!("node {} leads\n", format_cell(response, "leader"))).await
+            operator
+                .call_and_show(call, |response| format!("node {} is the leader\n", format_cell(response, "leader")))
+                .await
         }
         ClusterCommand::Verify(args) => verify::run(operator, args).await,
     }
@@ -291,21 +294,27 @@ async fn rotate(
     operator: &OperatorContext,
     args: RecoveryBundleArgs,
     endpoint: &Endpoint,
-    label: &str,
+    key_kind: &str,
 ) -> Result<(), CliError> {
+    let label = key_label(key_kind);
     match args.call_and_save(operator, ApiCall::new(endpoint, &[])).await? {
         BundleDestination::None => return Err(CliError::InvalidResponse),
         BundleDestination::Stdout => {}
         BundleDestination::File(path, _) => {
             let file = path.display().to_string();
-            let summary = json!({ "rotating": label, "recovery_bundle_file": file });
+            let summary = json!({ "rotating": key_kind, "recovery_bundle_file": file });
             operator
                 .output
                 .print(&summary, |_| format!("the {label} is being rotated; new recovery bundle in {file}\n"))?;
         }
     }
-    print_note(&format!("the {label} rotates automatically; `woadctl cluster status` shows which nodes are pending"));
+    print_note(&format!("the {label} rotation continues by itself; `woadctl cluster status` shows the pending nodes"));
     Ok(())
+}
+
+/// Returns the display name of a rotated key. JSON output calls the CA `authority`.
+fn key_label(key_kind: &str) -> &str {
+    if key_kind == "authority" { "CA" } else { key_kind }
 }
 
 async fn finish_rotation(operator: &OperatorContext, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
@@ -314,7 +323,7 @@ async fn finish_rotation(operator: &OperatorContext, confirmation: &Confirmation
     )?;
     let render = |response: &Value| -> String {
         let nodes: Vec<String> = array_field(response, "left_behind").iter().map(ToString::to_string).collect();
-        format!("left behind: node {}; remove them, then they can join again\n", nodes.join(", "))
+        format!("nodes without the new keys: {}; remove them, then they can join again\n", nodes.join(", "))
     };
     operator.call_and_show(ApiCall::new(&FINISH_ROTATION, &[]), render).await
 }
@@ -328,9 +337,7 @@ pub(super) fn count_voters(status: &Value) -> usize {
 fn warn_about_even_voters(status: &Value) {
     let voters = count_voters(status);
     if voters > 0 && voters.is_multiple_of(2) {
-        let (tolerated, fewer) = (voters / 2 - 1, voters - 1);
-        print_note(&format!(
-            "{voters} voters tolerate {tolerated} failures, no more than {fewer} voters do: add one, or remove one"
-        ));
+        let (tolerated, fewer) = (pluralise(voters / 2 - 1, "failure"), pluralise(voters - 1, "voter"));
+        print_note(&format!("{voters} voters tolerate {tolerated}, the same as {fewer}: add a voter, or remove one"));
     }
 }

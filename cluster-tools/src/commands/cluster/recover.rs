@@ -33,9 +33,10 @@ pub(crate) struct RecoverClusterArgs {
 }
 
 /// Returns the path of the `woad` binary: the given one, the one next to this program, or the one on the search path.
-pub(in crate::commands) fn find_node_binary(given: Option<PathBuf>) -> PathBuf {
-    let sibling = || std::env::current_exe().ok().map(|own| own.with_file_name("woad")).filter(|path| path.is_file());
-    given.or_else(sibling).unwrap_or_else(|| PathBuf::from("woad"))
+pub(in crate::commands) fn find_node_binary(explicit_path: Option<PathBuf>) -> PathBuf {
+    let sibling =
+        || std::env::current_exe().ok().map(|woadctl| woadctl.with_file_name("woad")).filter(|path| path.is_file());
+    explicit_path.or_else(sibling).unwrap_or_else(|| PathBuf::from("woad"))
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: RecoverClusterArgs) -> Result<(), CliError> {
@@ -59,6 +60,6 @@ pub(crate) async fn run(operator: &OperatorContext, args: RecoverClusterArgs) ->
     if let Some(bundle) = args.bundle {
         command.arg("--bundle").arg(bundle);
     }
-    // `exec` returns only if the program can't be started.
+    // `exec` returns only if the program cannot be started.
     Err(CliError::File { path: woad, source: command.exec() })
 }

@@ -48,10 +48,10 @@ fn u64_field(value: &Value, name: &str) -> Option<u64> {
 
 /// Returns the member that replaces `old`, preferring a voter if there are several.
 fn find_replacement(status: &Value, old: u64) -> Option<&Value> {
-    let mut all: Vec<&Value> =
+    let mut candidates: Vec<&Value> =
         array_field(status, "members").iter().filter(|member| u64_field(member, "replaces") == Some(old)).collect();
-    all.sort_by_key(|member| !is_true(member, "voter"));
-    all.first().copied()
+    candidates.sort_by_key(|member| !is_true(member, "voter"));
+    candidates.first().copied()
 }
 
 /// Returns whether the old member is no longer needed: the new one responds, and either votes or is a read replica that
@@ -87,7 +87,7 @@ impl StatusWatcher<'_> {
                 Err(failure @ (CliError::Unreachable { .. } | CliError::Unavailable(_)))
                     if started.elapsed() < MAX_OUTAGE =>
                 {
-                    self.report(format!("{failure}; waiting for it"));
+                    self.report(format!("{failure}; retrying"));
                 }
                 Err(failure) => return Err(failure),
             }
@@ -102,7 +102,8 @@ impl StatusWatcher<'_> {
             let Some(rotation) = array_field(&status, "rotations").first() else { return Ok(()) };
             let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
             let key_kind = format_cell(rotation, "what");
-            self.report(format!("the {key_kind} is being rotated; waiting for node {}", waiting.join(", ")));
+            let label = super::key_label(&key_kind);
+            self.report(format!("the {label} is being rotated; waiting for node {}", waiting.join(", ")));
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -203,7 +204,7 @@ mod tests {
             let status = status_with_members(&json!([{ "id": 3, "voter": true, "disk": "ample" }, new]));
             find_replacement(&status, 3).map(|new| has_taken_over(&status, new))
         };
-        assert_eq!(value(json!({ "id": 4, "voter": true, "disk": "ample" })), None, "it has joined beside");
+        assert_eq!(value(json!({ "id": 4, "voter": true, "disk": "ample" })), None, "node 4 replaces no node");
         assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": false, "disk": "ample" })), Some(false));
         assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": true, "disk": null })), Some(false));
         assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": true, "disk": "ample" })), Some(true));

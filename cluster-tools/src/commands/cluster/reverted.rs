@@ -9,6 +9,7 @@ use crate::commands::OperatorContext;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::table::{extract_rows, render_columns};
+use crate::units::pluralise;
 
 #[derive(Args)]
 pub(crate) struct ListRevertedArgs {
@@ -43,5 +44,6 @@ async fn acknowledge(operator: &OperatorContext, confirmation: &ConfirmationArgs
             count => total += count,
         }
     }
-    operator.output.print(&json!({ "acknowledged": total }), |_| format!("{total} acknowledged\n"))
+    let changes = pluralise(total, "reverted change");
+    operator.output.print(&json!({ "acknowledged": total }), |_| format!("{changes} acknowledged\n"))
 }

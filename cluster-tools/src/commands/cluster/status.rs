@@ -105,9 +105,9 @@ pub(in crate::commands) fn format_member_state(status: &Value, member: &Value) -
     worst.unwrap_or_else(|| {
         let state = match (flag("behind"), flag("leader"), flag("voter")) {
             (true, _, _) => "lost data",
-            (_, true, _) => "leads",
+            (_, true, _) => "leader",
             (_, _, true) => "up",
-            _ if flag("reader") => "reads",
+            _ if flag("reader") => "read replica",
             _ => "catching up",
         };
         state.to_owned()
@@ -169,7 +169,7 @@ fn render_rotations(status: &Value) -> String {
         let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
         format!(
             "  {}: {}; waiting for node {}\n",
-            format_cell(rotation, "what"),
+            super::key_label(&format_cell(rotation, "what")),
             format_cell(rotation, "stage"),
             waiting.join(", ")
         )
@@ -249,6 +249,6 @@ mod tests {
         assert_eq!(format_log_progress(&json!({ "last_log": 9 }), &json!({})), "-");
         let states: Vec<String> =
             array_field(&status, "members").iter().map(|member| format_member_state(&status, member)).collect();
-        assert_eq!(states, ["leads", "up", "silent 25 s"]);
+        assert_eq!(states, ["leader", "up", "silent 25 s"]);
     }
 }

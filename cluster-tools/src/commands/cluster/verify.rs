@@ -32,7 +32,12 @@ pub(super) fn render_round(round: &Value) -> String {
         &["NODE", "VOTES", "STATUS", "MILLISECONDS", "DIGEST", "ERROR"],
         &extract_rows(round, "nodes", &NODE_FIELDS),
     );
-    format!("{}\n{nodes}", render_key_values(round, &FIELDS))
+    let mut round = round.clone();
+    // JSON output keeps the API's wording.
+    if let Some(reason) = round.get_mut("reason").filter(|reason| reason.as_str() == Some("asked for")) {
+        *reason = "requested by an operator".into();
+    }
+    format!("{}\n{nodes}", render_key_values(&round, &FIELDS))
 }
 
 fn str_field<'a>(value: &'a Value, name: &str) -> &'a str {

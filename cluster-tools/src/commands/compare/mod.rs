@@ -21,6 +21,7 @@ use crate::error::CliError;
 use crate::external_http;
 use crate::input;
 use crate::table::{array_field, format_cell, sanitise_text};
+use crate::units::pluralise;
 
 #[derive(Args)]
 pub(crate) struct CompareArgs {
@@ -77,7 +78,7 @@ impl ComparedServer {
         let (_, document) = external_http::send(self.client.get(&discovery), &self.issuer).await?;
         let url = serde_json::from_slice::<Value>(&document)
             .ok()
-            .and_then(|all| Url::parse(all.get("token_endpoint")?.as_str()?).ok());
+            .and_then(|metadata| Url::parse(metadata.get("token_endpoint")?.as_str()?).ok());
         let url = url.ok_or_else(|| CliError::Aborted(format!("{discovery} has no token endpoint")))?;
         let form = [("grant_type", "client_credentials"), ("scope", &args.scope)];
         // Use only the endpoint's path, so that the secret is sent to no other host.
@@ -122,7 +123,8 @@ fn render_report(response: &Value) -> String {
     let denied = format_cell(response, "refused");
     format!(
         "{lines}{sent} requests sent, {differing} with different responses, {denied} denied by both \
-         servers\n{skipped} lines are not API reads, and were not sent\n"
+         servers\n{} skipped: only API reads are sent\n",
+        pluralise(skipped, "line")
     )
 }
 

@@ -47,14 +47,14 @@ impl IndigoConfig {
     /// # Errors
     /// When a file cannot be read, or is not a configuration file.
     pub(super) fn read(files: &[impl AsRef<Path>]) -> Result<Self, CliError> {
-        let mut all = Self::default();
+        let mut config = Self::default();
         for path in files.iter().map(AsRef::as_ref) {
             let text = input::read_text(path)?;
             let name = if path == Path::new("-") { "standard input".to_owned() } else { path.display().to_string() };
-            all.add(&name, &text, MAX_NESTING).map_err(|reason| CliError::Usage(format!("{name}: {reason}")))?;
+            config.add(&name, &text, MAX_NESTING).map_err(|reason| CliError::Usage(format!("{name}: {reason}")))?;
         }
-        all.add_profiles();
-        Ok(all)
+        config.add_profiles();
+        Ok(config)
     }
 
     fn add(&mut self, file: &str, text: &str, depth: usize) -> Result<(), String> {
@@ -94,8 +94,8 @@ impl IndigoConfig {
             profiles.map(|names| (names.to_owned(), entry.location.clone())).collect::<Vec<_>>()
         });
         let variable = self.get("SPRING_PROFILES_ACTIVE").map(|(entry, value)| (value, entry.location.clone()));
-        let all: Vec<(String, String)> = options.chain(variable).collect();
-        for (names, location) in all {
+        let profile_lists: Vec<(String, String)> = options.chain(variable).collect();
+        for (names, location) in profile_lists {
             for name in names.split(',').map(str::trim).filter(|name| !name.is_empty()) {
                 self.push(format!("profile={name}"), String::new(), location.clone());
             }

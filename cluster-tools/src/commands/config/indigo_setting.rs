@@ -115,10 +115,10 @@ mod tests {
 
     #[test]
     fn properties_are_found_in_any_spelling() {
-        let found = |property| find_by_property(property).map(|(setting, is_exact)| (setting.name, is_exact));
-        assert_eq!(found("iam.base-url"), Some(("IAM_BASE_URL", true)));
-        assert_eq!(found("oidc.providers[0].client.clientSecret"), Some(("oidc.providers", false)));
-        assert_eq!(found("oidcs"), None);
+        let lookup = |property| find_by_property(property).map(|(setting, is_exact)| (setting.name, is_exact));
+        assert_eq!(lookup("iam.base-url"), Some(("IAM_BASE_URL", true)));
+        assert_eq!(lookup("oidc.providers[0].client.clientSecret"), Some(("oidc.providers", false)));
+        assert_eq!(lookup("oidcs"), None);
     }
 
     #[test]

@@ -121,7 +121,7 @@ mod tests {
 
     #[test]
     fn every_reference_syntax_is_parsed() {
-        let one = |text| match split_value(text).as_slice() {
+        let single_part = |text| match split_value(text).as_slice() {
             [ValuePart::Reference(reference)] => (reference.name, reference.empty_is_unset, reference.fallback),
             parts => panic!("{text}: {parts:?}"),
         };
@@ -141,7 +141,7 @@ mod tests {
             ("${A:+b}", ("A", true, Fallback::Alternative("b"))),
             ("${A%/}", ("A%/", false, Fallback::None)),
         ] {
-            assert_eq!(one(text), parsed, "{text}");
+            assert_eq!(single_part(text), parsed, "{text}");
         }
     }
 

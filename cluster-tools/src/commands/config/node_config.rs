@@ -13,7 +13,7 @@ const DEFAULT_CA_DIR: &str = "/etc/grid-security/certificates";
 const IMPLICIT_TLS_PORT: u16 = 465;
 
 const CERTIFICATE_TOML: &str = "\
-# Where this machine has what the proxy in front of INDIGO IAM shows.
+# The TLS certificate and key of the proxy in front of INDIGO IAM, copied to this machine.
 certificate = \"/etc/woad/tls/server.pem\"
 key = \"/etc/woad/tls/server.key\"
 ";

@@ -12,14 +12,14 @@ const MAX_SOURCE_ID_LENGTH: usize = 32;
 
 /// Returns the settings of each provider, by their names under `oidc.providers[N]`.
 fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
-    let mut all: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
+    let mut providers: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     for (name, value) in config.entries_under("oidc") {
         if let Some((index, rest)) = name.strip_prefix("providers[").and_then(|rest| rest.split_once("].")) {
-            all.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
+            providers.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
     // INDIGO IAM's built-in list contains only Google, and a site's own list replaces it.
-    let google = config.get("IAM_GOOGLE_CLIENT_ID").filter(|_| all.is_empty()).map(|(_, id)| {
+    let google = config.get("IAM_GOOGLE_CLIENT_ID").filter(|_| providers.is_empty()).map(|(_, id)| {
         let settings = [
             ("name", "google"),
             ("issuer", "https://accounts.google.com"),
@@ -28,14 +28,14 @@ fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
         ];
         settings.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     });
-    all.into_values().chain(google).collect()
+    providers.into_values().chain(google).collect()
 }
 
 /// Returns the commands that create the identity sources.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
     let value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
-    let (all, mut steps) = (read_providers(config), Vec::new());
-    for (index, provider) in all.iter().enumerate() {
+    let (providers, mut steps) = (read_providers(config), Vec::new());
+    for (index, provider) in providers.iter().enumerate() {
         let property = |name: &str| provider.get(name).map_or("", String::as_str);
         let source_id: String = slugify(property("name")).chars().take(MAX_SOURCE_ID_LENGTH).collect();
         if [source_id.as_str(), property("issuer"), property("client.clientid")].contains(&"") {
@@ -86,7 +86,7 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
             woadctl_line(&line),
         ]);
     }
-    if all.len() > 1 {
+    if providers.len() > 1 {
         notes.add_action(
             "providers after the first must send `iss` in their response; use --callback own for those that do not"
                 .to_owned(),

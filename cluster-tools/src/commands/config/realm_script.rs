@@ -63,10 +63,11 @@ pub(super) fn translate_option(name: &str, syntax: &str, value: &str) -> Result<
         "choice" => {
             let choices: Vec<(&str, &str)> = parts.filter_map(|choice| choice.split_once('=')).collect();
             let chosen = choices.iter().find(|(indigo_value, _)| indigo_value.eq_ignore_ascii_case(value));
-            let all = || choices.iter().map(|(indigo_value, _)| *indigo_value).collect::<Vec<_>>().join(", ");
+            let allowed_values =
+                || choices.iter().map(|(indigo_value, _)| *indigo_value).collect::<Vec<_>>().join(", ");
             chosen
                 .map(|(_, woad_value)| vec![option, (*woad_value).to_owned()])
-                .ok_or_else(|| format!("must be one of {} in Woad", all()))
+                .ok_or_else(|| format!("must be one of {} in Woad", allowed_values()))
         }
         "number" => {
             let mut number = || parts.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
@@ -217,9 +218,9 @@ fn key_import_lines(config: &IndigoConfig, realm: &str, notes: &mut MigrationNot
 /// Returns the certificate and key paths of the VOMS server. If only one is set, the other is INDIGO IAM's default.
 pub(super) fn voms_credential_paths(config: &IndigoConfig) -> Option<[String; 2]> {
     let value = |name: &str| config.get(name).map(|(_, value)| value);
-    let named = [value("VOMS_AA_TLS_CERTIFICATE_PATH"), value("VOMS_AA_TLS_PRIVATE_KEY_PATH")];
-    let is_named = named.iter().any(Option::is_some);
-    let [certificate, key] = named;
+    let paths = [value("VOMS_AA_TLS_CERTIFICATE_PATH"), value("VOMS_AA_TLS_PRIVATE_KEY_PATH")];
+    let is_named = paths.iter().any(Option::is_some);
+    let [certificate, key] = paths;
     let or = |path: Option<String>, fallback: &str| path.unwrap_or_else(|| fallback.to_owned());
     is_named.then(|| [or(certificate, "/certs/hostcert.pem"), or(key, "/certs/hostkey.pem")])
 }
@@ -230,9 +231,9 @@ fn vo_lines(config: &IndigoConfig, realm: &str, issuer: &Issuer, notes: &mut Mig
     let Some(name) = value("VOMS_AA_VONAME").or_else(|| value("VOMS_AA_VO")) else { return Vec::new() };
     let host = value("VOMS_AA_HOST").unwrap_or_else(|| issuer.host_name().to_owned());
     let mut port = DEFAULT_VOMS_PORT.to_owned();
-    if let Some((entry, named)) = config.get("VOMS_AA_PORT").filter(|(_, port)| port != PROXIED_VOMS_PORT) {
-        if named.parse::<u16>().is_ok() {
-            port = named;
+    if let Some((entry, configured_port)) = config.get("VOMS_AA_PORT").filter(|(_, port)| port != PROXIED_VOMS_PORT) {
+        if configured_port.parse::<u16>().is_ok() {
+            port = configured_port;
         } else {
             notes.skip_setting(
                 "VOMS_AA_PORT",

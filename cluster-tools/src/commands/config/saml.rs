@@ -21,10 +21,10 @@ struct MetadataFeed {
 }
 
 fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> Vec<MetadataFeed> {
-    let mut all: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
+    let mut sources: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     for (name, value) in config.entries_under("saml") {
         if let Some((index, rest)) = name.strip_prefix("idpmetadata[").and_then(|rest| rest.split_once("].")) {
-            all.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
+            sources.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
     let feed = |[location, sirtfi, research]: [String; 3]| {
@@ -34,10 +34,10 @@ fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> 
             categories: categories.into_iter().filter(|(_, flag)| is_truthy(flag)).map(|(name, _)| name).collect(),
         }
     };
-    let listed = all.values().map(|properties| {
+    let listed = sources.values().map(|properties| {
         ["metadataurl", "requiresirtfi", "requirers"].map(|name| properties.get(name).cloned().unwrap_or_default())
     });
-    let single = all.is_empty().then(|| {
+    let single = sources.is_empty().then(|| {
         ["IAM_SAML_IDP_METADATA", "IAM_SAML_METADATA_REQUIRE_SIRTFI", "IAM_SAML_METADATA_REQUIRE_RS"].map(value)
     });
     listed.chain(single).map(feed).filter(|feed| !feed.location.is_empty()).collect()

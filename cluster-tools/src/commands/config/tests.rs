@@ -63,8 +63,8 @@ fn the_documented_environment_gives_a_node_and_a_realm() {
 
 #[test]
 fn every_setting_is_reported_and_no_value_is_printed_needlessly() {
-    let all = indigo_setting::all().iter().filter(|setting| setting.name.starts_with(['I', 'V', 'S']));
-    let names: Vec<&str> = all.map(|setting| setting.name).collect();
+    let settings = indigo_setting::all().iter().filter(|setting| setting.name.starts_with(['I', 'V', 'S']));
+    let names: Vec<&str> = settings.map(|setting| setting.name).collect();
     let lines = names.iter().map(|name| {
         let value = match *name {
             "IAM_ISSUER" | "IAM_BASE_URL" => "https://iam.example.org/".to_owned(),
@@ -75,8 +75,9 @@ fn every_setting_is_reported_and_no_value_is_printed_needlessly() {
     });
     let (_, script) = translate_files(&[("iam.env", &lines.collect::<String>())]).unwrap();
     for name in names {
-        let told = |line: &str| line.starts_with("# - ") && line.split([' ', ',', '(', ')']).any(|word| word == name);
-        assert!(script.lines().any(told), "{name}: {script}");
+        let mentions_name =
+            |line: &str| line.starts_with("# - ") && line.split([' ', ',', '(', ')']).any(|word| word == name);
+        assert!(script.lines().any(mentions_name), "{name}: {script}");
         let is_secret = ["PASSWORD", "SECRET"].iter().any(|part| name.contains(part));
         assert!(!is_secret || !script.contains(&format!("s3cret-{name}")), "{name}");
     }
@@ -134,7 +135,7 @@ iam:
 /// INDIGO IAM counts the days until removal from the end time; Woad counts them from the suspension.
 #[test]
 fn accounts_expire_on_the_same_days_as_before() {
-    for (settings, words) in [
+    for (settings, options) in [
         ("ACCOUNT_LIFETIME_DAYS=0", Some("--expiry-grace-days 7 --removal-days 23")),
         ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=0", Some("--removal-days 30")),
         ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=40", Some("--expiry-grace-days 40 --removal-days 1")),
@@ -142,12 +143,14 @@ fn accounts_expire_on_the_same_days_as_before() {
         ("ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS=many", Some("--expiry-grace-days 7 --removal-days 23")),
         ("EXPIRED_ACCOUNT_TASK_ENABLED=false", None),
     ] {
-        let given = format!("IAM_HOST=iam.example.org\nIAM_LIFECYCLE_{settings}\n");
-        let (_, script) = translate_files(&[("iam.env", &given)]).unwrap();
-        let made = woadctl_lines(&script)[0];
-        match words {
-            Some(words) => assert!(made.ends_with(&format!(" RS256 {words}")), "{settings}: {made}"),
-            None => assert!(!made.contains("days") && script.contains("Woad always enforces the end time"), "{script}"),
+        let env_file = format!("IAM_HOST=iam.example.org\nIAM_LIFECYCLE_{settings}\n");
+        let (_, script) = translate_files(&[("iam.env", &env_file)]).unwrap();
+        let command = woadctl_lines(&script)[0];
+        match options {
+            Some(options) => assert!(command.ends_with(&format!(" RS256 {options}")), "{settings}: {command}"),
+            None => {
+                assert!(!command.contains("days") && script.contains("Woad always enforces the end time"), "{script}");
+            }
         }
         assert_eq!(script.contains("must be a number up to 36525 in Woad"), settings.ends_with("many"), "{script}");
     }
@@ -247,7 +250,7 @@ fn required_actions_are_reported_with_their_line() {
                     IAM_KEY_STORE_LOCATION=classpath:keystore.jwks\nIAM_DEFAULT_REFRESH_TOKEN_VALIDITY_SECONDS=-1\n\
                     IAM_JWK_DEFAULT_JWS_ALGORITHM=PS512\nIAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT=define_me_please\n";
     let (_, script) = translate_files(&[("iam.env", settings)]).unwrap();
-    for told in [
+    for note in [
         "IAM_ISSUER (iam.env:1) uses http, which Woad does not serve",
         "IAM_LOGO_HEIGTH (iam.env:2) is not an INDIGO IAM setting; did you mean IAM_LOGO_HEIGHT?",
         "IAM_DB_PASSWORD (iam.env:3) is a publicly known example value",
@@ -258,7 +261,7 @@ fn required_actions_are_reported_with_their_line() {
         "IAM_JWK_DEFAULT_JWS_ALGORITHM (iam.env:8) must be one of RS256, ES256 in Woad",
         "IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT (iam.env:9) is a publicly known example value",
     ] {
-        assert!(script.contains(&format!("# - {told}")), "{told}: {script}");
+        assert!(script.contains(&format!("# - {note}")), "{note}: {script}");
     }
     assert_eq!(woadctl_lines(&script).len(), 1, "{script}");
 }

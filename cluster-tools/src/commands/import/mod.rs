@@ -15,6 +15,7 @@ use crate::import::records::{DEFAULT_CONCURRENCY, Progress};
 use crate::import::{ImportReport, PlanSender, file, indigo, keycloak, scim, voms};
 use crate::output::print_note;
 use crate::table::{array_field, format_cell, is_true};
+use crate::units::pluralise;
 
 #[derive(Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
@@ -135,6 +136,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     }
     match plan.report.not_imported_count() {
         0 => Ok(()),
-        missing => Err(CliError::Aborted(format!("the report lists {missing} that cannot be imported"))),
+        count => {
+            Err(CliError::Aborted(format!("the report lists {} that cannot be imported", pluralise(count, "record"))))
+        }
     }
 }

@@ -56,6 +56,17 @@ pub(in crate::commands) async fn run(operator: &OperatorContext, args: DrillArgs
     }
 }
 
+/// Returns the table label of a check. JSON output keeps the check's name.
+fn check_label(name: &str) -> &str {
+    match name {
+        "the backup before it and the log lead to the same state" => "the previous backup plus the log matches",
+        "all records fit together" => "all records are consistent",
+        "the audit chains hold" => "the audit chains are valid",
+        "the node is well" => "the node is healthy",
+        other => other,
+    }
+}
+
 fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
     let number = |name: &str| report.get(name).and_then(Value::as_u64).unwrap_or_default();
     let seconds = |name: &str| report.pointer(&format!("/seconds/{name}")).and_then(Value::as_f64).unwrap_or_default();
@@ -68,7 +79,8 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
             CheckVerdict::Fails => "NO",
             CheckVerdict::Skipped => "-",
         };
-        vec![check.what.to_owned(), verdict.to_owned(), format!("{:.1} s", check.seconds), check.seen.clone()]
+        let label = check_label(check.what).to_owned();
+        vec![label, verdict.to_owned(), format!("{:.1} s", check.seconds), check.seen.clone()]
     });
     let checks = render_columns(&["CHECK", "PASSED", "DURATION", "DETAILS"], &rows.collect::<Vec<_>>());
     let verdict = if report.get("restorable") == Some(&json!(true)) {
@@ -76,23 +88,23 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
     } else {
         "THE BACKUP CANNOT BE RELIED ON"
     };
-    let kept = match report.get("kept_in").and_then(Value::as_str) {
+    let copy_note = match report.get("kept_in").and_then(Value::as_str) {
         Some(dir) => format!("\nthe copy is in {dir}; start it with: woad --config {dir}/woad.toml\n"),
         None => String::new(),
     };
     format!(
-        "backup   {} of cluster {}, {sealed} (state: {plain}), and {} log segments\nup to    {until} ({age}), \
-         log entry {}\nholds    {} realms, {} users, {} groups, {} memberships, {} clients\ntook     {:.1} s to \
-         restore, {:.1} s to start, {:.1} s in total\n\n{checks}\n{verdict}\n{kept}",
+        "backup   {} of cluster {}, {sealed} (state: {plain}), and {}\nup to    {until} ({age}), \
+         log entry {}\ncontents {}, {}, {}, {}, {}\ntook     {:.1} s to \
+         restore, {:.1} s to start, {:.1} s in total\n\n{checks}\n{verdict}\n{copy_note}",
         format_cell(report, "backup"),
         format_cell(report, "cluster"),
-        number("segments"),
+        units::pluralise(number("segments"), "log segment"),
         number("index"),
-        number("realms"),
-        number("people"),
-        number("groups"),
-        number("memberships"),
-        number("clients"),
+        units::pluralise(number("realms"), "realm"),
+        units::pluralise(number("people"), "user"),
+        units::pluralise(number("groups"), "group"),
+        units::pluralise(number("memberships"), "membership"),
+        units::pluralise(number("clients"), "client"),
         seconds("restore"),
         seconds("start"),
         seconds("total"),

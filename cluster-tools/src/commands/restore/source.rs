@@ -55,7 +55,7 @@ impl RestoreSourceArgs {
     }
 
     pub(super) fn find_node_binary(&self) -> Result<PathBuf, CliError> {
-        let sibling = || std::env::current_exe().map(|own| own.with_file_name("woad"));
+        let sibling = || std::env::current_exe().map(|woadctl| woadctl.with_file_name("woad"));
         let path = match &self.node_binary {
             // A name without a directory would be searched for in PATH.
             Some(path) => std::path::absolute(path),
@@ -75,7 +75,7 @@ impl RestoreSourceArgs {
     pub(super) async fn create_scratch_dir(&self, location: &TargetLocation) -> Result<TempDir, CliError> {
         let required = self.estimate_required_bytes(location).await?;
         let candidates = match &self.scratch {
-            Some(given) => vec![given.clone()],
+            Some(dir) => vec![dir.clone()],
             None => vec![std::env::temp_dir(), PathBuf::from(FALLBACK_TEMP_DIR)],
         };
         let mut attempts = Vec::new();

@@ -101,7 +101,7 @@ pub(super) fn find_by_name(name: &str) -> Result<SettingTarget, CliError> {
     let similarity = |setting: &ClusterSetting| {
         strsim::jaro(&last_segment(&normalised), &last_segment(&normalise_name(setting.name)))
     };
-    let nearest = SETTINGS.iter().max_by(|one, other| similarity(one).total_cmp(&similarity(other)));
+    let nearest = SETTINGS.iter().max_by(|left, right| similarity(left).total_cmp(&similarity(right)));
     let text = match nearest.filter(|setting| similarity(setting) > MIN_SIMILARITY) {
         Some(setting) => format!("there is no setting {}; did you mean {}?", name.escape_default(), setting.name),
         None => {
@@ -148,7 +148,7 @@ impl ClusterSetting {
         if text.is_empty() {
             return self.reset_value();
         }
-        let invalid = |what: &str| CliError::Usage(format!("{}: {what}", self.name));
+        let invalid = |reason: &str| CliError::Usage(format!("{}: {reason}", self.name));
         Ok(match self.kind {
             ValueKind::Text => text.into(),
             ValueKind::TextList => {
@@ -260,7 +260,7 @@ mod tests {
     #[test]
     fn every_setting_of_the_api_has_a_name() {
         // No `..` here, so that a new field fails to compile until it is added.
-        let all = woad_admin_api::settings::BackupSchedule {
+        let full_schedule = woad_admin_api::settings::BackupSchedule {
             to: Some(String::new()),
             every_seconds: Some(None),
             keep: Some(None),
@@ -271,8 +271,8 @@ mod tests {
             credentials_file: Some(None),
             drill_every_seconds: Some(None),
         };
-        let all = serde_json::to_value(all).unwrap();
-        let fields: Vec<&String> = all.as_object().unwrap().keys().collect();
+        let full_schedule = serde_json::to_value(full_schedule).unwrap();
+        let fields: Vec<&String> = full_schedule.as_object().unwrap().keys().collect();
         assert_eq!(fields, SETTINGS.each_ref().map(|setting| setting.field));
     }
 }

@@ -114,12 +114,12 @@ fn render_history(response: &Value) -> String {
 /// Formats a change, such as `backup.keep: 7 → 14`.
 fn format_change(change: &Value) -> String {
     let name = format_cell(change, "name");
-    let known = SETTINGS.iter().find(|setting| setting.matches_field(&name));
-    let [old, new] = ["old", "new"].map(|side| match known {
+    let definition = SETTINGS.iter().find(|setting| setting.matches_field(&name));
+    let [old, new] = ["old", "new"].map(|side| match definition {
         Some(setting) => setting.format_value(change.get(side)),
         None => format_cell(change, side),
     });
-    format!("{}: {old} → {new}", known.map_or(&*name, |setting| setting.name))
+    format!("{}: {old} → {new}", definition.map_or(&*name, |setting| setting.name))
 }
 
 async fn unset(operator: &OperatorContext, args: UnsetSettingsArgs) -> Result<(), CliError> {

@@ -34,9 +34,9 @@ struct Prompter {
 }
 
 impl Prompter {
-    fn ask(&mut self, given: Option<String>, option: &'static str, question: &str) -> Result<String, CliError> {
-        if let Some(given) = given {
-            return Ok(given);
+    fn ask(&mut self, option_value: Option<String>, option: &'static str, question: &str) -> Result<String, CliError> {
+        if let Some(option_value) = option_value {
+            return Ok(option_value);
         }
         if !self.has_terminal {
             self.missing.push(option);
@@ -83,8 +83,10 @@ impl SetupValues {
         let certificate = if is_configured(&args.config) {
             None
         } else {
-            let mut file = |given: &Option<PathBuf>, option, question| {
-                prompter.ask(given.as_ref().map(|path| path.display().to_string()), option, question).map(PathBuf::from)
+            let mut file = |option_value: &Option<PathBuf>, option, question| {
+                prompter
+                    .ask(option_value.as_ref().map(|path| path.display().to_string()), option, question)
+                    .map(PathBuf::from)
             };
             let certificate = file(&args.certificate, "--certificate FILE", "PEM file with the server certificate")?;
             Some((certificate, file(&args.key, "--key FILE", "PEM file with its private key")?))

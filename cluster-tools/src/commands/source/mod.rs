@@ -23,6 +23,7 @@ use crate::error::CliError;
 use crate::input;
 use crate::output::print_note;
 use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
+use crate::units::pluralise;
 use settings::SourceSettingArgs;
 
 /// The interval at which a running synchronisation is polled.
@@ -347,7 +348,7 @@ async fn move_users(operator: &OperatorContext, args: MoveUsersArgs) -> Result<(
             Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &[&realm, from])).fetch_all().await?;
         users.extend(listing.iter().map(|user_ref| format_cell(user_ref, "id")));
     }
-    let label = user.unwrap_or_else(|| format!("{} users", users.len()));
+    let label = user.unwrap_or_else(|| pluralise(users.len(), "user"));
     confirmation.confirm(&format!("Move {label} to {to}? They will then sign in through it."))?;
     let body = MoveUserRequest { to, external_id: external_id.unwrap_or_default() };
     for user_ref in &users {

@@ -13,12 +13,12 @@ fn format_warning(item: &Value) -> String {
         "secret_ends" => format!("its secret expires {expires}"),
         "certificate_ends" => format!("its certificate expires {expires}"),
         "key_ends" => format!("its last SCIM key expires {expires}"),
-        "no_key" => "it has no SCIM key".to_owned(),
+        "no_key" => "no SCIM key has been created".to_owned(),
         "waiting" => {
             format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(item, "people"))
         }
         "metadata_failed" => "its metadata could not be loaded".to_owned(),
-        _ => "it could not be read".to_owned(),
+        _ => "the source could not be read".to_owned(),
     }
 }
 
@@ -35,14 +35,14 @@ pub(super) fn render_list(response: &Value) -> String {
             .collect()
     };
     let rows: Vec<Vec<String>> = array_field(response, "identity_managers").iter().map(row).collect();
-    render_columns(&["ID", "NAME", "KIND", "ENABLED", "ATTENTION"], &rows)
+    render_columns(&["ID", "NAME", "KIND", "ENABLED", "WARNINGS"], &rows)
 }
 
 pub(super) fn render_source(source: &Value) -> String {
     let mut view: Map<String, Value> = source.as_object().cloned().unwrap_or_default();
     view.insert("attention".to_owned(), format_warnings(source).into());
     for setting in SETTINGS {
-        let text = source.get("settings").and_then(|all| all.get(setting.name)?.as_str()).unwrap_or_default();
+        let text = source.get("settings").and_then(|map| map.get(setting.name)?.as_str()).unwrap_or_default();
         let is_set = array_field(source, "secrets").iter().any(|name| name == setting.name)
             || (matches!(setting.value_type, SettingType::Pem | SettingType::Xml) && !text.is_empty());
         view.insert(setting.name.to_owned(), if is_set { "(set)".to_owned() } else { text.replace('\n', "; ") }.into());
@@ -50,7 +50,7 @@ pub(super) fn render_source(source: &Value) -> String {
     let common_fields = [
         ("id", "id"),
         ("kind", "kind"),
-        ("attention", "attention"),
+        ("warnings", "attention"),
         ("redirect URI", "redirect_uri"),
         ("metadata URL", "metadata_url"),
         ("SCIM URL", "scim_url"),
@@ -78,7 +78,7 @@ pub(super) fn is_saml(source: &Value) -> bool {
 
 pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
     let idp_fields = [
-        (if is_true(report, "dry_run") { "dry run ended" } else { "last change" }, "ended_ms"),
+        (if is_true(report, "dry_run") { "dry run finished" } else { "last change" }, "ended_ms"),
         ("failed", "fault"),
         ("identity providers", "read"),
         ("new", "created"),
@@ -87,7 +87,7 @@ pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
         ("skipped", "left_out"),
     ];
     let counts = [
-        (if is_true(report, "dry_run") { "dry run ended" } else { "last sync" }, "ended_ms"),
+        (if is_true(report, "dry_run") { "dry run finished" } else { "last sync" }, "ended_ms"),
         ("failed", "fault"),
         ("users listed", "read"),
         ("created", "created"),

@@ -146,9 +146,9 @@ impl Masker {
     pub(super) fn mask_text(&mut self, text: &str) -> String {
         // Without the patterns nothing can be masked, so return nothing.
         let Some(patterns) = SENSITIVE_PATTERNS.as_ref() else { return String::new() };
-        let replaced = patterns.replace_all(text, |found: &Captures<'_>| {
-            let found = found.get(0).map_or("", |found| found.as_str());
-            if self.node_addresses.contains(found) { found.to_owned() } else { self.placeholder_for(found) }
+        let replaced = patterns.replace_all(text, |matched: &Captures<'_>| {
+            let matched = matched.get(0).map_or("", |matched| matched.as_str());
+            if self.node_addresses.contains(matched) { matched.to_owned() } else { self.placeholder_for(matched) }
         });
         replaced.into_owned()
     }
@@ -191,8 +191,8 @@ impl Masker {
                 + &self.mask_value(&value, &|name| SAFE_LOG_FIELDS.contains(&name)).to_string();
         }
         let Some(fields) = KEY_VALUE_PATTERN.as_ref() else { return String::new() };
-        let masked = fields.replace_all(line, |found: &Captures<'_>| {
-            let part = |group| found.get(group).map_or("", |part| part.as_str());
+        let masked = fields.replace_all(line, |captures: &Captures<'_>| {
+            let part = |group| captures.get(group).map_or("", |part| part.as_str());
             let (name, value) = (part(1), part(2));
             if SAFE_LOG_FIELDS.contains(&name) {
                 part(0).to_owned()
@@ -237,9 +237,9 @@ impl Masker {
         let Ok(finder) = finder else { return String::new() };
         let is_in_word = |ch: Option<char>| ch.is_some_and(char::is_alphanumeric);
         let mut out = String::with_capacity(text.len());
-        finder.replace_all_with(text, &mut out, |found, name, out| {
-            let before = text.get(..found.start()).and_then(|before| before.chars().next_back());
-            let after = text.get(found.end()..).and_then(|after| after.chars().next());
+        finder.replace_all_with(text, &mut out, |matched, name, out| {
+            let before = text.get(..matched.start()).and_then(|before| before.chars().next_back());
+            let after = text.get(matched.end()..).and_then(|after| after.chars().next());
             let id = self.placeholders.get(name).filter(|_| !is_in_word(before) && !is_in_word(after));
             out.push_str(id.map_or(name, String::as_str));
             true

@@ -253,7 +253,7 @@ mod tests {
         let text = TopView::new(&current, Some(&previous)).render_text();
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
         assert_eq!(lines[0], ["healthy"]);
-        assert_eq!(lines[3], ["1", "leads", "200", "0", "10", "ms", "-", "3", "100", "MiB", "-", "-", "-"], "{text}");
+        assert_eq!(lines[3], ["1", "leader", "200", "0", "10", "ms", "-", "3", "100", "MiB", "-", "-", "-"], "{text}");
         assert_eq!(lines[4][..4], ["2", "up", "-", "-"], "{text}");
         assert_eq!(lines[7], ["client_credentials", "200", "0"], "{text}");
         assert_eq!(lines[9], ["Latest", "verified", "backup:", "none"], "{text}");

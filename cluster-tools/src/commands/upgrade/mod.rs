@@ -25,12 +25,12 @@ pub(crate) enum UpgradeCommand {
     Finalise(ConfirmationArgs),
 }
 
-const PLAN_FIELDS: [(&str, &str); 3] = [("level", "level"), ("possible now", "possible"), ("newest", "newest")];
+const PLAN_FIELDS: [(&str, &str); 3] = [("level", "level"), ("can be raised to", "possible"), ("newest", "newest")];
 
 fn render_plan(plan: &Value) -> String {
     let next: String = array_field(plan, "next")
         .iter()
-        .map(|next| ["level ", &format_cell(next, "level"), " brings ", &format_cell(next, "brings"), "\n"].concat())
+        .map(|next| ["level ", &format_cell(next, "level"), ": ", &format_cell(next, "brings"), "\n"].concat())
         .collect();
     let blockers =
         array_field(plan, "hindrances").iter().filter_map(Value::as_str).map(|reason| format!("- {reason}\n"));
@@ -82,7 +82,7 @@ mod tests {
         };
         assert!(plan(2, &[]).ends_with("woadctl upgrade finalise\n"));
         let blocked = plan(1, &["node 3 is old"]);
-        assert!(blocked.ends_with("level 2 brings more\nBlocked by:\n- node 3 is old\n"), "{blocked}");
+        assert!(blocked.ends_with("level 2: more\nBlocked by:\n- node 3 is old\n"), "{blocked}");
         let newest = render_plan(&json!({ "level": 2, "possible": 2, "newest": 2, "next": [], "hindrances": [] }));
         assert!(newest.contains("Nothing to do"), "{newest}");
     }

@@ -126,7 +126,7 @@ async fn restart(operator: &OperatorContext, node: &NodeStatus, timeout: Duratio
         {
             let (version, host) = (node.version.as_deref().unwrap_or("an old version"), &node.host);
             print_note(&format!(
-                "node {id} runs {version}, which can't be restarted remotely. On {host}, run: sudo systemctl \
+                "node {id} runs {version}, which cannot be restarted remotely. On {host}, run: sudo systemctl \
                  restart woad"
             ));
         }
@@ -154,7 +154,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: &RunUpgradeArgs) -> Re
     }
     for node in &nodes {
         if let Some(error) = node.binary.as_ref().and_then(|binary| binary.fault.as_ref()) {
-            let reason = format!("the binary installed on {} can't be started: {error}", node.host);
+            let reason = format!("the binary installed on {} cannot be started: {error}", node.host);
             return Err(CliError::Aborted(reason));
         }
     }

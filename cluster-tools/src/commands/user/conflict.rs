@@ -36,8 +36,12 @@ impl RequestedLogins {
         };
         for value in values {
             if let Some(owner) = find_owner(operator, realm, &value).await {
-                return failure
-                    .with_message(format!("the {field} {value} is taken by {owner}; woadctl user show {owner}"));
+                let conflict = if owner == value {
+                    format!("user {owner} already exists")
+                } else {
+                    format!("the {field} {value} is taken by {owner}")
+                };
+                return failure.with_message(format!("{conflict}; woadctl user show {owner}"));
             }
         }
         failure

@@ -1,4 +1,4 @@
-//! `woadctl user erase|erased|readmit|data`
+//! `woadctl user erase|erased|readmit|data`: erases users, readmits them, and exports their data.
 
 use std::time::{Duration, Instant};
 

@@ -1,13 +1,14 @@
-//! `woadctl user factors`
+//! `woadctl user factors`: lists or resets a user's second factors.
 
 use clap::Args;
-use serde_json::Value;
+use serde_json::{Value, json};
 use woad_admin_api::user::{FACTORS, RESET_FACTORS};
 
 use super::{OperatorContext, UserArgs};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::table::{array_field, extract_rows, format_cell, render_columns};
+use crate::units::pluralise;
 
 #[derive(Args)]
 pub(crate) struct UserFactorsArgs {
@@ -28,7 +29,10 @@ pub(crate) async fn run(operator: &OperatorContext, args: &UserFactorsArgs) -> R
     }
     let prompt = format!("Remove all second factors of {user} of realm {realm}?");
     operator.confirm(&args.confirmation, args.user.request(&FACTORS, &[]), &prompt).await?;
-    operator.delete(args.user.request(&RESET_FACTORS, &[]), "second factors of", user.as_str()).await
+    operator.call(args.user.request(&RESET_FACTORS, &[])).await?;
+    operator.output.print(&json!({ "deleted": user }), |deleted| {
+        format!("the second factors of {} are removed\n", format_cell(deleted, "deleted"))
+    })
 }
 
 fn render_factors(response: &Value) -> String {
@@ -40,5 +44,5 @@ fn render_factors(response: &Value) -> String {
         &["KIND", "NAME", "PASSWORDLESS", "BLOCKED", "ADDED", "LAST USED"],
         &extract_rows(response, "factors", &keys),
     );
-    format!("{factors}{} recovery codes left\n", format_cell(response, "recovery_codes"))
+    format!("{factors}{} left\n", pluralise(format_cell(response, "recovery_codes"), "recovery code"))
 }

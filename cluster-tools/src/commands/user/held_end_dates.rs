@@ -1,4 +1,4 @@
-//! `woadctl user held-end-dates`
+//! `woadctl user held-end-dates`: lists, applies or drops the end dates that a restore put on hold.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -128,8 +128,8 @@ async fn apply_or_drop(
         let format_kept = |entry: &Value| {
             format!("{} remains on hold: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"))
         };
-        let kept: String = kept.iter().map(format_kept).collect();
-        format!("{applied} applied, {dropped} dropped\n{kept}{}", render_dropped(&dropped_dates))
+        let still_held: String = kept.iter().map(format_kept).collect();
+        format!("end dates: {applied} applied, {dropped} dropped\n{still_held}{}", render_dropped(&dropped_dates))
     })
 }
 

@@ -1,4 +1,4 @@
-//! `woadctl user certificate|ssh-key|link-identity add|remove REALM USER`
+//! `woadctl user certificate|ssh-key|link-identity add|remove REALM USER`: links and unlinks credentials.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! `woadctl user list`
+//! `woadctl user list`: lists and searches the users of a realm.
 
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;

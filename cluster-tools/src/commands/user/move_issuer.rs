@@ -1,4 +1,4 @@
-//! `woadctl user certificate move-issuer`
+//! `woadctl user certificate move-issuer`: changes the issuer of users' linked certificates.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -10,6 +10,7 @@ use crate::commands::OperatorContext;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::table::{array_field, format_cell};
+use crate::units::pluralise;
 
 #[derive(Args)]
 pub(crate) struct MoveIssuerArgs {
@@ -48,7 +49,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: MoveIssuerArgs) -> Res
         let format_kept = |entry: &Value| {
             format!("{} is unchanged: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"))
         };
-        let kept: String = kept.iter().map(format_kept).collect();
-        format!("{moved} certificates have the new issuer\n{kept}")
+        let unchanged: String = kept.iter().map(format_kept).collect();
+        format!("{} moved to the new issuer\n{unchanged}", pluralise(moved, "certificate"))
     })
 }

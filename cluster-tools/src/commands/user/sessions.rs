@@ -7,7 +7,7 @@ use woad_admin_api::user::{SESSIONS, TERMINATE_SESSION, TERMINATE_SESSIONS};
 use super::{OperatorContext, UserArgs};
 use crate::error::CliError;
 use crate::table::{array_field, format_cell, render_columns};
-use crate::units::format_relative_time;
+use crate::units::{format_relative_time, pluralise};
 
 #[derive(Args)]
 pub(crate) struct UserSessionsArgs {
@@ -22,7 +22,8 @@ pub(crate) struct UserSessionsArgs {
 }
 
 pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessionsArgs) -> Result<(), CliError> {
-    let render_count = |response: &Value| format!("{} terminated\n", format_cell(response, "ended"));
+    let render_count =
+        |response: &Value| format!("{} terminated\n", pluralise(format_cell(response, "ended"), "session"));
     if args.terminate_all {
         return operator.call_and_show(args.user.request(&TERMINATE_SESSIONS, &[]), render_count).await;
     }

@@ -17,7 +17,7 @@ const USER_FIELDS: [(&str, &str); 23] = [
     ("email", "emails"),
     ("identity source", "identity_manager"),
     ("fields from source", "managed_fields"),
-    ("external id", "external_id"),
+    ("external ID", "external_id"),
     ("affiliation", "affiliation"),
     ("employment", "enterprise"),
     ("roles", "roles"),

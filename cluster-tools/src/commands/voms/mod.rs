@@ -1,4 +1,4 @@
-//! `woadctl voms …`
+//! `woadctl voms`: manages VOs and their signing certificates.
 
 pub(crate) mod check;
 mod signer;

@@ -62,9 +62,11 @@ pub(in crate::commands) fn render_voms_explanation(response: &Value) -> String {
         return format!("{user}\nthe realm has no VO\n");
     }
     vos.iter().fold(user, |out, vo| {
+        let mut vo = vo.clone();
+        crate::commands::explain::relabel_denial(&mut vo, "verdict");
         let verdict =
-            render_key_values(vo, &[("VO", "vo"), ("verdict", "verdict"), ("reason", "why"), ("FQANs", "fqans")]);
-        let groups = extract_rows(vo, "groups", &["group", "fqan", "told", "scope"]);
+            render_key_values(&vo, &[("VO", "vo"), ("verdict", "verdict"), ("reason", "why"), ("FQANs", "fqans")]);
+        let groups = extract_rows(&vo, "groups", &["group", "fqan", "told", "scope"]);
         format!("{out}\n{verdict}\n{}", render_columns(&["GROUP", "FQAN", "INCLUDED", "TOKEN SCOPE"], &groups))
     })
 }

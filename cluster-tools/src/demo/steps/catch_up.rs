@@ -54,10 +54,10 @@ pub(super) async fn run(
 
     // This token was revoked while the node was down.
     revoke::expect_inactive(restarted, credentials, &revoked.0, reporter).await?;
-    let mut all = failover.survivors.clone();
-    all.push(std::sync::Arc::clone(restarted));
+    let mut running_nodes = failover.survivors.clone();
+    running_nodes.push(std::sync::Arc::clone(restarted));
     reporter.print_detail("           and a token that the restarted node revokes itself:");
-    revoke::run(&all, credentials, reporter).await?;
+    revoke::run(&running_nodes, credentials, reporter).await?;
     Ok(())
 }
 

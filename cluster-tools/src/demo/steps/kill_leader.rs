@@ -160,10 +160,10 @@ mod tests {
         let mut stats = LoadStats::default();
         (stats.tokens.sent, stats.writes_sent, stats.recovery_time) = (1000, 100, Some(MAX_RECOVERY_TIME / 2));
         assert_eq!(find_missed_targets(&stats), Vec::<String>::new());
-        stats.tokens.failures.push("no answer".to_owned());
+        stats.tokens.failures.push("no response".to_owned());
         stats.recovery_time = Some(Duration::from_millis(2769));
         let expected =
-            ["1 of 1000 token requests failed: no answer", "Writes resumed only after 2.8 s; the limit is 2 s"];
+            ["1 of 1000 token requests failed: no response", "Writes resumed only after 2.8 s; the limit is 2 s"];
         assert_eq!(find_missed_targets(&stats), expected);
     }
 }

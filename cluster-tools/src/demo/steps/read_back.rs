@@ -38,12 +38,16 @@ pub(super) async fn run(
         );
         lost += still_active;
         let started = Instant::now();
-        let kept = count_active(node, credentials, &stats.unrevoked_tokens).await?;
+        let active_count = count_active(node, credentials, &stats.unrevoked_tokens).await?;
         reporter.print_event(
-            &format!("node {}: {kept} of {} unrevoked tokens are active", node.number, stats.unrevoked_tokens.len()),
+            &format!(
+                "node {}: {active_count} of {} unrevoked tokens are active",
+                node.number,
+                stats.unrevoked_tokens.len()
+            ),
             started.elapsed(),
         );
-        if kept != stats.unrevoked_tokens.len() {
+        if active_count != stats.unrevoked_tokens.len() {
             return Err(DemoError::CheckFailed(format!("node {} reports unrevoked tokens as inactive", node.number)));
         }
     }

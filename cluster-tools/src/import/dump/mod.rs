@@ -166,7 +166,7 @@ impl DumpParser<'_> {
             ));
         }
         skip_keywords(tokens, &["values", "value"]);
-        let invalid_row = format!("a row of {} can't be read", table.name);
+        let invalid_row = format!("a row of {} cannot be read", table.name);
         while consume_punctuation(tokens, b'(') {
             let mut cells: RowCells = vec![None; table.columns.len()].into();
             for (nth, position) in positions.iter().enumerate() {
@@ -261,7 +261,7 @@ pub(super) fn parse(
         parser.parse_statement(&statement).map_err(|reason| format!("line {}: {reason}", statements.line_number))?;
     }
     if statements.has_header && !statements.has_footer {
-        return Err("does not end with \"Dump completed\": it was cut off".to_owned());
+        return Err("the dump is truncated: it does not end with \"Dump completed\"".to_owned());
     }
     let timestamp_zone = if parser.has_preamble && !parser.sets_time_zone { zone.clone() } else { TimeZone::UTC };
     Ok(DatabaseDump {
@@ -335,7 +335,7 @@ mod tests {
     #[test]
     fn damaged_dump_is_rejected_with_the_cause() {
         for (sql, reason) in [
-            (format!("{TABLE}INSERT INTO t VALUES ('a',1,NULL,NULL),('b"), "cut off"),
+            (format!("{TABLE}INSERT INTO t VALUES ('a',1,NULL,NULL),('b"), "truncated"),
             (format!("-- MariaDB dump 10.19\n{TABLE}"), "Dump completed"),
             (format!("{TABLE}\nINSERT INTO t VALUES ('a',1,NULL);"), "line 3: a row of t"),
             ("INSERT INTO t VALUES (1);".to_owned(), "--no-create-info"),

@@ -27,7 +27,7 @@ impl<R: BufRead> StatementReader<R> {
         self.line.clear();
         (self.offset, self.line_number) = (0, self.line_number + 1);
         let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64).read_until(b'\n', &mut self.line);
-        Ok(read.map_err(|error| format!("can't be read completely: {error}"))? != 0)
+        Ok(read.map_err(|error| format!("cannot be read completely: {error}"))? != 0)
     }
 
     /// Skips the current line if it is not part of a statement. Returns whether it did.
@@ -55,7 +55,7 @@ impl<R: BufRead> StatementReader<R> {
                     return if is_complete {
                         Ok(None)
                     } else {
-                        Err("ends in the middle of a statement: it was cut off".to_owned())
+                        Err("the dump is truncated: it ends in the middle of a statement".to_owned())
                     };
                 }
                 if quote.is_none() && self.skip_non_statement()? {
@@ -153,7 +153,7 @@ impl<'a> Iterator for SqlTokenizer<'a> {
         loop {
             self.consume_while(|byte| byte.is_ascii_whitespace());
             let comment_delimiters = ["/*!", "/*M!", "*/"];
-            let Some(rest) = comment_delimiters.iter().find_map(|mark| self.0.strip_prefix(mark.as_bytes())) else {
+            let Some(rest) = comment_delimiters.iter().find_map(|start| self.0.strip_prefix(start.as_bytes())) else {
                 break;
             };
             self.0 = rest;

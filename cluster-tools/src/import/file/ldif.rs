@@ -184,15 +184,15 @@ fn add_group(
 }
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
-    let all = parse_entries(text);
+    let entries = parse_entries(text);
     let mut entries_by_name = BTreeMap::new();
-    for entry in &all {
+    for entry in &entries {
         entries_by_name.insert(normalise_dn(entry.first_value(&["dn"])), entry);
         // `memberUid` refers to users by user name.
         entries_by_name.entry(normalise_dn(entry.user_name())).or_insert(entry);
     }
     let mut skipped = 0;
-    for entry in &all {
+    for entry in &entries {
         let (position, dn) = (format!("line {}", entry.line), entry.first_value(&["dn"]));
         match entry.error {
             Some(reason) => plan.reject((&position, dn), reason),

@@ -64,7 +64,7 @@ fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result
 /// Reads the file and builds the import plan.
 ///
 /// # Errors
-/// When the file can't be read, or is in none of the supported formats.
+/// When the file cannot be read, or is in none of the supported formats.
 pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> {
     let file_error = |source| CliError::File { path: args.file.clone(), source };
     let bytes = Zeroizing::new(input::read_bytes(&args.file, MAX_FILE_BYTES)?);

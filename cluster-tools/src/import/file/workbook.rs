@@ -52,7 +52,7 @@ fn format_cell_value(cell: &Data) -> String {
 
 /// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
 pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
-    let unreadable = |_| io::Error::other("can't be read as a workbook; is it damaged or password-protected?");
+    let unreadable = |_| io::Error::other("cannot be read as a workbook; is it damaged or password-protected?");
     let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable)?;
     let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {

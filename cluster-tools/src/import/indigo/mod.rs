@@ -127,7 +127,7 @@ fn group_key(group: DumpRow<'_>) -> String {
 /// Reads the dump and the keystore, and builds the import plan.
 ///
 /// # Errors
-/// When a file can't be read, the dump is not from INDIGO IAM, or the password for second factors is missing or wrong.
+/// When a file cannot be read, the dump is not from INDIGO IAM, or the password for second factors is missing or wrong.
 pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportPlan, CliError> {
     let mut plan = ImportPlan::default();
     secrets::add_signing_keys(&mut plan, args.keystore.as_deref(), &args.signs)?;

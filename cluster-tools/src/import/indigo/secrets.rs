@@ -21,6 +21,7 @@ use crate::error::CliError;
 use crate::import::records::Progress;
 use crate::input;
 use crate::output::print_note;
+use crate::units::pluralise;
 
 /// Prefixes of the public parts (`n` or `x`) of the keys whose private parts are published in INDIGO IAM's source code.
 const PUBLISHED_KEY_PREFIXES: [&str; 7] = [
@@ -115,8 +116,10 @@ pub(super) fn decrypt_totp_seeds<'a>(
     if sealed.is_empty() {
         return Ok(seeds);
     }
-    let password_required =
-        || CliError::Usage(format!("{} users have a second factor: --totp-password-file is required", sealed.len()));
+    let password_required = || {
+        let users = pluralise(sealed.len(), "user");
+        CliError::Usage(format!("the dump has second factors for {users}: --totp-password-file is required"))
+    };
     let password = input::read_text(password_file.ok_or_else(password_required)?)?;
     let (progress, mut any_decrypted) = (Progress::new(print_note), false);
     progress.begin("second factors", Some(sealed.len() as u64));

@@ -65,7 +65,7 @@ fn take_array(object: &mut Value, name: &str) -> Vec<Value> {
 /// Reads all files of the export.
 ///
 /// # Errors
-/// When a file can't be read or is missing, or there are no users.
+/// When a file cannot be read or is missing, or there are no users.
 pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
     let path = &args.export;
     let dir = if path.is_dir() {

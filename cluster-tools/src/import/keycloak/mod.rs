@@ -128,7 +128,7 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
 /// Reads the export and builds the import plan. `issuer` is the issuer of the target realm.
 ///
 /// # Errors
-/// When a file can't be read or is missing.
+/// When a file cannot be read or is missing.
 pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<ImportPlan, CliError> {
     let export = export::load(args)?;
     let (realm, mut plan) = (&export.realm, ImportPlan::default());
@@ -144,7 +144,7 @@ pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<Impo
         plan.report_row(
             RowVerdict::Urgent,
             ("realm", get_str(realm, "realm")),
-            "is disabled in Keycloak, but realms can't be disabled in Woad",
+            "is disabled in Keycloak, but realms cannot be disabled in Woad",
         );
     }
     add_signing_keys(&mut plan, realm);

@@ -66,7 +66,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         let Some(name) = map_role_name(client, get_str(role, "name")) else { continue };
         let mut includes = collect_role_names(get_field(role, "composites"), "realm", "client");
         if get_str(role, "name").contains('/') {
-            plan.reject(("roles", &name), "role names can't contain a slash in Woad");
+            plan.reject(("roles", &name), "role names cannot contain a slash in Woad");
             continue;
         }
         let is_foreign =
@@ -85,7 +85,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
             plan.report_row(
                 RowVerdict::Altered,
                 ("roles", &name),
-                "new users don't get it: assign it to one of the realm's default groups",
+                "new users do not get this role: assign it to one of the realm's default groups",
             );
         }
         entries.insert(name, (get_str(role, "description"), includes));

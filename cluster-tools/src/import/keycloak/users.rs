@@ -159,7 +159,7 @@ fn map_credentials<'a>(
             plan.report_row(
                 RowVerdict::Altered,
                 row_ref,
-                format!("without its credential of type {kind}, which Woad can't use"),
+                format!("without its credential of type {kind}, which Woad cannot use"),
             );
         }
     }

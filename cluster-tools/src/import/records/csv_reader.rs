@@ -1,7 +1,7 @@
 //! Reads CSV (RFC 4180) as it is typed by hand: a space may precede a quotation mark, and a stray quotation mark is
 //! reported. A reader that treated it as text would split the cell, and a password could end up in the wrong column.
 
-/// The line number at which a row starts, and its cells or the reason why it can't be read. The reason never quotes a
+/// The line number at which a row starts, and its cells or the reason why it cannot be read. The reason never quotes a
 /// cell.
 pub(super) type CsvRow = (usize, Result<Vec<String>, String>);
 
@@ -136,8 +136,8 @@ mod tests {
     #[test]
     fn stray_quotation_mark_invalidates_only_its_row() {
         for bad in ["Dr. \"Wood, Kai\"", "\"Wood\" Kai", "\"Wood, Kai", "5\"", "\"a\"b\""] {
-            let found = parse_rows(&format!("x,y\n1,{bad},s3cret\n2,z\n"), ',');
-            assert_eq!(found, [row(1, &["x", "y"]), (2, None), row(3, &["2", "z"])], "{bad}");
+            let rows = parse_rows(&format!("x,y\n1,{bad},s3cret\n2,z\n"), ',');
+            assert_eq!(rows, [row(1, &["x", "y"]), (2, None), row(3, &["2", "z"])], "{bad}");
         }
         let message = CsvRows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap();
         assert!(message.starts_with("has a stray quotation mark in cell 2; put the whole cell"), "{message}");

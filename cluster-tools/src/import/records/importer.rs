@@ -46,7 +46,7 @@ impl RecordImporter<'_> {
     /// Creates all records: groups from the top of the tree down, then users, then memberships and managers.
     ///
     /// # Errors
-    /// When the node can't be reached, its responses can't be parsed, or it rejects the caller or the realm, since
+    /// When the node cannot be reached, its responses cannot be parsed, or it rejects the caller or the realm, since
     /// every other record would then fail too. The reasons for rejecting single records are in the totals.
     pub(crate) async fn run(&self, lines: Vec<RecordLine>, import_totals: &mut ImportTotals) -> Result<(), CliError> {
         let mut parts: BTreeMap<(RecordKind, usize), Vec<RecordLine>> = BTreeMap::new();

@@ -74,8 +74,8 @@ impl Progress {
 
     /// Starts a stage with an estimated number of records. The count is never shown against a total that it has
     /// exceeded.
-    pub(crate) fn begin_estimated(&self, label: &'static str, about: u64) {
-        self.begin(label, Some(about));
+    pub(crate) fn begin_estimated(&self, label: &'static str, estimate: u64) {
+        self.begin(label, Some(estimate));
         if let Self::Log(progress_log) = self {
             progress_log.lock().is_estimate = true;
         }

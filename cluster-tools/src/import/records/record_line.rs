@@ -87,7 +87,7 @@ pub(crate) struct InvalidLine {
 /// Reads all lines. Empty lines are skipped, but count towards the line numbers.
 ///
 /// # Errors
-/// When the file can't be read, or is in another format. One error for the file is more helpful than one for each line.
+/// When the file cannot be read, or is in another format. One error for the file is more helpful than one per line.
 pub(crate) fn read_json_lines(reader: impl Read) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>)> {
     let mut reader = BufReader::new(reader);
     let (mut lines, mut invalid) = (Vec::new(), Vec::new());
@@ -131,7 +131,7 @@ pub(crate) fn read_json_lines(reader: impl Read) -> io::Result<(Vec<RecordLine>,
 
 fn skip_line(reader: &mut impl BufRead) -> io::Result<()> {
     loop {
-        let (used, done) = {
+        let (used, is_complete) = {
             let buffer = reader.fill_buf()?;
             match buffer.iter().position(|byte| *byte == b'\n') {
                 Some(end) => (end + 1, true),
@@ -139,7 +139,7 @@ fn skip_line(reader: &mut impl BufRead) -> io::Result<()> {
             }
         };
         reader.consume(used);
-        if done {
+        if is_complete {
             return Ok(());
         }
     }
@@ -169,8 +169,9 @@ mod tests {
         let text = "{\"kind\":\"user\",\"user_name\":\"a\"}\r\n\n  \n{\"kind\":\"group\",\"full_name\":\"g\"}";
         let (lines, invalid) = read_json_lines(text.as_bytes()).unwrap();
         assert_eq!(invalid, []);
-        let seen: Vec<_> = lines.iter().map(|line| (line.number, line.kind, line.string_field("user_name"))).collect();
-        assert_eq!(seen, [(1, RecordKind::User, "a".to_owned()), (4, RecordKind::Group, String::new())]);
+        let parsed: Vec<_> =
+            lines.iter().map(|line| (line.number, line.kind, line.string_field("user_name"))).collect();
+        assert_eq!(parsed, [(1, RecordKind::User, "a".to_owned()), (4, RecordKind::Group, String::new())]);
     }
 
     #[test]

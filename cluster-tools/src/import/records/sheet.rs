@@ -78,7 +78,7 @@ pub(crate) fn is_sheet(line: &[u8]) -> Option<bool> {
 /// Reads a sheet. Returns its records and its invalid lines.
 ///
 /// # Errors
-/// When it can't be read, or has a column that can't be imported. No column is ignored silently.
+/// When the file cannot be read, or has a column that cannot be imported. No column is ignored silently.
 pub(crate) fn read(mut reader: impl Read) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>)> {
     let mut bytes = Zeroizing::new(Vec::new());
     reader.read_to_end(&mut bytes)?;
@@ -224,7 +224,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
                 let active = match cell.to_lowercase().as_str() {
                     "true" | "yes" | "1" | "active" => true,
                     "false" | "no" | "0" | "suspended" => false,
-                    _ => return Err("its active cell must be true or false".to_owned()),
+                    _ => return Err("the active column must be true or false".to_owned()),
                 };
                 fields.insert("active".to_owned(), active.into());
             }
@@ -233,7 +233,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
     if !name.is_empty() {
         fields.insert("name".to_owned(), name.into());
     }
-    let Some(user) = fields.get("user_name").cloned() else { return Err("its user_name cell is empty".to_owned()) };
+    let Some(user) = fields.get("user_name").cloned() else { return Err("the user_name column is empty".to_owned()) };
     let membership = |group: &str| {
         let mut pair = Map::new();
         pair.insert("user".to_owned(), user.clone());
@@ -275,8 +275,8 @@ mod tests {
 
     #[test]
     fn group_ends_column_sets_the_membership_end() {
-        let found = read_records("login,groups,group_ends\nkai,atlas,2027-01-31\n");
-        assert_eq!(found[1].2, r#"{"user":"kai","group":"atlas","ends":"2027-01-31"}"#);
+        let records = read_records("login,groups,group_ends\nkai,atlas,2027-01-31\n");
+        assert_eq!(records[1].2, r#"{"user":"kai","group":"atlas","ends":"2027-01-31"}"#);
     }
 
     #[test]
@@ -300,17 +300,20 @@ mod tests {
             '-kai,'=1+1,''t Hooft,'@kai,'+kai@x.example,\"'=cmd|' /C calc'!A0\",2027-01-31T23:59:59.999Z,false\r\n";
         let kai = r#"{"user_name":"-kai","display_name":"@kai","emails":[{"value":"+kai@x.example","primary":true}],"affiliation":"=cmd|' /C calc'!A0","end_time":"2027-01-31T23:59:59.999Z","active":false,"name":{"given":"=1+1","family":"'t Hooft"}}"#;
         assert_eq!(read_records(text), [(2, RecordKind::User, kai.to_owned())]);
-        let own = r#"{"user_name":"eva","password":"'=x","title":"'t"}"#;
-        assert_eq!(read_records("user_name,password,title\neva,'=x,'t\n"), [(2, RecordKind::User, own.to_owned())]);
+        let unchanged = r#"{"user_name":"eva","password":"'=x","title":"'t"}"#;
+        assert_eq!(
+            read_records("user_name,password,title\neva,'=x,'t\n"),
+            [(2, RecordKind::User, unchanged.to_owned())]
+        );
     }
 
     #[test]
     fn header_row_may_follow_other_rows() {
-        for above in ["sep=;\r\n", "\n\n", "# people, 2027\n", "Members of the lab;;\n", ";;\n"] {
+        for above in ["sep=;\r\n", "\n\n", "# users, 2027\n", "Members of the lab;;\n", ";;\n"] {
             let line = above.matches('\n').count() + 2;
-            let found = read_records(&format!("{above}Login;Title;\nkai;a, b;\n"));
+            let records = read_records(&format!("{above}Login;Title;\nkai;a, b;\n"));
             assert_eq!(
-                found,
+                records,
                 [(line, RecordKind::User, r#"{"user_name":"kai","title":"a, b"}"#.to_owned())],
                 "{above:?}"
             );

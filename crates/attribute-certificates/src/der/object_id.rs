@@ -34,8 +34,8 @@ pub(crate) fn decode_oid(content: &[u8]) -> Option<String> {
     }
     let (joined, rest) = numbers.split_first()?;
     let first = (joined / 40).min(2);
-    let all = [first, joined - first * 40].into_iter().chain(rest.iter().copied());
-    Some(all.map(|number| number.to_string()).collect::<Vec<_>>().join("."))
+    let components = [first, joined - first * 40].into_iter().chain(rest.iter().copied());
+    Some(components.map(|number| number.to_string()).collect::<Vec<_>>().join("."))
 }
 
 #[cfg(test)]

@@ -148,9 +148,9 @@ fn read_holder(mut holder: DerReader<'_>) -> Result<(&[u8], &[u8]), DerError> {
 fn read_directory_name(mut names: DerReader<'_>) -> Result<&[u8], DerError> {
     let mut name = names.enter(DIRECTORY_NAME)?;
     names.expect_end()?;
-    let found = name.read_element(SEQUENCE)?;
+    let directory_name = name.read_element(SEQUENCE)?;
     name.expect_end()?;
-    Ok(found)
+    Ok(directory_name)
 }
 
 fn read_time(reader: &mut DerReader<'_>) -> Result<i64, DerError> {
@@ -160,7 +160,7 @@ fn read_time(reader: &mut DerReader<'_>) -> Result<i64, DerError> {
 
 /// Reads the attribute that holds the FQANs and skips all others.
 fn read_attributes(mut attributes: DerReader<'_>) -> Result<(&str, Vec<&str>), DerError> {
-    let mut found = None;
+    let mut fqan_attribute = None;
     while attributes.next_tag().is_some() {
         let mut attribute = attributes.enter(SEQUENCE)?;
         if attribute.read_content(OBJECT_ID)? != id::FQANS {
@@ -178,11 +178,11 @@ fn read_attributes(mut attributes: DerReader<'_>) -> Result<(&str, Vec<&str>), D
         while list.next_tag().is_some() {
             fqans.push(decode_utf8(list.read_content(OCTET_STRING)?)?);
         }
-        if found.replace((uri, fqans)).is_some() {
+        if fqan_attribute.replace((uri, fqans)).is_some() {
             return Err(DerError);
         }
     }
-    found.ok_or(DerError)
+    fqan_attribute.ok_or(DerError)
 }
 
 fn decode_utf8(bytes: &[u8]) -> Result<&str, DerError> {

@@ -104,8 +104,9 @@ fn signer_must_match_its_host_and_be_unexpired() {
 
 #[test]
 fn slash_in_the_name_produces_a_warning_with_both_formats() {
-    let named = build_certificate(|params| params.distinguished_name.push(DnType::CommonName, "host/voms.lab.example"));
-    let warnings = AttributeCertificateSigner::new(named.as_bytes(), KEY.as_bytes())
+    let host_certificate =
+        build_certificate(|params| params.distinguished_name.push(DnType::CommonName, "host/voms.lab.example"));
+    let warnings = AttributeCertificateSigner::new(host_certificate.as_bytes(), KEY.as_bytes())
         .unwrap()
         .validate("voms.lab.example", NOW)
         .unwrap();

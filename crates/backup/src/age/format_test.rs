@@ -83,15 +83,15 @@ fn reordered_chunks_are_detected() {
     let (head, chunks) = sealed.split_at(payload_offset(&sealed));
     let chunks: Vec<&[u8]> = chunks.chunks(CHUNK_BYTES + TAG_BYTES).collect();
     assert_eq!(chunks.len(), 4);
-    let of = |order: &[usize]| {
+    let open_chunks = |order: &[usize]| {
         let picked = order.iter().flat_map(|at| chunks[*at]).copied();
         open(&head.iter().copied().chain(picked).collect::<Vec<_>>(), &identity(1))
     };
-    assert_eq!(of(&[0, 1, 2, 3]).map(|plain| plain.len()), Ok(3 * CHUNK_BYTES + 5));
-    assert_eq!(of(&[0, 1, 2]), Err(AgeError::Truncated));
-    assert_eq!(of(&[]), Err(AgeError::Truncated));
+    assert_eq!(open_chunks(&[0, 1, 2, 3]).map(|plain| plain.len()), Ok(3 * CHUNK_BYTES + 5));
+    assert_eq!(open_chunks(&[0, 1, 2]), Err(AgeError::Truncated));
+    assert_eq!(open_chunks(&[]), Err(AgeError::Truncated));
     for order in [&[1, 0, 2, 3][..], &[0, 2, 3], &[0, 1, 1, 2, 3], &[0, 1, 2, 3, 3], &[3]] {
-        assert_eq!(of(order), Err(AgeError::InvalidChunk), "{order:?}");
+        assert_eq!(open_chunks(order), Err(AgeError::InvalidChunk), "{order:?}");
     }
     let full = seal(&vec![7; CHUNK_BYTES], &[identity(1).recipient()]);
     assert_eq!(open(&[full, b"more".to_vec()].concat(), &identity(1)), Err(AgeError::TrailingData));

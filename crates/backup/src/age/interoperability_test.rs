@@ -38,8 +38,8 @@ fn files_are_interoperable_with_pyrage() {
         assert!(Command::new(&python).args(arguments).current_dir(dir.path()).status().unwrap().success());
 
         let theirs = fs::read(dir.path().join("theirs")).unwrap();
-        let mut opened = Vec::new();
-        Decryptor::new(theirs.as_slice(), &[&other, &identity]).unwrap().read_to_end(&mut opened).unwrap();
-        assert_eq!(opened, plain);
+        let mut decrypted = Vec::new();
+        Decryptor::new(theirs.as_slice(), &[&other, &identity]).unwrap().read_to_end(&mut decrypted).unwrap();
+        assert_eq!(decrypted, plain);
     }
 }

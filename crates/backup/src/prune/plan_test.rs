@@ -79,9 +79,9 @@ fn clock_jump_deletes_nothing() {
     assert_eq!(deleted_names(leap, Some(1), Some(30)), "");
     // The clock is corrected: cluster time stands still, but backups still age.
     let after: Vec<Backup> = (8..12).map(|day| backup(day, YEAR, day)).collect();
-    let all = [&ahead[..1], &after].concat();
-    assert_eq!(deleted_names(with(&all), None, Some(30)), "");
-    assert_eq!(deleted_names(with(&all), None, Some(4)), "1 2 3 4 5 6");
+    let all_backups = [&ahead[..1], &after].concat();
+    assert_eq!(deleted_names(with(&all_backups), None, Some(30)), "");
+    assert_eq!(deleted_names(with(&all_backups), None, Some(4)), "1 2 3 4 5 6");
 }
 
 #[test]
@@ -110,15 +110,15 @@ fn needed_and_unrecognised_objects_are_kept() {
         let segments: Vec<&str> = plan.segments_to_delete.into_iter().map(|segment| segment.name.as_str()).collect();
         (removals.join(" "), segments.join(" "))
     };
-    let of = |removals: &str, segments: &str| (removals.to_owned(), segments.to_owned());
-    assert_eq!(names(&incarnation, None, ""), of("4 3 2 1 old", "5-10 11-30 31-45 46-50"));
+    let expected_names = |removals: &str, segments: &str| (removals.to_owned(), segments.to_owned());
+    assert_eq!(names(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10 11-30 31-45 46-50"));
     // Segments are kept from the oldest kept backup onwards.
-    assert_eq!(names(&incarnation, Some("3"), ""), of("4 2 1 old", "5-10 11-30"));
+    assert_eq!(names(&incarnation, Some("3"), ""), expected_names("4 2 1 old", "5-10 11-30"));
     // A forged backup does not count, however new it is.
-    assert_eq!(names(&incarnation, None, "6"), of("3 2 1 old", "5-10 11-30"));
+    assert_eq!(names(&incarnation, None, "6"), expected_names("3 2 1 old", "5-10 11-30"));
     incarnation.damaged = vec![damaged(10, true)];
-    assert_eq!(names(&incarnation, None, ""), of("4 3 2 1 old", "5-10"));
+    assert_eq!(names(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10"));
     incarnation.backups.clear();
     incarnation.damaged.clear();
-    assert_eq!(names(&incarnation, None, ""), of("old", ""));
+    assert_eq!(names(&incarnation, None, ""), expected_names("old", ""));
 }

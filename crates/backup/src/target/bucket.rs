@@ -95,19 +95,19 @@ impl BucketStore {
     }
 
     pub(super) async fn get(&self, name: &str, limit: u64) -> Result<Bytes, TargetErrorKind> {
-        let found = self.with_timeout(0, self.store.get(&self.path(name)?)).await?;
-        let bytes = found.meta.size;
+        let response = self.with_timeout(0, self.store.get(&self.path(name)?)).await?;
+        let bytes = response.meta.size;
         if bytes > limit {
             return Err(TargetErrorKind::TooLarge { bytes, limit });
         }
-        self.with_timeout(bytes, found.bytes()).await
+        self.with_timeout(bytes, response.bytes()).await
     }
 
     /// Returns whether the object has exactly this content.
     pub(super) async fn has_content(&self, name: &str, bytes: &[u8]) -> Result<bool, TargetErrorKind> {
-        let found = self.with_timeout(0, self.store.get(&self.path(name)?)).await?;
+        let response = self.with_timeout(0, self.store.get(&self.path(name)?)).await?;
         let compare = async {
-            let (mut rest, mut chunks) = (bytes, found.into_stream());
+            let (mut rest, mut chunks) = (bytes, response.into_stream());
             while let Some(chunk) = chunks.try_next().await? {
                 let Some(after) = rest.strip_prefix(chunk.as_ref()) else { return Ok(false) };
                 rest = after;
@@ -118,17 +118,17 @@ impl BucketStore {
     }
 
     pub(super) async fn list(&self, prefix: &str) -> Result<Vec<StoredObject>, TargetErrorKind> {
-        let mut found = Vec::new();
+        let mut listing = Vec::new();
         let path = self.path(prefix)?;
         let mut objects = self.store.list(Some(&path));
         while let Some(object) = self.with_timeout(0, objects.try_next()).await? {
             // Web consoles create an object with the name of the directory itself.
             if let Some(name) = self.relative_name(&object.location) {
                 let modified_ms = u64::try_from(object.last_modified.timestamp_millis()).unwrap_or_default();
-                found.push(StoredObject { name: name.to_owned(), bytes: object.size, modified_ms });
+                listing.push(StoredObject { name: name.to_owned(), bytes: object.size, modified_ms });
             }
         }
-        Ok(found)
+        Ok(listing)
     }
 
     /// Returns the name of any existing object.

@@ -197,7 +197,7 @@ fn parse_endpoint(value: &str) -> Result<Url, String> {
 
 fn parse(text: &str) -> Result<S3Settings, String> {
     let mut settings = S3Settings::default();
-    let mut seen: Vec<(S3Setting, &str)> = Vec::new();
+    let mut seen_settings: Vec<(S3Setting, &str)> = Vec::new();
     for (number, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
         let number = number + 1;
         let line = line.trim();
@@ -209,8 +209,8 @@ fn parse(text: &str) -> Result<S3Settings, String> {
         let name = name.trim().to_ascii_lowercase().replace('-', "_");
         let key = name.strip_prefix("aws_").unwrap_or(&name);
         let Some((setting, names)) = SETTING_NAMES.iter().find(|(_, names)| names.contains(&key)) else {
-            let known = SETTING_NAMES.map(|(_, names)| names.first().copied().unwrap_or_default()).join(", ");
-            return Err(format!("line {number} has an unknown key; the valid keys are {known}"));
+            let valid_keys = SETTING_NAMES.map(|(_, names)| names.first().copied().unwrap_or_default()).join(", ");
+            return Err(format!("line {number} has an unknown key; the valid keys are {valid_keys}"));
         };
         let name = names.first().copied().unwrap_or_default();
         let value = unquote(value.trim());
@@ -218,11 +218,11 @@ fn parse(text: &str) -> Result<S3Settings, String> {
             continue;
         }
         // An AWS credentials file may have several profiles.
-        if seen.iter().any(|(other, before)| other == setting && *before != value) {
+        if seen_settings.iter().any(|(other, before)| other == setting && *before != value) {
             return Err(format!("line {number} has a second {name}; keep the keys of one account only"));
         }
         settings.set(*setting, value).map_err(|reason| format!("line {number}: {name} {reason}"))?;
-        seen.push((*setting, value));
+        seen_settings.push((*setting, value));
     }
     Ok(settings)
 }

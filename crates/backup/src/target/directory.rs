@@ -113,7 +113,7 @@ impl DirectoryStore {
     /// form a loop.
     pub(super) fn list(&self, prefix: &str) -> Result<Vec<StoredObject>, TargetErrorKind> {
         self.require_dir()?;
-        let mut found = Vec::new();
+        let mut listing = Vec::new();
         let mut dirs = vec![prefix.to_owned()];
         while let Some(dir) = dirs.pop() {
             let entries = match fs::read_dir(self.0.join(&dir)) {
@@ -140,13 +140,13 @@ impl DirectoryStore {
                 if metadata.is_file() {
                     let modified = metadata.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
                     let modified_ms = u64::try_from(modified.as_millis()).unwrap_or(u64::MAX);
-                    found.push(StoredObject { name, bytes: metadata.len(), modified_ms });
+                    listing.push(StoredObject { name, bytes: metadata.len(), modified_ms });
                 } else if metadata.is_dir() && name.split('/').count() < MAX_DEPTH {
                     dirs.push(name);
                 }
             }
         }
-        Ok(found)
+        Ok(listing)
     }
 
     /// Returns the name of any entry in the directory, ignoring hidden entries and `lost+found`.
@@ -173,7 +173,7 @@ impl DirectoryStore {
 
     fn require_dir(&self) -> Result<Metadata, TargetErrorKind> {
         match fs::metadata(&self.0) {
-            Ok(found) if found.is_dir() => Ok(found),
+            Ok(metadata) if metadata.is_dir() => Ok(metadata),
             Ok(_) => Err(io::Error::from(io::ErrorKind::NotADirectory).into()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Err(TargetErrorKind::DirectoryNotFound),
             Err(error) => Err(error.into()),

@@ -43,9 +43,9 @@ impl BackupTarget {
         if let Some(id) = self.read_marker().await? {
             return Ok(self.remember_marker(id));
         }
-        if let Some(found) = self.find_any_object().await? {
+        if let Some(object) = self.find_any_object().await? {
             // Another node may have written the first backup in the meantime.
-            let id = self.read_marker().await?.ok_or_else(|| self.error_at("", TargetErrorKind::NotEmpty(found)))?;
+            let id = self.read_marker().await?.ok_or_else(|| self.error_at("", TargetErrorKind::NotEmpty(object)))?;
             return Ok(self.remember_marker(id));
         }
         let mut random = [0; 16];
@@ -65,12 +65,14 @@ impl BackupTarget {
     /// # Errors
     /// [`TargetErrorKind::MarkerNotFound`] and [`TargetErrorKind::MarkerMismatch`], or when the marker cannot be read.
     pub async fn expect_marker(&self, id: Option<&str>) -> Result<(), TargetError> {
-        let found =
+        let marker =
             self.read_marker().await?.ok_or_else(|| self.error_at("", TargetErrorKind::MarkerNotFound(MARKER_NAME)))?;
-        if let Some(expected) = id.filter(|id| *id != found) {
-            return Err(self.error_at("", TargetErrorKind::MarkerMismatch { found, expected: expected.to_owned() }));
+        if let Some(expected) = id.filter(|id| *id != marker) {
+            return Err(
+                self.error_at("", TargetErrorKind::MarkerMismatch { found: marker, expected: expected.to_owned() })
+            );
         }
-        self.remember_marker(found);
+        self.remember_marker(marker);
         Ok(())
     }
 

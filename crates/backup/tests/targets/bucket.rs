@@ -214,10 +214,10 @@ async fn paginated_listings_are_read_completely() {
     }
     let other = "other/log/1970-01-02T00-00-00Z-0000000000000001-0000000000000001-abcdefgh";
     store.objects.lock().unwrap().insert(other.to_owned(), "x".into());
-    let life = target.load_catalogue().await.unwrap().lives.remove(0);
-    assert_eq!(life.segments_after(0).segments.len(), 3000);
+    let incarnation = target.load_catalogue().await.unwrap().lives.remove(0);
+    assert_eq!(incarnation.segments_after(0).segments.len(), 3000);
     let pruned = prune(&target, CLUSTER, RetentionPolicy::default(), &keys(1), None).await.unwrap();
     assert_eq!(pruned.removed_segments, 2990);
-    assert!(store.objects.lock().unwrap().contains_key(other), "another cluster's");
+    assert!(store.objects.lock().unwrap().contains_key(other), "another cluster's object is kept");
     assert_eq!(target.load_catalogue().await.unwrap().lives[0].segments_after(2990).segments.len(), 10);
 }

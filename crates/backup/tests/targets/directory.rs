@@ -21,21 +21,21 @@ async fn backup_is_listed_and_its_content_can_be_read() {
     let created = create_backup(&target, &keys(1), 10, 1000).await.unwrap();
 
     let catalogue = target.load_catalogue().await.unwrap();
-    let life = catalogue.find_incarnation(CLUSTER).unwrap();
-    assert_eq!(life.backups.len(), 1);
-    let found = &life.backups[0];
-    assert_eq!(found.manifest.name, created.manifest.name);
-    let mut heard = Vec::new();
-    let manifest = verify(&target, found, &keys(1), |done, total| heard.push((done, total))).await.unwrap();
-    assert_eq!(heard.last(), Some(&(found.sealed_bytes, found.sealed_bytes)));
+    let incarnation = catalogue.find_incarnation(CLUSTER).unwrap();
+    assert_eq!(incarnation.backups.len(), 1);
+    let backup = &incarnation.backups[0];
+    assert_eq!(backup.manifest.name, created.manifest.name);
+    let mut progress = Vec::new();
+    let manifest = verify(&target, backup, &keys(1), |done, total| progress.push((done, total))).await.unwrap();
+    assert_eq!(progress.last(), Some(&(backup.sealed_bytes, backup.sealed_bytes)));
     assert_eq!(manifest.about, backup_metadata(10, 1000));
 
-    let mut all = Vec::new();
+    let mut contents = Vec::new();
     for part in &manifest.parts {
-        let sealed = target.read_part(found, part).await.unwrap();
-        std::io::copy(&mut open_part(&keys(1), part, sealed).unwrap(), &mut all).unwrap();
+        let sealed = target.read_part(backup, part).await.unwrap();
+        std::io::copy(&mut open_part(&keys(1), part, sealed).unwrap(), &mut contents).unwrap();
     }
-    assert_eq!(all, [plaintext(0), plaintext(1), plaintext(2)].concat());
+    assert_eq!(contents, [plaintext(0), plaintext(1), plaintext(2)].concat());
 }
 
 #[tokio::test]
@@ -43,10 +43,10 @@ async fn every_kind_of_damage_is_reported() {
     let dir = tempfile::tempdir().unwrap();
     let target = open_target(dir.path());
     create_backup(&target, &keys(1), 10, 1000).await.unwrap();
-    let found = target.load_catalogue().await.unwrap().lives.remove(0).backups.remove(0);
-    let place = dir.path().join(CLUSTER).join("full").join(&found.manifest.name);
-    for name in ["people-0001", "groups-0001", "manifest"] {
-        let path = place.join(name);
+    let listed_backup = target.load_catalogue().await.unwrap().lives.remove(0).backups.remove(0);
+    let backup_dir = dir.path().join(CLUSTER).join("full").join(&listed_backup.manifest.name);
+    for name in ["users-0001", "groups-0001", "manifest"] {
+        let path = backup_dir.join(name);
         let good = fs::read(&path).unwrap();
         let mut flipped = good.clone();
         flipped[good.len() / 2] ^= 1;
@@ -61,12 +61,12 @@ async fn every_kind_of_damage_is_reported() {
                 None if life.damaged.is_empty() => format!("{} has no manifest", life.incomplete[0].name),
                 None => format!("{} {}", life.damaged[0].name, life.damaged[0].why),
             };
-            assert!(reason.contains(&found.manifest.name) && reason.contains(name), "{reason}");
+            assert!(reason.contains(&listed_backup.manifest.name) && reason.contains(name), "{reason}");
             fs::write(&path, &good).unwrap();
         }
     }
-    verify(&target, &found, &keys(1), |_, _| {}).await.unwrap();
-    let reason = verify(&target, &found, &keys(2), |_, _| {}).await.unwrap_err().to_string();
+    verify(&target, &listed_backup, &keys(1), |_, _| {}).await.unwrap();
+    let reason = verify(&target, &listed_backup, &keys(2), |_, _| {}).await.unwrap_err().to_string();
     assert!(reason.contains(keys(1).current.id()) && reason.contains(keys(2).current.id()), "{reason}");
 }
 
@@ -75,7 +75,7 @@ async fn unfinished_backup_does_not_count_as_a_backup() {
     let dir = tempfile::tempdir().unwrap();
     let target = open_target(dir.path());
     let mut packer = BackupPacker::new(&keys(1), &[], backup_metadata(10, 1000), 1, random_suffix()).unwrap();
-    assert!(packer.write("people", b"x").unwrap().is_none());
+    assert!(packer.write("users", b"x").unwrap().is_none());
     let objects = packer.finish().unwrap();
     let mut upload = BackupUpload::begin(&target, CLUSTER).await.unwrap();
     upload.put(objects[0].clone()).await.unwrap();
@@ -136,7 +136,7 @@ async fn failed_backups_do_not_displace_good_ones() {
         if (3..=5).contains(&index) {
             let mut packer =
                 BackupPacker::new(&keys(1), &[], backup_metadata(index, index * 1000), 1, random_suffix()).unwrap();
-            packer.write("people", b"x").unwrap();
+            packer.write("users", b"x").unwrap();
             let first = packer.finish().unwrap().remove(0);
             BackupUpload::begin(&target, CLUSTER).await.unwrap().put(first).await.unwrap();
         } else {
@@ -164,7 +164,7 @@ async fn segments_determine_the_latest_restorable_time() {
     for (first_index, last_index) in [(11, 20), (21, 21), (30, 40)] {
         let (cluster, version, last_ms) = (CLUSTER.to_owned(), String::new(), last_index * 1000);
         let (incarnation, node, level, term, first_ms) = (1, 1, 1, 1, first_index * 1000);
-        let about = SegmentMetadata {
+        let metadata = SegmentMetadata {
             cluster,
             incarnation,
             node,
@@ -176,7 +176,7 @@ async fn segments_determine_the_latest_restorable_time() {
             first_ms,
             last_ms,
         };
-        let segment = pack_segment(&keys(1), &[], about, b"entries", random_suffix()).unwrap();
+        let segment = pack_segment(&keys(1), &[], metadata, b"entries", random_suffix()).unwrap();
         target.put_segment(CLUSTER, segment).await.unwrap();
     }
     let life = target.load_catalogue().await.unwrap().lives.remove(0);
@@ -196,7 +196,7 @@ async fn files_are_private_to_the_directory_owner() {
     let created = create_backup(&open_target(dir.path()), &keys(1), 10, 1000).await.unwrap();
     let backup = dir.path().join(CLUSTER).join("full").join(created.manifest.name);
     for (path, mode) in [(backup.join("manifest"), 0o600), (backup, 0o700), (dir.path().join(CLUSTER), 0o700)] {
-        let found = fs::metadata(&path).unwrap();
-        assert_eq!((found.uid(), found.mode() & 0o7777), (owner, mode), "{}", path.display());
+        let metadata = fs::metadata(&path).unwrap();
+        assert_eq!((metadata.uid(), metadata.mode() & 0o7777), (owner, mode), "{}", path.display());
     }
 }

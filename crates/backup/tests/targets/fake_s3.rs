@@ -45,14 +45,14 @@ impl FakeS3 {
         let parameter = |name| query.get(name).map(String::as_str).unwrap_or_default();
         let (prefix, after) = (parameter("prefix"), parameter("continuation-token"));
         let objects = self.objects.lock().unwrap();
-        let mut found = objects.iter().filter(|(key, _)| key.starts_with(prefix) && key.as_str() > after);
-        let page: Vec<_> = found.by_ref().take(PAGE_SIZE).collect();
+        let mut matching = objects.iter().filter(|(key, _)| key.starts_with(prefix) && key.as_str() > after);
+        let page: Vec<_> = matching.by_ref().take(PAGE_SIZE).collect();
         let contents = page.iter().map(|(key, bytes)| {
             let (size, time) = (bytes.len(), "2026-12-18T10:00:04.000Z");
             format!("<Contents><Key>{key}</Key><Size>{size}</Size><LastModified>{time}</LastModified></Contents>")
         });
         let contents: String = contents.collect();
-        let more = found.next().and_then(|_| page.last()).map(|(key, _)| {
+        let more = matching.next().and_then(|_| page.last()).map(|(key, _)| {
             format!("<IsTruncated>true</IsTruncated><NextContinuationToken>{key}</NextContinuationToken>")
         });
         format!("<ListBucketResult>{contents}{}</ListBucketResult>", more.unwrap_or_default())

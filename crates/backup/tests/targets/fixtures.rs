@@ -35,7 +35,7 @@ pub(crate) async fn create_backup(
 ) -> Result<Backup, UploadError> {
     let mut packer = BackupPacker::new(keys, &[], backup_metadata(index, time_ms), time_ms, random_suffix()).unwrap();
     let mut upload = BackupUpload::begin(target, CLUSTER).await?;
-    for (section, piece) in [("people", 0), ("people", 1), ("groups", 2)] {
+    for (section, piece) in [("users", 0), ("users", 1), ("groups", 2)] {
         if let Some(part) = packer.write(section, &plaintext(piece)).unwrap() {
             upload.put(part).await?;
         }

@@ -67,11 +67,11 @@ pub(crate) fn is_allowed(rules: &[PolicyRule], subject: &CertificateName) -> boo
 pub(crate) fn normalise_name(name: &str) -> String {
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     let canonicalize = |part: &str| {
-        let known = part.split_once('=').and_then(|(key, value)| {
+        let canonical_part = part.split_once('=').and_then(|(key, value)| {
             let (_, canonical) = KEYWORD_ALIASES.iter().find(|(other, _)| *other == key)?;
             Some(format!("{canonical}={value}"))
         });
-        known.unwrap_or_else(|| part.to_owned())
+        canonical_part.unwrap_or_else(|| part.to_owned())
     };
     name.split('/').map(canonicalize).collect::<Vec<_>>().join("/")
 }

@@ -53,7 +53,7 @@ pub(crate) fn parse_namespaces(text: &str) -> Result<Vec<PolicyRule>, PolicyPars
 
 /// Splits the text into tokens, each with its line number.
 fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, PolicyParseError> {
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     let mut chars = text.chars().peekable();
     let mut line = 1;
     while let Some(c) = chars.next() {
@@ -72,7 +72,7 @@ fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, PolicyParseError> {
                         Some(c) => inner.push(c),
                     }
                 }
-                found.push((line, Token::Quoted(inner)));
+                tokens.push((line, Token::Quoted(inner)));
             }
             c if c.is_whitespace() || c == '\\' => {}
             c => {
@@ -80,9 +80,9 @@ fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, PolicyParseError> {
                 while let Some(c) = chars.next_if(|c| !c.is_whitespace() && !matches!(c, '"' | '#' | '\\')) {
                     word.push(c.to_ascii_lowercase());
                 }
-                found.push((line, Token::Word(word)));
+                tokens.push((line, Token::Word(word)));
             }
         }
     }
-    Ok(found)
+    Ok(tokens)
 }

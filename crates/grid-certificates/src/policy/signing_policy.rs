@@ -80,11 +80,11 @@ fn parse_subjects(value: &str) -> Option<Vec<String>> {
     if !rest.contains('"') {
         return Some(vec![rest.trim().to_owned()]);
     }
-    let mut found = Vec::new();
+    let mut subjects = Vec::new();
     while let Some((_, after)) = rest.split_once('"') {
         let (subject, remaining) = split_at_quote(after, '"')?;
-        found.push(subject.trim().to_owned());
+        subjects.push(subject.trim().to_owned());
         rest = remaining;
     }
-    Some(found)
+    Some(subjects)
 }

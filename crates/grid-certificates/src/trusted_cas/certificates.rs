@@ -97,11 +97,11 @@ impl CaLoader<'_> {
         for block in der_blocks(&bytes, "CERTIFICATE") {
             let certificate = block.map_err(str::to_owned).and_then(|der| {
                 // In a "trusted certificate", OpenSSL appends trust settings after the certificate.
-                Certificate::parse_prefix(&der).map(|(_, certificate)| certificate).map_err(|fault| fault.to_string())
+                Certificate::parse_prefix(&der).map(|(_, certificate)| certificate).map_err(|cause| cause.to_string())
             });
             match certificate {
                 Ok(certificate) => found.push(certificate),
-                Err(fault) => errors.push(format!("a certificate is ignored: {fault}")),
+                Err(cause) => errors.push(format!("a certificate is ignored: {cause}")),
             }
         }
         if found.is_empty() {

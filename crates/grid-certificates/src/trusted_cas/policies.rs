@@ -23,7 +23,7 @@ impl<'f> CaLoader<'f> {
             let file = names.first().copied().unwrap_or_default();
             let bytes = self.dir.read(file, MAX_FILE_BYTES).map_err(|error| error.to_string())?;
             // Decode lossily, because Latin-1 in a comment is harmless.
-            parse(&String::from_utf8_lossy(strip_bom(&bytes))).map_err(|fault| fault.to_string())
+            parse(&String::from_utf8_lossy(strip_bom(&bytes))).map_err(|cause| cause.to_string())
         };
         let files = self.dir.files_of_kind(kind).into_iter();
         files.map(|(_, names)| PolicyFile { rules: read(&names), names }).collect()
@@ -76,6 +76,6 @@ fn rules_for_ca(rules: &[PolicyRule], name: &str) -> Result<Vec<PolicyRule>, Str
         false => Ok(matching),
         // The file may spell the CA's name differently. If it covers only one CA, assume that it is this one.
         true if policy::has_single_issuer(rules) => Ok(rules.to_vec()),
-        true => Err("it has no rule for this CA".to_owned()),
+        true => Err("the file has no rule for this CA".to_owned()),
     }
 }

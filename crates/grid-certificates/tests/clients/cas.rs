@@ -58,7 +58,7 @@ fn certificates_outside_the_path_are_ignored() {
     let alice = ca.issue(user_certificate("/C=IT/CN=Alice"));
     let ca_dir = TestCaDir::new(&[&ca]);
     // The policy of the extra CA certificate would exclude her if it were applied.
-    let stranger = root_ca("/C=US/CN=Nobody's root");
+    let stranger = root_ca("/C=US/CN=Untrusted root");
     let above =
         stranger.issue(CertificateBuilder::new(name("/C=IT/CN=Grid CA")).with(ca_extension(None)).with_key(&ca.key));
     let mut unreadable = stranger.clone();
@@ -121,7 +121,10 @@ fn validity_of_every_certificate_is_checked() {
     // A few minutes of clock skew are tolerated.
     assert!(ca_dir.validate(&[&alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
     assert!(ca_dir.validate(&[&alice(("20270115080600Z", "20300101000000Z"))]).is_err());
-    assert!(ca_dir.validate(&[&alice(("20270115080200Z", "20270115080100Z"))]).is_err(), "it ends before it begins");
+    assert!(
+        ca_dir.validate(&[&alice(("20270115080200Z", "20270115080100Z"))]).is_err(),
+        "a certificate that expires before it becomes valid is rejected"
+    );
 
     let old = new_ca(past);
     let of_old = old.issue(user_certificate("/CN=Alice"));
@@ -218,7 +221,7 @@ fn unknown_critical_extensions_are_rejected() {
     let policies = b"\x30\x05\x30\x03\x06\x01\x2a";
     assert!(
         ca_dir.validate(&[&with("2.5.29.32", true, policies)]).is_ok(),
-        "authorities of the grid mark their policy so"
+        "a critical certificate policies extension is accepted, because grid CAs use it"
     );
     assert!(ca_dir.validate(&[&with("1.2.3.4", false, b"\x05\x00")]).is_ok());
     let message = "the certificate has an unknown critical extension (1.2.3.4)";

@@ -110,7 +110,7 @@ fn links_are_treated_as_names_of_one_file() {
     ca_dir.write("4567abcd.r0", &ca.revocation_list("20270101000000Z", "20270201000000Z", &[], &[]));
     let authorities = ca_dir.load();
     assert_eq!(authorities.len(), 1);
-    let message = "cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
+    let message = "cannot be used, so users of /CN=CA are rejected: the file has no rule for this CA";
     assert_eq!(ca_dir.findings(), [format!("0123abcd.signing_policy: {message}")]);
 }
 
@@ -150,7 +150,7 @@ fn added_and_removed_files_are_noticed() {
     ca_dir.write("new.0", &second.der);
     assert!(!is_accepted(&second));
     let findings = trust.refresh(NOW).unwrap().unwrap();
-    assert_eq!(findings.len(), 1, "only what is new is told: {findings:?}");
+    assert_eq!(findings.len(), 1, "only new findings are reported: {findings:?}");
     assert!(is_accepted(&first) && is_accepted(&second));
     fs::remove_file(ca_dir.0.path().join("ca0.0")).unwrap();
     assert_eq!(trust.refresh(NOW).unwrap(), Some(Vec::new()));
@@ -184,8 +184,8 @@ fn partially_written_file_keeps_its_previous_contents() {
         let judged = trust.trusted_cas().validate_client(&certificates(&[item]), now);
         judged.map_or_else(|error| error.reason(), |_| "in")
     };
-    let all = |now| [&alice, &bob, &french_user].map(|item| check(item, now));
-    assert_eq!(all(NOW), ["in", "revoked", "signing_policy"]);
+    let check_users = |now| [&alice, &bob, &french_user].map(|item| check(item, now));
+    assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"]);
     for (file, whole) in &files {
         for written in [0, whole.len() / 2] {
             fs::write(ca_dir.0.path().join(file), &whole[..written]).unwrap();
@@ -197,14 +197,14 @@ fn partially_written_file_keeps_its_previous_contents() {
                 "{:?}",
                 now.findings()
             );
-            assert_eq!(all(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
+            assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
             // This also holds if another file has changed in the meantime.
             ca_dir.write("other.0", &root_ca("/CN=Other").der);
             assert_eq!(
                 trust.refresh(NOW).unwrap().map(|new| new.len()),
                 Some(usize::from(*file == "ca.pem" && written == 0))
             );
-            assert_eq!(all(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
+            assert_eq!(check_users(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
         }
         ca_dir.write(file, whole);
         trust.refresh(NOW).unwrap();

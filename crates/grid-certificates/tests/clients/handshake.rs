@@ -137,7 +137,7 @@ fn identity_from_chain(chain: &[&CertificateHolder]) -> ClientIdentity {
 
 #[test]
 fn any_client_with_the_key_completes_the_handshake() {
-    let stranger = root_ca("/CN=Nobody knows me");
+    let stranger = root_ca("/CN=Untrusted CA");
     let alice = stranger.issue(user_certificate("/CN=Alice"));
     let proxy = alice.proxy(&[proxy_cert_info(INHERIT_ALL, None)]);
     for version in [&TLS12, &TLS13] {

@@ -33,7 +33,7 @@ fn constrained_ca(constraints: Vec<u8>) -> CertificateHolder {
 #[test]
 fn ca_is_constrained_to_a_directory_name() {
     let top = constrained_ca(constraints(true, DIRECTORY, "/C=IT/O=Agency"));
-    let low = top.issue(CertificateBuilder::new(name("/C=IT/O=Agency/CN=People CA")).with(ca_extension(None)));
+    let low = top.issue(CertificateBuilder::new(name("/C=IT/O=Agency/CN=Users CA")).with(ca_extension(None)));
     let alice = low.issue(user_certificate("/C=it/O=AGENCY/CN=Alice"));
     let bob = low.issue(user_certificate("/C=IT/O=Other/CN=Bob"));
     let message =

@@ -100,7 +100,8 @@ fn unusable_policy_is_reported_with_its_line_number() {
     let message = "ca0.signing_policy: cannot be used, so users of /CN=CA are rejected: line 2: the CA's name has no closing quote";
     assert_eq!(ca_dir.findings(), [message]);
     ca_dir.write("ca0.signing_policy", b"# CA\n");
-    let message = "ca0.signing_policy: cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
+    let message =
+        "ca0.signing_policy: cannot be used, so users of /CN=CA are rejected: the file has no rule for this CA";
     assert_eq!(ca_dir.findings(), [message]);
 }
 
@@ -114,9 +115,9 @@ fn policy_applies_to_the_certificate_signed_by_the_installed_ca() {
         ca_dir.write(&format!("{file}.signing_policy"), policy.as_bytes());
         assert!(ca_dir.validate(&[&bob, &low]).is_ok(), "{:?}", ca_dir.findings());
     }
-    let named = top.issue(user_certificate("/C=FR/CN=Bob"));
+    let named_user = top.issue(user_certificate("/C=FR/CN=Bob"));
     let ca_dir = TestCaDir::new(&[&top]);
     ca_dir.write("ca0.signing_policy", policy.as_bytes());
     let message = "/C=FR/CN=Bob is outside the names for which /C=IT/CN=Root may issue certificates (signing policy)";
-    assert_eq!(ca_dir.rejection_message(&[&named]), message);
+    assert_eq!(ca_dir.rejection_message(&[&named_user]), message);
 }

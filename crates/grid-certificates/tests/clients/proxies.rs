@@ -32,8 +32,11 @@ fn proxies_of_proxies_lead_to_their_owner() {
     for count in 1..=10 {
         let limited = count == 4;
         chain.insert(0, chain[0].proxy(&[proxy_cert_info(if limited { LIMITED } else { INHERIT_ALL }, None)]));
-        let found = ca_dir.validate(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
-        assert_eq!((found.subject.der(), found.proxy_count, found.limited), (&alice.subject[..], count, count >= 4));
+        let validated = ca_dir.validate(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
+        assert_eq!(
+            (validated.subject.der(), validated.proxy_count, validated.limited),
+            (&alice.subject[..], count, count >= 4)
+        );
     }
     // The certificates after the first may be in any order.
     chain[1..].reverse();
@@ -63,10 +66,10 @@ fn invalid_proxy_is_rejected_with_a_reason() {
     let Fixture { ca, alice, ca_dir } = fixture();
     let usage = |bits| extension("2.5.29.15", true, &[3, 2, 0, bits]);
     let information = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
-    let all = sequence(&[&object_id(INHERIT_ALL)]);
+    let inherit_all = sequence(&[&object_id(INHERIT_ALL)]);
     let with_policy = sequence(&[&sequence(&[&object_id(INHERIT_ALL), &element(4, &[b"x"])])]);
     for (extensions, message) in [
-        (vec![information(false, &sequence(&[&all]))], "the proxy information is not critical"),
+        (vec![information(false, &sequence(&[&inherit_all]))], "the proxy information is not critical"),
         (
             vec![full_proxy_info(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
             "it has alternative names",
@@ -174,6 +177,6 @@ fn attribute_certificates_in_proxies_are_returned_unparsed() {
     let (one, two, three) = (sequence(&[b"\x05\x00"]), sequence(&[b"\x02\x01\x02"]), sequence(&[b"\x02\x01\x03"]));
     let first = alice.proxy(&[full_proxy_info(), attributes(&[&three])]);
     let second = first.proxy(&[full_proxy_info(), attributes(&[&one, &two])]);
-    let found = ca_dir.validate(&[&second, &first, &alice]).unwrap();
-    assert_eq!(found.attribute_certificates, [vec![one, two], vec![three]]);
+    let validated = ca_dir.validate(&[&second, &first, &alice]).unwrap();
+    assert_eq!(validated.attribute_certificates, [vec![one, two], vec![three]]);
 }

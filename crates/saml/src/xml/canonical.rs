@@ -18,7 +18,7 @@ pub(crate) enum InclusivePrefixes {
 impl InclusivePrefixes {
     fn contains(&self, prefix: &str) -> bool {
         match self {
-            Self::Listed(all) => all.contains(prefix),
+            Self::Listed(prefixes) => prefixes.contains(prefix),
             Self::All => true,
         }
     }

@@ -77,8 +77,8 @@ impl Element {
         namespace: &'static str,
         local: &'static str,
     ) -> Result<Option<&Self>, SamlError> {
-        let mut all = self.children_named(namespace, local);
-        match (all.next(), all.next()) {
+        let mut children = self.children_named(namespace, local);
+        match (children.next(), children.next()) {
             (found, None) => Ok(found),
             _ => Err(SamlError::NotExactlyOne(local)),
         }

@@ -52,9 +52,9 @@ fn malformed(reason: impl std::fmt::Display) -> SamlError {
 
 /// Decodes UTF-8 and normalises line endings according to XML 1.0 §2.11.
 fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
-    let text = str::from_utf8(bytes).map_err(|_| malformed("it is not in UTF-8"))?;
+    let text = str::from_utf8(bytes).map_err(|_| malformed("the document is not in UTF-8"))?;
     if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
-        return Err(malformed("it has control characters, or is not in UTF-8"));
+        return Err(malformed("the document has control characters, or is not in UTF-8"));
     }
     Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() })
 }
@@ -106,8 +106,8 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
         return Err(TOO_MANY_ATTRIBUTES);
     }
     let (own_declarations, scope) = (declared.len(), outer.with_bindings(declared));
-    let named = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
-    let mut attributes = named.collect::<Result<Vec<_>, SamlError>>()?;
+    let resolved = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
+    let mut attributes = resolved.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
     let is_duplicate = |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
     if attributes.windows(2).any(is_duplicate) {
@@ -174,23 +174,23 @@ impl<R: BufRead> XmlReader<R> {
                 Some(XmlToken::Start(element)) => return Ok(Some(element)),
                 Some(XmlToken::Instruction(_)) => {}
                 Some(XmlToken::Text(text)) if text.trim_ascii().is_empty() => {}
-                Some(_) => return Err(malformed("there is text outside its elements")),
+                Some(_) => return Err(malformed("there is text outside the root element")),
             }
         }
     }
 
     /// Reads the start tag of the root element.
     pub(crate) fn read_root(&mut self) -> Result<Element, SamlError> {
-        self.next_top_level_element()?.ok_or_else(|| malformed("it is empty"))
+        self.next_top_level_element()?.ok_or_else(|| malformed("the document is empty"))
     }
 
     /// Checks that nothing follows the root element.
     pub(crate) fn finish(mut self) -> Result<(), SamlError> {
-        self.next_top_level_element()?.map_or(Ok(()), |_| Err(malformed("it has more than one root element")))
+        self.next_top_level_element()?.map_or(Ok(()), |_| Err(malformed("the document has more than one root element")))
     }
 
     fn require_token(&mut self) -> Result<XmlToken, SamlError> {
-        self.read_token()?.ok_or_else(|| malformed("it is truncated"))
+        self.read_token()?.ok_or_else(|| malformed("the document is truncated"))
     }
 
     /// Reads the next token inside an element, and resets the size limit so that earlier input no longer counts against

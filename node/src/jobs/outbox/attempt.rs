@@ -88,7 +88,7 @@ impl DeliveryAttempt<'_> {
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
         };
         match offered {
-            Err(fault) => AttemptProgress::Finished(email_outcome(fault), false),
+            Err(error) => AttemptProgress::Finished(email_outcome(error), false),
             Ok(offered) if self.claim().await.is_some() => {
                 let delivered = offered.deliver().await;
                 AttemptProgress::Finished(delivered.map_or_else(email_outcome, DeliveryOutcome::Sent), true)
@@ -189,8 +189,8 @@ impl DeliveryAttempt<'_> {
     }
 }
 
-fn email_outcome(fault: EmailDeliveryError) -> DeliveryOutcome {
-    match fault {
+fn email_outcome(error: EmailDeliveryError) -> DeliveryOutcome {
+    match error {
         EmailDeliveryError::ServerUnavailable(reason) => DeliveryOutcome::Unreachable(reason),
         EmailDeliveryError::Deferred(reason) => DeliveryOutcome::Deferred(reason),
         EmailDeliveryError::Rejected(reason) => DeliveryOutcome::Rejected(reason),

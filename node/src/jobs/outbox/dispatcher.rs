@@ -69,14 +69,14 @@ impl MessageDispatcher {
         self.attempts.spawn(async move {
             let outcome = DeliveryAttempt { dispatcher: &dispatcher, ctx: &ctx, key: &message.key, kind }.run().await;
             ctx.metrics.outbox.record_attempt(kind, &outcome);
-            let why = if let DeliveryOutcome::Unreachable(why) = &outcome { Some(why) } else { None };
-            let reached = (!matches!(outcome, DeliveryOutcome::NotAttempted)).then_some(why.is_none());
+            let failure = if let DeliveryOutcome::Unreachable(reason) = &outcome { Some(reason) } else { None };
+            let reached = (!matches!(outcome, DeliveryOutcome::NotAttempted)).then_some(failure.is_none());
             let is_first_failure = dispatcher.lanes.lock().release(&queue, &message.key, reached);
-            if let Some(why) = why.filter(|_| is_first_failure) {
+            if let Some(failure) = failure.filter(|_| is_first_failure) {
                 tracing::warn!(
                     target: LOG_TARGET, kind = kind.name(),
                     host = queue.destination,
-                    reason = why,
+                    reason = failure,
                     "a message destination is unreachable; its messages stay queued"
                 );
             }

@@ -93,11 +93,11 @@ async fn run_turn(
     reconciliation: &mut ReconciliationState,
 ) -> Result<bool, FenceError> {
     // The local views of this turn are at least as new as this one, and each request is confirmed again.
-    let opened = ctx.read_and_permit_send(|view| {
+    let loaded = ctx.read_and_permit_send(|view| {
         let Some(target) = DeliveryTarget::load(view, key)? else { return Ok(None) };
         Ok(Some((target.read_events(view)?, target, view.now(), view.audit_head(key.0.as_str())?.count)))
     });
-    let Some((events, target, now, last_event)) = opened.await?.0 else { return Ok(false) };
+    let Some((events, target, now, last_event)) = loaded.await?.0 else { return Ok(false) };
     reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
         SubscriptionKind::Scim => provision::run_turn(ctx, (&target, now), &events, reconciliation).await?,

@@ -96,14 +96,18 @@ mod tests {
             tx.touch::<RevocationMarker>(&item);
         });
         run(&|tx| tx.forget_set::<ItemsByOwner>(&mira).unwrap());
-        assert_eq!(store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(), 1, "it is still found");
+        assert_eq!(
+            store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(),
+            1,
+            "the record must still be found"
+        );
         assert_eq!(
             store.with_view(|view| view.list_markers::<RevocationMarker>(&mira, 9)).unwrap(),
             std::slice::from_ref(&item)
         );
 
         run(&|tx| assert!(tx.delete::<Items>(&item).unwrap()));
-        assert!(holds(), "the epoch and the marker stay");
+        assert!(holds(), "the epoch and the marker must remain");
         run(&|tx| {
             tx.forget_set::<ItemsByOwner>(&mira).unwrap();
             tx.forget_marker::<RevocationMarker>(&item);

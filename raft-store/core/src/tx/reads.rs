@@ -41,11 +41,11 @@ impl Read for Tx<'_> {
             }
             value.map(|value| layout::parse_index_target(&value).to_vec())
         };
-        holder.map_or(Ok(None), |of| self.get::<U::Table>(&<U::Table as Table>::Key::from_bytes(&of)?))
+        holder.map_or(Ok(None), |record_key| self.get::<U::Table>(&<U::Table as Table>::Key::from_bytes(&record_key)?))
     }
 
-    fn all<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
-        let encoded_prefix = of.to_bytes();
+    fn all<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+        let encoded_prefix = set_prefix.to_bytes();
         let mut out = Vec::new();
         for typed in self.guarded_member_keys::<S>(&encoded_prefix)? {
             let physical = layout::row_key(<S::Table as Table>::ID, &typed);
@@ -70,17 +70,17 @@ impl Read for Tx<'_> {
         Ok(out)
     }
 
-    fn count_bound<S: RecordSet>(&self, of: &S::Prefix) -> Result<usize, AbortError> {
-        Ok(self.guarded_member_keys::<S>(&of.to_bytes())?.len())
+    fn count_bound<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<usize, AbortError> {
+        Ok(self.guarded_member_keys::<S>(&set_prefix.to_bytes())?.len())
     }
 
-    fn epoch<S: RecordSet>(&self, of: &S::Prefix) -> Result<Option<Revision>, AbortError> {
+    fn epoch<S: RecordSet>(&self, set_prefix: &S::Prefix) -> Result<Option<Revision>, AbortError> {
         backfill::ensure_set_readable::<S>(self)?;
-        let physical = layout::epoch_key(S::ID, &of.to_bytes());
+        let physical = layout::epoch_key(S::ID, &set_prefix.to_bytes());
         if self.touched.contains(&physical) {
             return Ok(Some(Revision::UNCOMMITTED));
         }
-        let revision = self.view.epoch::<S>(of)?;
+        let revision = self.view.epoch::<S>(set_prefix)?;
         self.guard(physical, revision);
         Ok(revision)
     }

@@ -112,8 +112,8 @@ fn first_deleted_altered_or_moved_event_is_identified() {
             "numbers kept",
             |events| {
                 events.swap(2, 3);
-                let (one, two) = (events[2].number, events[3].number);
-                (events[2].number, events[3].number) = (two, one);
+                let (third_number, fourth_number) = (events[2].number, events[3].number);
+                (events[2].number, events[3].number) = (fourth_number, third_number);
             },
             4,
         ),
@@ -143,7 +143,7 @@ fn pruned_chain_continues_from_its_base() {
         assert_eq!(
             (base, left),
             (ChainBase::UNPRUNED, events.clone()),
-            "not from the first that is left, or beyond the last"
+            "a range that skips the oldest remaining event or goes past the last must not be pruned"
         );
     }
     let (base, left) = prune(&mut replica, 23, 1, 4);
@@ -152,9 +152,9 @@ fn pruned_chain_continues_from_its_base() {
     assert_eq!(left, events[4..]);
     assert_eq!(verify_chain(base.head, &left), Ok(head));
     let (recomputed, _) = prune(&mut replica, 24, 1, 4);
-    assert_eq!(recomputed, base, "twice is once");
+    assert_eq!(recomputed, base, "pruning the same range again changes nothing");
     let (base, left) = prune(&mut replica, 25, 5, 6);
-    assert_eq!((base.head, left.len()), (head, 0), "all of it may go");
+    assert_eq!((base.head, left.len()), (head, 0), "the whole chain can be pruned");
     replica.commit(26, 3_000, |tx| {
         add_event(tx, &chain, &[9]);
         Ok(())

@@ -27,7 +27,7 @@ pub(crate) fn assert_consistent(replica: &Replica) {
         <Accounts as Table>::Indexes::entries(&key, &row, replica.position.level, &mut entries);
         for entry in entries {
             let other = index.insert(entry.key, typed.to_vec());
-            assert!(other.is_none_or(|other| other == typed), "two records hold one {}", entry.name);
+            assert!(other.is_none_or(|other| other == typed), "two records have the same key in {}", entry.name);
         }
         let mut epochs = Vec::new();
         <Accounts as Table>::Sets::epochs(&key, &row, replica.position.level, &mut epochs);
@@ -40,12 +40,12 @@ pub(crate) fn assert_consistent(replica: &Replica) {
         .into_iter()
         .map(|(key, value)| (key, layout::parse_index_target(&value).to_vec()))
         .collect();
-    assert_eq!(stored, index, "index and records");
+    assert_eq!(stored, index, "the index must match the records");
     expiry.sort();
     assert_eq!(
         pairs_of_kind(KeyKind::Expiry).into_iter().map(|(key, _)| key).collect::<Vec<_>>(),
         expiry,
-        "expiry index and records"
+        "the expiry index must match the records"
     );
     assert!(pairs_of_kind(KeyKind::Meta).len() <= 1);
     let newest = kv.prefix(Keyspace::State, &[KeyKind::Epoch as u8]).unwrap();

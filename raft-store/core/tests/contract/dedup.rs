@@ -90,10 +90,14 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
         at(number, 1_000 + number, 30_000);
     }
     let retained_until = 1_000 + OUTCOME_RETENTION_MS + OUTCOME_PURGE_STEP as u64 - 1;
-    assert!(at(0, retained_until, 30_000).duplicate, "remembered for the whole of its time");
+    assert!(at(0, retained_until, 30_000).duplicate, "the outcome is kept for the whole retention period");
     at(count, retained_until + 1, u64::MAX);
     let again = at(0, retained_until + 2, 30_000);
-    assert_eq!((again.verdict, again.duplicate), (ApplyVerdict::Late, false), "forgotten, and too late to do harm");
+    assert_eq!(
+        (again.verdict, again.duplicate),
+        (ApplyVerdict::Late, false),
+        "the outcome is purged, and a resend is rejected as late"
+    );
     for number in count + 1..count + 9 {
         at(number, 10 * retained_until + number, u64::MAX);
     }
@@ -107,7 +111,7 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     assert_eq!(restarted.kv.dump(), steady.kv.dump());
     assert_eq!(restarted.outcomes.len(), steady.outcomes.len());
     for number in 0..count + 9 {
-        let of = |replica: &Replica| replica.outcomes.get(attempt(number), &replica.snapshot()).unwrap();
-        assert_eq!(of(&restarted), of(&steady));
+        let outcome_at = |replica: &Replica| replica.outcomes.get(attempt(number), &replica.snapshot()).unwrap();
+        assert_eq!(outcome_at(&restarted), outcome_at(&steady));
     }
 }

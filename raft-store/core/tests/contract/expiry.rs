@@ -72,8 +72,8 @@ fn an_expired_record_is_replaced_and_its_unique_key_claimed() {
     );
     replica.commit(3, 2_000, |tx| tx.insert::<Accounts>(key(2), account("a"))).0.unwrap();
     assert_consistent(&replica);
-    let found = replica.with_view(2_000, |view| view.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned())));
-    assert_eq!(found.map(|it| it.key), Some(key(2)));
+    let account_by_email = replica.with_view(2_000, |view| view.find::<ByEmail>(&(REALM.to_owned(), "a".to_owned())));
+    assert_eq!(account_by_email.map(|it| it.key), Some(key(2)));
     replica.commit(4, 2_000, |tx| tx.insert::<Accounts>(key(1), account_expiring_at("c", 3_000))).0.unwrap();
     replica.commit(5, 3_000, |tx| tx.insert::<Accounts>(key(1), account("d"))).0.unwrap();
     assert_consistent(&replica);
@@ -117,7 +117,10 @@ fn sweep_skips_records_that_were_rewritten_or_are_live_at_commit() {
     let early = sweep(&replica, 10, 2_000).unwrap().unwrap();
     let stale = sweep(&replica, 11, 2_000).unwrap().unwrap();
     replica.apply_one(&with_timestamp(&early, 1_999));
-    assert!(replica.with_view(1_999, |view| view.get::<Accounts>(&key(1))).is_some(), "it lives at that stamp");
+    assert!(
+        replica.with_view(1_999, |view| view.get::<Accounts>(&key(1))).is_some(),
+        "the record has not expired at that timestamp"
+    );
     replica.commit(2, 1_999, |tx| tx.put::<Accounts>(key(1), account_expiring_at("b", 3_000))).0.unwrap();
     let before = replica.with_view(0, |view| view.get::<Accounts>(&key(1)));
     replica.apply_one(&with_timestamp(&stale, 2_000));

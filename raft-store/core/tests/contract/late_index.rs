@@ -75,7 +75,7 @@ impl Fixture {
 
     /// Reads the index both as a set and by a scan, and returns the common result or the error.
     fn find_by_colour(&self, colour: u32) -> Result<Vec<u32>, AbortError> {
-        let numbers = |found: Vec<StoredRecord<Shirts>>| found.iter().map(|record| record.key).collect::<Vec<_>>();
+        let numbers = |records: Vec<StoredRecord<Shirts>>| records.iter().map(|record| record.key).collect::<Vec<_>>();
         let (guarded, _) = self.replica.evaluate(0, NOW, NOW, |tx| tx.all::<ShirtsOfColour>(&colour))?;
         let scanned = self.replica.with_view(NOW, |view| Ok(view.scan_index::<ByColour>(&colour)))?;
         let guarded = numbers(guarded);
@@ -91,7 +91,11 @@ fn index_is_backfilled_while_records_change_and_readable_once_complete() {
     let error = fixture.find_by_colour(1).unwrap_err();
     assert_eq!(error.needs_level(), Some("shirts"));
     let late = IndexBackfill::for_index::<ByColour>();
-    assert_eq!(fixture.commit(|tx| backfill::run_step(tx, &late)), BackfillProgress::Idle, "not at this level");
+    assert_eq!(
+        fixture.commit(|tx| backfill::run_step(tx, &late)),
+        BackfillProgress::Idle,
+        "no backfill runs at this cluster level"
+    );
 
     fixture.commit(|tx| {
         tx.raise_level(ClusterLevel::LATE_INDEXES);
@@ -111,7 +115,11 @@ fn index_is_backfilled_while_records_change_and_readable_once_complete() {
     assert_eq!(fixture.find_by_colour(2).unwrap(), [3, 390, 400]);
     let rest: Vec<u32> = (0..400).filter(|number| ![3, 4, 390, 391].contains(number)).collect();
     assert_eq!(fixture.find_by_colour(1).unwrap(), rest);
-    assert_eq!(fixture.commit(|tx| backfill::run_step(tx, &late)), BackfillProgress::Idle, "once is enough");
+    assert_eq!(
+        fixture.commit(|tx| backfill::run_step(tx, &late)),
+        BackfillProgress::Idle,
+        "a completed backfill does not run again"
+    );
 }
 
 #[test]

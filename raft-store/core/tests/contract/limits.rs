@@ -17,11 +17,11 @@ impl raft_store_core::Marker for WideMarker {
 }
 
 fn is_too_large(f: impl FnOnce(&mut Tx<'_>)) -> bool {
-    let done = Replica::new().evaluate(1, 1_000, 2_000, |tx| {
+    let result = Replica::new().evaluate(1, 1_000, 2_000, |tx| {
         f(tx);
         Ok(())
     });
-    done.is_err_and(|abort| abort.is_too_large())
+    result.is_err_and(|abort| abort.is_too_large())
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn entry_from_another_cluster_level_has_no_effect() {
         tx.raise_level(ClusterLevel(0));
         Ok(())
     });
-    assert_eq!(replica.position.level, ClusterLevel(1), "a level never falls");
+    assert_eq!(replica.position.level, ClusterLevel(1), "the cluster level never decreases");
 }
 
 #[test]

@@ -96,7 +96,7 @@ impl ScriptTarget for Model {
         self.put(number, row)
     }
     fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
-        let other = |held: Option<AccountRow>| held.is_some_and(|held| held.0.1 != number);
+        let other = |existing: Option<AccountRow>| existing.is_some_and(|existing| existing.0.1 != number);
         if other(self.find_email(&row.email)?) {
             return Ok(Err(ByEmail::NAME));
         }
@@ -106,10 +106,11 @@ impl ScriptTarget for Model {
             }
         }
         // Any other record with one of these unique keys has expired, and is removed.
-        let clash = |held: &Account| {
-            (!row.email.is_empty() && held.email == row.email) || held.aliases.iter().any(|it| row.aliases.contains(it))
+        let clash = |existing: &Account| {
+            (!row.email.is_empty() && existing.email == row.email)
+                || existing.aliases.iter().any(|it| row.aliases.contains(it))
         };
-        self.accounts.retain(|_, (held, _)| !clash(held));
+        self.accounts.retain(|_, (existing, _)| !clash(existing));
         self.accounts.insert(number, (row, u64::MAX));
         Ok(Ok(()))
     }

@@ -40,7 +40,7 @@ impl Backend for RetryingBackend {
 fn poll_ready<T>(future: impl Future<Output = T>) -> T {
     match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,
-        Poll::Pending => panic!("a store in memory waits for nothing"),
+        Poll::Pending => panic!("an in-memory store must never return Pending"),
     }
 }
 

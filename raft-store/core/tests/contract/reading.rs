@@ -162,7 +162,7 @@ fn index_listing_continues_after_its_cursor_and_skips_expired_records() {
     };
     assert_eq!(page(None, 9), [2, 3, 1], "in the order of the index");
     assert_eq!(page(None, 1), [2]);
-    assert_eq!(page(Some(("r", 2, 2)), 9), [3, 1], "the next under the same key");
+    assert_eq!(page(Some(("r", 2, 2)), 9), [3, 1], "the page continues within the same index key");
     assert_eq!(page(Some(("r", 2, 3)), 9), [1]);
     assert!(page(Some(("r", 3, 1)), 9).is_empty());
     assert_eq!(page(Some(("q", 9, 9)), 9), [2, 3, 1], "a cursor of an earlier realm");

@@ -74,7 +74,7 @@ fn simulated_runs_both_commit_and_conflict() {
 
 #[test]
 fn a_member_inserted_after_the_scan_is_no_phantom() {
-    assert_no_phantom(|tx| tx.all::<InGroup>(&(REALM.to_owned(), 7)).map(|all| all.len()));
+    assert_no_phantom(|tx| tx.all::<InGroup>(&(REALM.to_owned(), 7)).map(|records| records.len()));
 }
 
 #[test]
@@ -94,9 +94,9 @@ fn assert_no_phantom(count: fn(&mut Tx<'_>) -> Result<usize, AbortError>) {
             Ok(empty)
         }
     };
-    let one = replica.build_entry(1, 1_000, 2_000, first_of_group(1));
+    let first_entry = replica.build_entry(1, 1_000, 2_000, first_of_group(1));
     let two = replica.build_entry(2, 1_000, 2_000, first_of_group(2));
-    assert_eq!(replica.apply_one(&with_timestamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&first_entry, 1_000)).verdict, ApplyVerdict::Committed);
     assert!(matches!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Conflict(_)));
     assert!(!replica.commit(3, 1_000, first_of_group(2)).0);
 }
@@ -135,8 +135,8 @@ fn a_miss_in_a_unique_index_is_guarded() {
 fn writers_of_one_set_do_not_conflict() {
     let mut replica = Replica::new();
     let create = |number: u8| move |tx: &mut Tx<'_>| tx.insert::<Accounts>(key(number), Account::default());
-    let one = replica.build_entry(1, 1_000, 2_000, create(1));
+    let first_entry = replica.build_entry(1, 1_000, 2_000, create(1));
     let two = replica.build_entry(2, 1_000, 2_000, create(2));
-    assert_eq!(replica.apply_one(&with_timestamp(&one, 1_000)).verdict, ApplyVerdict::Committed);
+    assert_eq!(replica.apply_one(&with_timestamp(&first_entry, 1_000)).verdict, ApplyVerdict::Committed);
     assert_eq!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Committed);
 }

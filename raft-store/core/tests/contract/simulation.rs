@@ -117,7 +117,7 @@ impl SimulatedCluster {
                 assert_eq!(
                     observed,
                     self.model.run_read_only(&script, now),
-                    "an answer at {}: {script:?}",
+                    "a read-only result differs from the model at {}: {script:?}",
                     self.log.len()
                 );
             }
@@ -150,7 +150,11 @@ impl SimulatedCluster {
         let index = self.log.len() as u64;
         let applied = self.verdicts.last().cloned().flatten().unwrap();
         if let Some(first) = self.settled.get(&applied.attempt) {
-            assert_eq!(applied, AppliedEntry { duplicate: true, ..first.clone() }, "one attempt, two outcomes");
+            assert_eq!(
+                applied,
+                AppliedEntry { duplicate: true, ..first.clone() },
+                "a duplicate attempt must have the same outcome as the first"
+            );
             return;
         }
         assert!(!applied.duplicate);
@@ -182,7 +186,7 @@ impl SimulatedCluster {
         let from = usize::try_from(replica.position.applied.0).unwrap();
         let to = from.saturating_add(entries).min(self.log.len());
         let applied = replica.apply(&self.log[from..to]).unwrap();
-        assert_eq!(applied, self.verdicts[from..to], "what an origin learns is what every replica says");
+        assert_eq!(applied, self.verdicts[from..to], "the submitting node must see the same outcomes as every replica");
     }
 
     /// Lets all origins catch up, then asserts that all replicas are equal byte by byte, however their entries were

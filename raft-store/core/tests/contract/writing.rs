@@ -68,8 +68,8 @@ fn deleting_frees_every_key_and_deleting_nothing_is_no_error() {
     assert!(!replica.commit(3, 1_000, |tx| tx.delete::<Accounts>(&key(1))).0);
     assert_consistent(&replica);
     replica.commit(4, 1_000, |tx| tx.insert::<Accounts>(key(2), row)).0.unwrap();
-    let found = replica.with_view(0, |view| view.find::<ByAlias>(&(REALM.to_owned(), "x".to_owned())));
-    assert_eq!(found.map(|result| result.key.1), Some(2));
+    let account_by_alias = replica.with_view(0, |view| view.find::<ByAlias>(&(REALM.to_owned(), "x".to_owned())));
+    assert_eq!(account_by_alias.map(|result| result.key.1), Some(2));
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn fields_of_a_newer_version_survive_a_rewrite() {
         .0
         .unwrap();
     let fresh = replica.with_view(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
-    assert!(!fresh.suspended, "a new record is not the old one");
+    assert!(!fresh.suspended, "a new record must not inherit fields from the old one");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn memory_store_commits_reads_and_rejects_like_the_real_store() {
         })
     };
     assert_eq!((create("a", 1), create("a", 2), create("b", 2)), (Ok(true), Ok(false), Ok(true)));
-    assert_eq!(store.with_view(|view| Ok(view.revision().0)), Ok(2), "an answer takes no place in the log");
+    assert_eq!(store.with_view(|view| Ok(view.revision().0)), Ok(2), "a transaction without writes adds no log entry");
     let wide = store.run(|tx| {
         for number in 0..=255u8 {
             let aliases = (0..4).map(|alias| format!("{number}-{alias}")).collect();

@@ -123,22 +123,26 @@ mod tests {
 
     #[test]
     fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
-        let (one, two) = (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
+        let (first_grant, second_grant) =
+            (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
         assert_eq!(
             check(
                 CredentialKind::AuthorizationCode,
-                &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]
+                &[first_grant.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]
             ),
             None
         );
-        assert_eq!(check(CredentialKind::AuthorizationCode, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::ClientAssertion, &[one.clone(), RedemptionOutcome::Rejected]), None);
-        assert_eq!(check(CredentialKind::ClientAssertion, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::MfaCode, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(CredentialKind::PublicRefreshToken, &[one.clone(), one.clone()]), Some("I6"));
-        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[one.clone(), one.clone()]), None);
-        assert_eq!(check(CredentialKind::DeviceCode, &[one.clone(), one.clone(), RedemptionOutcome::Rejected]), None);
-        assert_eq!(check(CredentialKind::DeviceCode, &[one.clone(), two.clone()]), Some("I8"));
-        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[one, two]), Some("I6"));
+        assert_eq!(check(CredentialKind::AuthorizationCode, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::ClientAssertion, &[first_grant.clone(), RedemptionOutcome::Rejected]), None);
+        assert_eq!(check(CredentialKind::ClientAssertion, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::MfaCode, &[first_grant.clone(), first_grant.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::PublicRefreshToken, &[first_grant.clone(), first_grant.clone()]), Some("I6"));
+        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[first_grant.clone(), first_grant.clone()]), None);
+        assert_eq!(
+            check(CredentialKind::DeviceCode, &[first_grant.clone(), first_grant.clone(), RedemptionOutcome::Rejected]),
+            None
+        );
+        assert_eq!(check(CredentialKind::DeviceCode, &[first_grant.clone(), second_grant.clone()]), Some("I8"));
+        assert_eq!(check(CredentialKind::ConfidentialRefreshToken, &[first_grant, second_grant]), Some("I6"));
     }
 }

@@ -221,7 +221,7 @@ async fn corrupted_wal(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
     let log = ctx.kill_when_wal_has_grown(follower).await?;
     flip_byte(&log, 1, 3)?;
-    ctx.expect_startup_failure(follower, &["does not open"]).await?;
+    ctx.expect_startup_failure(follower, &["cannot be opened"]).await?;
     ctx.replace_node(follower).await
 }
 
@@ -276,7 +276,7 @@ async fn corrupted_wal_at_next_leader(ctx: &mut ScenarioRun) -> Result<()> {
     let log = ctx.kill_when_wal_has_grown(successor).await?;
     flip_byte(&log, 1, 3)?;
     ctx.node_mut(leader)?.kill().await?;
-    ctx.expect_startup_failure(successor, &["does not open"]).await?;
+    ctx.expect_startup_failure(successor, &["cannot be opened"]).await?;
     ctx.restart_node(leader).await?;
     ctx.wait_for_writes().await.or_violation("I14", "after the old leader is back")?;
     ctx.replace_node(successor).await
@@ -292,7 +292,7 @@ async fn corrupted_manifest(ctx: &mut ScenarioRun, positions: u64) -> Result<()>
     let saved_dir = ctx.testbed.dir().join("kept");
     copy_dir(&data, &saved_dir)?;
     let before = ctx.probe_last_log_index(follower).await?.context("the intact store failed to open")?;
-    let mut opened = 0;
+    let mut open_count = 0;
     for position in 0..positions {
         fs::remove_dir_all(&data)?;
         copy_dir(&saved_dir, &data)?;
@@ -300,13 +300,15 @@ async fn corrupted_manifest(ctx: &mut ScenarioRun, positions: u64) -> Result<()>
         flip_byte(&manifest, 2 * position + 1, 2 * positions)?;
         let last = ctx.probe_last_log_index(follower).await?;
         ctx.record_activations(1);
-        opened += usize::from(last.is_some());
+        open_count += usize::from(last.is_some());
         if let Some(last) = last.filter(|last| *last < before) {
             let message = format!("with a corrupted manifest the log ends at {last} instead of {before}");
             ctx.violations.push(Violation::new("I1", message));
         }
     }
-    ctx.add_note(format!("{positions} positions: the store opened intact {opened} times and was rejected otherwise"));
+    ctx.add_note(format!(
+        "{positions} positions: the store opened intact {open_count} times and was rejected otherwise"
+    ));
     fs::remove_dir_all(&data)?;
     copy_dir(&saved_dir, &data)?;
     fs::remove_dir_all(&saved_dir)?;

@@ -33,7 +33,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
     Scenario {
         fault_ids: &["F03"],
-        name: "all nodes are killed at once",
+        name: "all nodes are killed simultaneously",
         // Not in the gate profile, which already kills all nodes in "power cut of all nodes…" and "a member proposes
         // malformed entries".
         profile: Profile::Full,

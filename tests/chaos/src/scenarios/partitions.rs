@@ -47,7 +47,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 impl ScenarioRun {
-    /// I15: checks that an isolated node answers no request that needs a quorum, and keeps serving those that do not.
+    /// I15: checks that an isolated node serves no request that needs a quorum, and keeps serving those that do not.
     pub(crate) async fn check_fails_closed(&mut self, index: usize, partitioned_at: Instant) -> Result<()> {
         let participants = self.participants();
         let node = participants.nodes.iter().find(|entry| entry.index == index);
@@ -61,7 +61,7 @@ impl ScenarioRun {
                 .find(|history| history.introspections.iter().any(|(_, _, active)| *active));
             live.map(|history| history.token.clone()).unwrap_or_default()
         };
-        // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be an answer
+        // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be a result
         // too.
         let newer = {
             let records = self.recorder().lock();

@@ -32,7 +32,7 @@ async fn pause_leader(ctx: &mut ScenarioRun) -> Result<()> {
             ensure!(new_leader.or_violation("I14", "electing a new leader")? != leader);
         }
         ctx.record_activations(1);
-        // The resumed node has pending requests, which it may only answer as a follower would.
+        // The resumed node has pending requests, which it may only handle as a follower would.
         ctx.wait_for_writes().await.or_violation("I14", "after the leader resumed")?;
     }
     Ok(())

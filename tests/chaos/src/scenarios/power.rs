@@ -33,7 +33,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
     Scenario {
         fault_ids: &["F05"],
-        name: "power cut of all nodes at once: while flushes are slow, then while they hang",
+        name: "simultaneous power cut of all nodes: while flushes are slow, then while they hang",
         profile: Profile::Gate,
         setup: ClusterSetup::Dedicated,
         run: Ok(|ctx| Box::pin(power_cut_of_all_nodes(ctx))),

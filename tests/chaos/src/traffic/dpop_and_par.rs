@@ -1,4 +1,4 @@
-//! Single-use values that a client creates, presented at two nodes at once: `DPoP` proofs and pushed authorization
+//! Single-use values that a client creates, presented at two nodes concurrently: `DPoP` proofs and pushed authorization
 //! requests.
 
 use anyhow::{Context as _, Result};

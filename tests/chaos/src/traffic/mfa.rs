@@ -1,4 +1,4 @@
-//! A user with a second factor who signs in with the same code in two browsers at once, at two nodes.
+//! A user with a second factor who signs in with the same code in two browsers concurrently, at two nodes.
 
 use std::time::Duration;
 
@@ -62,7 +62,7 @@ impl Worker {
         None
     }
 
-    /// Presents each code at two nodes at once.
+    /// Presents each code at two nodes concurrently.
     pub(super) async fn present_mfa_codes(self, user: TestUser, app: AuthenticatorApp) {
         let (mut one, mut other, mut codes) = (None, None, Vec::new());
         for number in 0.. {

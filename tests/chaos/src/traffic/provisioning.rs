@@ -13,7 +13,7 @@ use crate::oracle::WriteOutcome;
 use crate::verdict::Violation;
 
 const PAUSE: Duration = Duration::from_millis(60);
-/// Every nth name is created at two nodes at once.
+/// Every nth name is created at two nodes concurrently.
 const CONTENDED_EVERY: usize = 3;
 const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 

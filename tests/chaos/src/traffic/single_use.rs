@@ -15,7 +15,7 @@ const PAUSE: Duration = Duration::from_millis(60);
 const CODE_INTERVAL: Duration = Duration::from_millis(150);
 /// Every nth code is a device code.
 const DEVICE_CODE_EVERY: usize = 3;
-/// Every nth refresh token is presented at two nodes at once.
+/// Every nth refresh token is presented at two nodes concurrently.
 const CONTENDED_EVERY: usize = 4;
 
 fn classify_response(response: &Result<HttpResponse>) -> RedemptionOutcome {
@@ -61,12 +61,13 @@ impl Worker {
                 token = self.start_token_family(&application, &user, &mut browser, number).await.ok();
                 continue;
             };
-            let one = self.refresh(&application, kind, &current, number);
+            let first_refresh = self.refresh(&application, kind, &current, number);
             let response = if number % CONTENDED_EVERY == 0 {
-                let (one, two) = tokio::join!(one, self.refresh(&application, kind, &current, number + 1));
-                if matches!(one, RedemptionOutcome::Granted(_)) { one } else { two }
+                let (first_refresh, second_refresh) =
+                    tokio::join!(first_refresh, self.refresh(&application, kind, &current, number + 1));
+                if matches!(first_refresh, RedemptionOutcome::Granted(_)) { first_refresh } else { second_refresh }
             } else {
-                one.await
+                first_refresh.await
             };
             if let RedemptionOutcome::Granted(next) = response {
                 token = Some(next);
@@ -104,7 +105,7 @@ impl Worker {
         outcome
     }
 
-    /// Presents a client assertion at two nodes at once.
+    /// Presents a client assertion at two nodes concurrently.
     async fn present_assertion_twice(&self, number: usize) {
         let service = &self.participants.private_key_jwt_client;
         let Ok(assertion) = service.sign_assertion(&format!("{}-{number}", self.participants.run_number)) else {
@@ -125,7 +126,7 @@ impl Worker {
         tokio::join!(one, two);
     }
 
-    /// Authorizes a device, which then polls two nodes at once.
+    /// Authorizes a device, which then polls two nodes concurrently.
     async fn poll_device_code_twice(
         &self,
         app: &TestApplication,
@@ -152,7 +153,7 @@ impl Worker {
         Ok(())
     }
 
-    /// Presents each code at two nodes at once.
+    /// Presents each code at two nodes concurrently.
     pub(super) async fn redeem_codes(self, user: TestUser, mut browser: Browser) {
         let application = self.participants.public_client.clone();
         for number in 0.. {

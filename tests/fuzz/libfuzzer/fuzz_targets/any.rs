@@ -16,14 +16,14 @@ fn export_seeds_and_dictionary() -> &'static Target {
     let target = target();
     if let Some(dir) = std::env::var_os("WOAD_FUZZ_SEEDS") {
         for (index, seed) in (target.seeds)().iter().enumerate() {
-            std::fs::write(Path::new(&dir).join(format!("seed-{index}")), seed).expect("a seed can be written");
+            std::fs::write(Path::new(&dir).join(format!("seed-{index}")), seed).expect("cannot write a seed");
         }
     }
     if let Some(file) = std::env::var_os("WOAD_FUZZ_WORDS") {
         let quoted = |byte: u8| format!("\\x{byte:02x}");
         let word = |word: &&str| format!("\"{}\"\n", word.bytes().map(quoted).collect::<String>());
         let dictionary: String = target.dictionary.iter().map(word).collect();
-        std::fs::write(file, dictionary).expect("a dictionary can be written");
+        std::fs::write(file, dictionary).expect("cannot write the dictionary");
     }
     target
 }

@@ -10,7 +10,15 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "addresses",
     run: target,
-    seeds: || crate::text_seeds(&["node-1.example.org:7000", "10.0.0.7:7000", "[2001:db8::1]:7000", "woad://0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a/3", "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a"]),
+    seeds: || {
+        crate::text_seeds(&[
+            "node-1.example.org:7000",
+            "10.0.0.7:7000",
+            "[2001:db8::1]:7000",
+            "woad://0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a/3",
+            "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a",
+        ])
+    },
     dictionary: &["woad://", ":7000", "[::1]", "[::ffff:10.0.0.1%eth0]", "0x7f.1", "/0", "/+1", "xn--", ".", "-"],
     rounds: 20_000,
 };
@@ -23,9 +31,9 @@ pub fn target(data: &[u8]) {
         assert!(address.port() != 0 && !address.to_string().contains([' ', '/', '@', '%']), "{address}");
     }
     if let Ok(identity) = text.parse::<PeerIdentity>() {
-        assert_eq!(identity.to_string(), text, "a node has one name");
+        assert_eq!(identity.to_string(), text, "a peer identity must have exactly one text form");
     }
     if let Ok(id) = text.parse::<ClusterId>() {
-        assert_eq!(id.to_string(), text, "a cluster has one id");
+        assert_eq!(id.to_string(), text, "a cluster ID must have exactly one text form");
     }
 }

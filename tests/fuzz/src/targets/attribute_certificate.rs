@@ -36,7 +36,7 @@ pub fn target(data: &[u8]) {
     };
     for program in [VomsLibrary::Cpp, VomsLibrary::Java] {
         if let Ok(errors) = certificate.list_site_errors(program, &site) {
-            assert!(!errors.is_empty(), "it was issued to another holder");
+            assert!(!errors.is_empty(), "a certificate issued to another holder must be rejected");
         }
     }
 }

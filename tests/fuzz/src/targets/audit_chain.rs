@@ -36,7 +36,14 @@ fn build_chain(script: &mut InputScript<'_>) -> (Vec<(u64, Vec<u8>)>, ChainHead)
         let body = script.next_bytes(12).to_vec();
         let digest_of_body = body_digest(&body);
         head = head.extend(index, event_digest(stamp, digest_of_body));
-        let event = StoredEvent { number: head.count, index, timestamp: stamp, body_digest: digest_of_body, head: head.digest, body };
+        let event = StoredEvent {
+            number: head.count,
+            index,
+            timestamp: stamp,
+            body_digest: digest_of_body,
+            head: head.digest,
+            body,
+        };
         events.push((event.number, event.to_value()));
     }
     (events, head)
@@ -80,7 +87,9 @@ fn tamper(script: &mut InputScript<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> boo
 fn is_valid_for_store(events: &[(u64, Vec<u8>)], end: ChainHead) -> bool {
     let mut head = ChainHead::EMPTY;
     for (number, value) in events {
-        let Some(next) = StoredEvent::parse(*number, value).ok().and_then(|event| event.verify_after(head)) else { return false };
+        let Some(next) = StoredEvent::parse(*number, value).ok().and_then(|event| event.verify_after(head)) else {
+            return false;
+        };
         head = next;
     }
     head == end
@@ -96,7 +105,8 @@ fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool
         checkpoint: None,
         keys: Vec::new(),
     };
-    let mut verifier = verifier::ChainVerifier::start(&anchors).expect("a chain from its beginning");
+    let mut verifier =
+        verifier::ChainVerifier::start(&anchors).expect("the verifier must start at the beginning of a chain");
     for (number, value) in events {
         let event = StoredEvent::parse(*number, value).ok()?;
         let record = verifier::ChainRecord {
@@ -124,13 +134,14 @@ fn check_anchors_parser(data: &[u8]) {
 /// illegitimate changes.
 pub fn target(data: &[u8]) {
     check_anchors_parser(data);
-    let _ = StoredEvent::parse(1, data).map(|event| event.verify_after(ChainHead { count: u64::MAX - 1, digest: [0; 32] }));
+    let _ =
+        StoredEvent::parse(1, data).map(|event| event.verify_after(ChainHead { count: u64::MAX - 1, digest: [0; 32] }));
     let mut script = InputScript::new(data);
     let (mut events, head) = build_chain(&mut script);
-    assert!(is_valid_for_store(&events, head), "a chain as it was written holds");
+    assert!(is_valid_for_store(&events, head), "an unmodified chain must be valid");
     let allowed = tamper(&mut script, &mut events);
-    assert_eq!(is_valid_for_store(&events, head), allowed, "what was changed is found");
+    assert_eq!(is_valid_for_store(&events, head), allowed, "the store must detect tampering");
     if let Some(verified) = verify_with_woadctl(&events, head) {
-        assert_eq!(verified, allowed, "and found by woadctl");
+        assert_eq!(verified, allowed, "woadctl must detect tampering");
     }
 }

@@ -18,7 +18,21 @@ pub const TARGET: Target = Target {
             "TO Issuer \"/C=IT/CN=CA\" \\\n  PERMIT Subject \"/C=IT/O=Lab/.*\"\nTO Issuer SELF DENY Subject \"/C=IT/O=Lab/CN=Bob\"\n",
         ])
     },
-    dictionary: &["access_id_CA", "pos_rights", "neg_rights", "cond_subjects", " globus ", "CA:sign", "'", "\"", "\\", "*", ".*", "SELF", "DENY"],
+    dictionary: &[
+        "access_id_CA",
+        "pos_rights",
+        "neg_rights",
+        "cond_subjects",
+        " globus ",
+        "CA:sign",
+        "'",
+        "\"",
+        "\\",
+        "*",
+        ".*",
+        "SELF",
+        "DENY",
+    ],
     rounds: 20_000,
 };
 
@@ -26,11 +40,11 @@ pub const TARGET: Target = Target {
 /// permitting keyword.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
-    assert!(permits(true, "", ALICE).is_some_and(|permits| !permits), "the name is one");
+    assert!(permits(true, "", ALICE).is_some_and(|permits| !permits), "an empty policy must parse and permit no name");
     let lower = text.to_ascii_lowercase();
     for (signing_policy, word) in [(true, "cond_subjects"), (false, "permit")] {
         if permits(signing_policy, text, ALICE) == Some(true) {
-            assert!(lower.contains(word), "permitted without a word");
+            assert!(lower.contains(word), "a policy without the permitting keyword permitted the name");
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use bytes::Bytes;
-use woad_backup::{BackupMetadata, BackupKey, BackupKeyRing, BackupManifest, BackupPacker};
+use woad_backup::{BackupKey, BackupKeyRing, BackupManifest, BackupMetadata, BackupPacker};
 
 use crate::Target;
 
@@ -12,7 +12,16 @@ pub const TARGET: Target = Target {
     name: "backup_manifest",
     run: target,
     seeds,
-    dictionary: &["\"parts\":[", "\"name\":\"", "../", "\"plain_bytes\":18446744073709551615", "\"format\":2", "\n", "{", "\\u0000"],
+    dictionary: &[
+        "\"parts\":[",
+        "\"name\":\"",
+        "../",
+        "\"plain_bytes\":18446744073709551615",
+        "\"format\":2",
+        "\n",
+        "{",
+        "\\u0000",
+    ],
     rounds: 5000,
 };
 
@@ -31,7 +40,7 @@ fn valid_manifest() -> &'static Vec<u8> {
 }
 
 fn build_manifest() -> Vec<u8> {
-    let about = BackupMetadata {
+    let metadata = BackupMetadata {
         cluster: "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a".to_owned(),
         incarnation: 0,
         node: 1,
@@ -41,7 +50,7 @@ fn build_manifest() -> Vec<u8> {
         term: 1,
         time_ms: 1_700_000_000_000,
     };
-    let mut packer = BackupPacker::new(&test_key_ring(), &[], about, 1_700_000_000_000, [7; 8]).unwrap();
+    let mut packer = BackupPacker::new(&test_key_ring(), &[], metadata, 1_700_000_000_000, [7; 8]).unwrap();
     packer.write("state", b"some state").unwrap();
     packer.write("audit", b"some events").unwrap();
     packer.finish().unwrap().pop().unwrap().bytes.to_vec()
@@ -55,6 +64,6 @@ pub fn target(data: &[u8]) {
         assert!(!part.name.contains(['/', '\\', '\0']) && !part.name.starts_with('.'), "{}", part.name);
     }
     if manifest.verify(&test_key_ring()).is_ok() {
-        assert!(data == valid_manifest().as_slice(), "another manifest counts as signed");
+        assert!(data == valid_manifest().as_slice(), "a modified manifest passed verification");
     }
 }

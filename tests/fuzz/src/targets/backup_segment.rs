@@ -11,7 +11,14 @@ pub const TARGET: Target = Target {
     name: "backup_segment",
     run: target,
     seeds,
-    dictionary: &["\"first_index\":", "\"sealed_bytes\":18446744073709551615", "\"format\":2", "\n", "age-encryption.org/v1", "-> X25519 "],
+    dictionary: &[
+        "\"first_index\":",
+        "\"sealed_bytes\":18446744073709551615",
+        "\"format\":2",
+        "\n",
+        "age-encryption.org/v1",
+        "-> X25519 ",
+    ],
     rounds: 5000,
 };
 
@@ -19,7 +26,7 @@ const CLUSTER: &str = "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a";
 const PLAINTEXT: &[u8] = b"some entries of the log";
 
 fn seeds() -> Vec<Vec<u8>> {
-    let about = SegmentMetadata {
+    let metadata = SegmentMetadata {
         cluster: CLUSTER.to_owned(),
         incarnation: 0,
         node: 1,
@@ -31,7 +38,7 @@ fn seeds() -> Vec<Vec<u8>> {
         first_ms: 1_700_000_000_000,
         last_ms: 1_700_000_001_000,
     };
-    vec![pack_segment(&test_key_ring(), &[], about, PLAINTEXT, [7; 8]).unwrap().bytes.to_vec()]
+    vec![pack_segment(&test_key_ring(), &[], metadata, PLAINTEXT, [7; 8]).unwrap().bytes.to_vec()]
 }
 
 /// Checks that any input that opens as a segment holds exactly the entries that were shipped.

@@ -12,8 +12,26 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "basic_auth",
     run: target,
-    seeds: || crate::text_seeds(&["Basic YTpi\n", "basic aG9zdCUzQXNlLm9yZzp4JTJCeSt6\nclient_id=host%3Ase.org", "\nclient_id=a&client_secret=b", "Bearer abc\nclient_id=a"]),
-    dictionary: &["Basic ", "YTpi", "OmI=", "=", "\n", "client_id=", "&client_secret=", "client_assertion=", " ", "%3A"],
+    seeds: || {
+        crate::text_seeds(&[
+            "Basic YTpi\n",
+            "basic aG9zdCUzQXNlLm9yZzp4JTJCeSt6\nclient_id=host%3Ase.org",
+            "\nclient_id=a&client_secret=b",
+            "Bearer abc\nclient_id=a",
+        ])
+    },
+    dictionary: &[
+        "Basic ",
+        "YTpi",
+        "OmI=",
+        "=",
+        "\n",
+        "client_id=",
+        "&client_secret=",
+        "client_assertion=",
+        " ",
+        "%3A",
+    ],
     rounds: 15_000,
 };
 
@@ -31,17 +49,24 @@ pub fn target(data: &[u8]) {
     let Ok(credentials) = Credentials::from_request(&headers, &form) else { return };
     let texts = || credentials.client_id.chars().chain(credentials.secret.iter().flat_map(|secret| secret.chars()));
     assert!(!credentials.client_id.is_empty() && !texts().any(char::is_control));
-    assert!(form.get("client_id").is_none_or(|id| id == credentials.client_id), "one request is one client's");
+    assert!(form.get("client_id").is_none_or(|id| id == credentials.client_id), "a request must name only one client");
     if header.is_empty() {
         assert_eq!(credentials.secret.as_deref(), form.get("client_secret"));
     } else {
-        assert!(form.get("client_secret").is_none(), "a secret stands in one place");
-        let encoded = credentials.secret.iter().fold(form_encode(&credentials.client_id), |id, secret| format!("{id}:{}", self::form_encode(secret)));
+        assert!(form.get("client_secret").is_none(), "the secret must not be in both the header and the form");
+        let encoded = credentials
+            .secret
+            .iter()
+            .fold(form_encode(&credentials.client_id), |id, secret| format!("{id}:{}", self::form_encode(secret)));
         let value = HeaderValue::from_str(&format!("Basic {}", BASE64_STANDARD.encode(encoded))).expect("ASCII");
         headers.insert(AUTHORIZATION, value);
         if headers[AUTHORIZATION].len() <= woad_http::limits::MAX_BASIC_BYTES {
             let again = Credentials::from_request(&headers, &form).ok().map(|again| (again.client_id, again.secret));
-            assert_eq!(again, Some((credentials.client_id, credentials.secret)), "credentials are the same after a journey");
+            assert_eq!(
+                again,
+                Some((credentials.client_id, credentials.secret)),
+                "credentials must survive a round trip"
+            );
         }
     }
 }

@@ -28,10 +28,13 @@ pub fn target(data: &[u8]) {
         assert_eq!(identity.to_string().parse(), Ok(identity));
     }
     let _ = CaPin::from_certificate(&certificate);
-    assert!(ClusterCa::from_parts(certificate.into_owned(), KEY).is_err(), "an authority has its own key");
+    assert!(
+        ClusterCa::from_parts(certificate.into_owned(), KEY).is_err(),
+        "a CA certificate must be rejected with the wrong key"
+    );
     if csr(data) {
         let signed = &REQUEST[3..5 + usize::from(REQUEST[4])];
         let contains_signed_part = data.windows(signed.len()).any(|part| part == signed);
-        assert!(contains_signed_part, "a signature is of the bytes it was made over");
+        assert!(contains_signed_part, "an accepted certificate must contain the signed bytes");
     }
 }

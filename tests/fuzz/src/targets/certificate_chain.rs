@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, UnixTime};
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, MAX_PROXIES};
+use woad_grid_certificates::{ExpiredCrlPolicy, MAX_PROXIES, TrustedCas};
 
 use crate::Target;
 
@@ -62,7 +62,13 @@ pub fn target(data: &[u8]) {
     }
     let Ok(identity) = TRUSTED_CAS.validate_client(&chain, NOW) else { return };
     let subject = identity.subject.der();
-    let is_issued = ISSUED_CERTIFICATES.iter().any(|pem| parse_pem_certificates(pem)[0].windows(subject.len()).any(|part| part == subject));
-    assert!(is_issued, "let in: {}", identity.subject);
-    assert!(identity.proxy_count <= MAX_PROXIES && identity.chain_not_after <= identity.not_after && identity.chain_not_after >= NOW);
+    let is_issued = ISSUED_CERTIFICATES
+        .iter()
+        .any(|pem| parse_pem_certificates(pem)[0].windows(subject.len()).any(|part| part == subject));
+    assert!(is_issued, "accepted a subject that was never issued: {}", identity.subject);
+    assert!(
+        identity.proxy_count <= MAX_PROXIES
+            && identity.chain_not_after <= identity.not_after
+            && identity.chain_not_after >= NOW
+    );
 }

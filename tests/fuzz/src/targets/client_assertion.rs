@@ -13,8 +13,24 @@ pub const TARGET: Target = Target {
     run: target,
     seeds,
     dictionary: &[
-        "\n", "\"alg\":\"ES256\"", "\"alg\":\"RS256\"", "\"alg\":\"none\"", "\"crit\":[\"b64\"]", "\"kid\":\"", "\"aud\":[\"", "\"exp\":1e999", "\"iat\":null", "\"jti\":\"\"",
-        "\"keys\":[", "\"kty\":\"RSA\"", "\"kty\":\"oct\"", "\"e\":\"AQ\"", "\"crv\":\"P-521\"", "\"x\":\"\"", "AAAA", "\\u0000",
+        "\n",
+        "\"alg\":\"ES256\"",
+        "\"alg\":\"RS256\"",
+        "\"alg\":\"none\"",
+        "\"crit\":[\"b64\"]",
+        "\"kid\":\"",
+        "\"aud\":[\"",
+        "\"exp\":1e999",
+        "\"iat\":null",
+        "\"jti\":\"\"",
+        "\"keys\":[",
+        "\"kty\":\"RSA\"",
+        "\"kty\":\"oct\"",
+        "\"e\":\"AQ\"",
+        "\"crv\":\"P-521\"",
+        "\"x\":\"\"",
+        "AAAA",
+        "\\u0000",
     ],
     rounds: 3000,
 };
@@ -39,7 +55,9 @@ pub fn target(data: &[u8]) {
     let [header, claims, keys] = [(); 3].map(|()| lines.next().unwrap_or_default());
     let keys = KeySet::parse(keys);
     let encode = |part: &str| BASE64_URL_SAFE_NO_PAD.encode(part);
-    let Ok(assertion) = Assertion::parse(&format!("{}.{}.{}", encode(header), encode(claims), "A".repeat(86))) else { return };
+    let Ok(assertion) = Assertion::parse(&format!("{}.{}.{}", encode(header), encode(claims), "A".repeat(86))) else {
+        return;
+    };
     assert!(ClientId::parse(assertion.client_id()).is_ok());
-    assert!(!keys.is_ok_and(|keys| assertion.is_signed_by(&keys)), "a signature of zeros");
+    assert!(!keys.is_ok_and(|keys| assertion.is_signed_by(&keys)), "an all-zero signature must be rejected");
 }

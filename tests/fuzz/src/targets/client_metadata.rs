@@ -2,7 +2,7 @@
 
 use raft_store_core::TxDecision;
 use serde_json::Value;
-use woad_identity::clients::client::registration::{self, NewCredentials, ClientMetadata};
+use woad_identity::clients::client::registration::{self, ClientMetadata, NewCredentials};
 use woad_identity::clients::client::{self, Client, ClientPatch, ClientSecret, NewClient};
 use woad_identity::opaque_token::OpaqueToken;
 use woad_identity::tokens::scope::system::ScopePrivilege;
@@ -17,8 +17,23 @@ pub const TARGET: Target = Target {
     run: target,
     seeds,
     dictionary: &[
-        "\"jwk\":", "\\\"keys\\\":[", "\\\"d\\\":\\\"AA\\\"", "\"scope\":\"", "storage.read:/a/../b", "redirect_uris", "https://", "http://localhost", "null", "javascript:",
-        "\"grant_types\":[\"implicit\"]", "client_credentials", "private_key_jwt", "\\u0000", "]", "}", "4294967295",
+        "\"jwk\":",
+        "\\\"keys\\\":[",
+        "\\\"d\\\":\\\"AA\\\"",
+        "\"scope\":\"",
+        "storage.read:/a/../b",
+        "redirect_uris",
+        "https://",
+        "http://localhost",
+        "null",
+        "javascript:",
+        "\"grant_types\":[\"implicit\"]",
+        "client_credentials",
+        "private_key_jwt",
+        "\\u0000",
+        "]",
+        "}",
+        "4294967295",
     ],
     rounds: 3000,
 };
@@ -41,7 +56,9 @@ fn seeds() -> Vec<Vec<u8>> {
 fn has_private_key(value: &Value) -> bool {
     let names = ["d", "p", "q", "dp", "dq", "qi", "oth", "k"];
     match value {
-        Value::Object(fields) => fields.iter().any(|(name, value)| names.contains(&name.as_str()) || has_private_key(value)),
+        Value::Object(fields) => {
+            fields.iter().any(|(name, value)| names.contains(&name.as_str()) || has_private_key(value))
+        }
         Value::Array(values) => values.iter().any(has_private_key),
         _ => false,
     }
@@ -49,11 +66,11 @@ fn has_private_key(value: &Value) -> bool {
 
 fn check_keys_and_redirect_uris(jwk: &str, redirect_uris: &[String]) {
     if !jwk.is_empty() {
-        let set: Value = serde_json::from_str(jwk).expect("a kept key set is JSON");
-        assert!(!has_private_key(&set), "no private key is kept");
+        let set: Value = serde_json::from_str(jwk).expect("a stored key set must be JSON");
+        assert!(!has_private_key(&set), "a private key must not be stored");
     }
     for uri in redirect_uris {
-        let url = url::Url::parse(uri).expect("a kept redirect URI is one");
+        let url = url::Url::parse(uri).expect("a stored redirect URI must be a URL");
         assert!(!matches!(url.scheme(), "javascript" | "data" | "vbscript" | "file" | "about" | "blob"), "{uri}");
         assert!(url.fragment().is_none() && !uri.contains('#'), "{uri}");
         assert!(uri.bytes().all(|byte| byte.is_ascii_graphic()), "{uri:?}");
@@ -62,21 +79,26 @@ fn check_keys_and_redirect_uris(jwk: &str, redirect_uris: &[String]) {
 
 fn check_client(client: &Client) {
     check_keys_and_redirect_uris(&client.jwk, &client.redirect_uris);
-    client.scopes().expect("kept scopes can be read");
-    client.auth_method().expect("a kept method can be read");
+    client.scopes().expect("stored scopes must be readable");
+    client.auth_method().expect("a stored authentication method must be readable");
 }
 
 /// Checks that a dynamically registered client gets nothing that only an operator can grant.
 fn check_registration(metadata: &ClientMetadata) {
     let (store, realm) = (&shared_fixture().store, &shared_fixture().realm);
-    let fresh = NewCredentials { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
+    let fresh =
+        NewCredentials { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
     let (id, anonymous) = (ClientId::from_random([1; 16]), Caller::anonymous(None, "r"));
     let created = store.run(|tx| match registration::register(tx, realm, &id, metadata, &fresh, &anonymous)? {
         TxDecision::Commit(created) | TxDecision::NoWrite(created) => Ok(TxDecision::NoWrite(created)),
     });
     let Ok(created) = created.unwrap() else { return };
     check_keys_and_redirect_uris(&created.client.jwk, &created.client.redirect_uris);
-    assert!(!created.client.scope.split(' ').any(|scope| ScopePrivilege::from_scope(scope) != ScopePrivilege::None), "{}", created.client.scope);
+    assert!(
+        !created.client.scope.split(' ').any(|scope| ScopePrivilege::from_scope(scope) != ScopePrivilege::None),
+        "{}",
+        created.client.scope
+    );
     assert!(!created.client.allow_introspection && !created.client.grant_types.contains(&"client_credentials"));
 }
 
@@ -96,5 +118,5 @@ pub fn target(data: &[u8]) {
     });
     let Ok(created) = created.unwrap() else { return };
     check_client(&created.client);
-    client::to_object(&new.id, &created.client).expect("a kept client can be shown");
+    client::to_object(&new.id, &created.client).expect("a stored client must convert to JSON");
 }

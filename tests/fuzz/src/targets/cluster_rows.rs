@@ -8,7 +8,7 @@ use raft_store::trust::keyring::{DataKey, DataKeyRow, DataKeys, wrap_key};
 use raft_store::trust::sealer::KeyringSealer;
 use raft_store_core::kv::{Batch, Kv, WriteOp};
 use raft_store_core::memory::{MemoryKv, PlainSealer};
-use raft_store_core::{Key, Revision, SealedValue, Sealer, Keyspace, Table, Timestamp, View, layout};
+use raft_store_core::{Key, Keyspace, Revision, SealedValue, Sealer, Table, Timestamp, View, layout};
 
 use crate::Target;
 use crate::script::InputScript;
@@ -67,9 +67,9 @@ pub fn target(data: &[u8]) {
     let _ = view.scan::<JoinTokens>(&(), None, 10);
     let sealer = KeyringSealer::new(|bytes| bytes.fill(1));
     if let Ok(Ok(())) = sealer.unseal(cluster_key(), &view) {
-        let sealed = sealer.seal(b"record", b"secret").expect("an open keyring seals");
-        assert_eq!(*sealer.open(b"record", &sealed).expect("and opens"), b"secret");
-        assert!(sealer.open(b"another", &sealed).is_err(), "a seal is for its record alone");
+        let sealed = sealer.seal(b"record", b"secret").expect("an unsealed keyring must encrypt");
+        assert_eq!(*sealer.open(b"record", &sealed).expect("a sealed value must decrypt"), b"secret");
+        assert!(sealer.open(b"another", &sealed).is_err(), "a sealed value must decrypt only for its own record");
     }
     let _ = sealer.open(b"record", &SealedValue(data.to_vec()));
 }

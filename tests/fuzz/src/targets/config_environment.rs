@@ -9,8 +9,29 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "config_environment",
     run: target,
-    seeds: || crate::text_seeds(&["WOAD_NODE_DATA_DIR=/var/lib/woad", "WOAD_HTTPS_LISTEN=[\"0.0.0.0:8443\"]\nWOAD_HTTPS_PLAIN=true", "WOAD_CLUSTER_JOIN_TOKEN=secret-secret-secret\nWOAD_LOG_FORMAT=json", "WOAD_HTTPS_TRUSTED_PROXIES=10.0.0.0/8"]),
-    dictionary: &["WOAD_", "WOAD_NODE_", "WOAD_HTTPS_LISTEN=", "\n", "=", "\"", "[", "true", "\n[node]\n", "{", "WOAD_CLUSTER_JOIN_TOKEN=", "'''", "10s"],
+    seeds: || {
+        crate::text_seeds(&[
+            "WOAD_NODE_DATA_DIR=/var/lib/woad",
+            "WOAD_HTTPS_LISTEN=[\"0.0.0.0:8443\"]\nWOAD_HTTPS_PLAIN=true",
+            "WOAD_CLUSTER_JOIN_TOKEN=secret-secret-secret\nWOAD_LOG_FORMAT=json",
+            "WOAD_HTTPS_TRUSTED_PROXIES=10.0.0.0/8",
+        ])
+    },
+    dictionary: &[
+        "WOAD_",
+        "WOAD_NODE_",
+        "WOAD_HTTPS_LISTEN=",
+        "\n",
+        "=",
+        "\"",
+        "[",
+        "true",
+        "\n[node]\n",
+        "{",
+        "WOAD_CLUSTER_JOIN_TOKEN=",
+        "'''",
+        "10s",
+    ],
     rounds: 1500,
 };
 
@@ -27,7 +48,7 @@ pub fn target(data: &[u8]) {
     });
     if let Err(error) = woad::config::load(None, variables) {
         let message = error.to_string();
-        assert!(!is_secret_only_in_token || !message.contains(SECRET), "no secret is said: {message}");
+        assert!(!is_secret_only_in_token || !message.contains(SECRET), "the message contains the secret: {message}");
     }
 }
 

@@ -39,19 +39,19 @@ pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     let file = TEMP_DIR.with(|dir| {
         let path = dir.path().join("woad.toml");
-        std::fs::write(&path, text).expect("a file can be written");
+        std::fs::write(&path, text).expect("cannot write the file");
         woad::config::load(Some(&path), [])
     });
     let is_secret_only_in_token =
         text.lines().all(|line| line.starts_with("join_token = \"") || !line.contains(SECRET));
     let output = match file {
-        Ok(config) => serde_json::to_string(&config).expect("settings can be written"),
+        Ok(config) => serde_json::to_string(&config).expect("the settings must serialise"),
         Err(error) => error.to_string(),
     };
-    assert!(!output.contains('\n'), "an error is one line");
-    assert!(!is_secret_only_in_token || !output.contains(SECRET), "no secret is said: {output}");
+    assert!(!output.contains('\n'), "the output must be one line");
+    assert!(!is_secret_only_in_token || !output.contains(SECRET), "the output contains the secret: {output}");
 }
 
 thread_local! {
-    static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a temporary directory");
+    static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("cannot create a temporary directory");
 }

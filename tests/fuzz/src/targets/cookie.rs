@@ -10,7 +10,13 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "cookie",
     run: target,
-    seeds: || crate::text_seeds(&["a=b; __Host-woad=x; c=d", "__Host-woad=x; __Host-woad=y", "__Host-woad-csrf=AAAA\n__Host-woad-device=BBBB"]),
+    seeds: || {
+        crate::text_seeds(&[
+            "a=b; __Host-woad=x; c=d",
+            "__Host-woad=x; __Host-woad=y",
+            "__Host-woad-csrf=AAAA\n__Host-woad-device=BBBB",
+        ])
+    },
     dictionary: &["__Host-woad=", "__Host-woad-csrf=", ";", "=", " ", "\n", "\"", "__host-woad=", "\t"],
     rounds: 20_000,
 };
@@ -30,7 +36,7 @@ pub fn target(data: &[u8]) {
         let lines = headers.get_all(COOKIE).iter().filter_map(|line| line.to_str().ok());
         let pairs = lines.flat_map(|line| line.split(';')).filter_map(|pair| pair.split_once('='));
         let values: Vec<&str> = pairs.filter(|(key, _)| key.trim() == name).map(|(_, value)| value.trim()).collect();
-        assert_eq!(values, [value], "there is one of them");
+        assert_eq!(values, [value], "an accepted cookie must occur exactly once");
         let _ = cookie.set(value, None);
     }
 }

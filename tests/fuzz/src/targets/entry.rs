@@ -2,7 +2,9 @@
 
 use prost::Message;
 use raft_store_core::validate_entry::validate_entry;
-use raft_store_core::wire::{KeyRevision, AuditEvent, DeleteIf, TxEntry, Guard, IndexPut, Mutation, Put, guard, mutation};
+use raft_store_core::wire::{
+    AuditEvent, DeleteIf, Guard, IndexPut, KeyRevision, Mutation, Put, TxEntry, guard, mutation,
+};
 use raft_store_core::{IndexId, MarkerId, SetId, TableId, layout};
 
 use crate::Target;
@@ -30,7 +32,9 @@ fn build_entry(attempt: u8, guards: Vec<guard::Kind>, mutations: Vec<mutation::K
 
 /// Returns the entry that sets up the initial state.
 fn initial_entry() -> TxEntry {
-    let put = |key: &[u8], expires_ms| mutation::Kind::Put(Put { key: test_row_key(key), fields: b"old".to_vec(), expires_ms });
+    let put = |key: &[u8], expires_ms| {
+        mutation::Kind::Put(Put { key: test_row_key(key), fields: b"old".to_vec(), expires_ms })
+    };
     let touch = mutation::Kind::Touch(layout::epoch_key(SetId(3), b"s"));
     let mut first = build_entry(9, Vec::new(), vec![put(b"a", 0), put(b"b", 7000), touch]);
     first.audit = vec![AuditEvent { chain: "vo".into(), body: b"begun".to_vec() }];
@@ -40,16 +44,31 @@ fn initial_entry() -> TxEntry {
 fn seeds() -> Vec<Vec<u8>> {
     let unchanged = |key, revision| guard::Kind::Unchanged(KeyRevision { key, revision });
     let put = mutation::Kind::Put(Put { key: test_row_key(b"a"), fields: b"new".to_vec(), expires_ms: 9000 });
-    let delete_if = DeleteIf { key: test_row_key(b"b"), revision: 1, not_before_ms: 5000, index_entries: vec![layout::index_key(IndexId(4), b"i")] };
+    let delete_if = DeleteIf {
+        key: test_row_key(b"b"),
+        revision: 1,
+        not_before_ms: 5000,
+        index_entries: vec![layout::index_key(IndexId(4), b"i")],
+    };
     let index = IndexPut { key: layout::index_key(IndexId(4), b"i"), record_key: b"a".to_vec() };
-    let mut audited = build_entry(3, vec![guard::Kind::Before(6000), guard::Kind::NotBefore(4000)], vec![mutation::Kind::Level(1)]);
-    audited.audit = vec![AuditEvent { chain: String::new(), body: vec![1] }, AuditEvent { chain: "vo".into(), body: Vec::new() }];
+    let mut audited =
+        build_entry(3, vec![guard::Kind::Before(6000), guard::Kind::NotBefore(4000)], vec![mutation::Kind::Level(1)]);
+    audited.audit =
+        vec![AuditEvent { chain: String::new(), body: vec![1] }, AuditEvent { chain: "vo".into(), body: Vec::new() }];
     [
         initial_entry(),
         audited,
-        build_entry(1, vec![unchanged(test_row_key(b"a"), 1), guard::Kind::Absent(test_row_key(b"c"))], vec![put, mutation::Kind::IndexPut(index)]),
+        build_entry(
+            1,
+            vec![unchanged(test_row_key(b"a"), 1), guard::Kind::Absent(test_row_key(b"c"))],
+            vec![put, mutation::Kind::IndexPut(index)],
+        ),
         build_entry(2, vec![unchanged(test_row_key(b"b"), 2)], vec![mutation::Kind::Delete(test_row_key(b"b"))]),
-        build_entry(4, Vec::new(), vec![mutation::Kind::DeleteIf(delete_if), mutation::Kind::Touch(layout::marker_key(MarkerId(5), b"m"))]),
+        build_entry(
+            4,
+            Vec::new(),
+            vec![mutation::Kind::DeleteIf(delete_if), mutation::Kind::Touch(layout::marker_key(MarkerId(5), b"m"))],
+        ),
         build_entry(5, Vec::new(), vec![mutation::Kind::IndexDelete(layout::index_key(IndexId(4), b"i"))]),
     ]
     .map(|entry| entry.encode_to_vec())
@@ -61,20 +80,25 @@ fn seeds() -> Vec<Vec<u8>> {
 pub fn target(data: &[u8]) {
     let Ok(entry) = TxEntry::decode(data) else { return };
     let decoded = TxEntry::decode(entry.encode_to_vec().as_slice()).expect("an entry decodes from its own bytes");
-    assert!(decoded == entry, "an entry is the same after a journey");
+    assert!(decoded == entry, "an entry must survive a round trip");
     if validate_entry(&entry, |table| table == TableId(7)).is_err() {
         return;
     }
-    let (mut one, mut other) = (Replica::new(), Replica::new());
-    one.apply(&[initial_entry()]).unwrap();
-    let together = other.apply(&[initial_entry(), entry.clone(), entry.clone()]).expect("what was checked is understood");
-    let mut one = one.restart();
-    let applied = one.apply(std::slice::from_ref(&entry)).expect("what was checked is understood").remove(0);
-    assert_eq!(applied, together[1], "the result is the log's alone");
-    let mut one = one.restart();
-    let repeated = one.apply(&[entry]).expect("what was checked is understood").remove(0);
+    let (mut replica, mut batch_replica) = (Replica::new(), Replica::new());
+    replica.apply(&[initial_entry()]).unwrap();
+    let together =
+        batch_replica.apply(&[initial_entry(), entry.clone(), entry.clone()]).expect("a validated entry must apply");
+    let mut replica = replica.restart();
+    let applied = replica.apply(std::slice::from_ref(&entry)).expect("a validated entry must apply").remove(0);
+    assert_eq!(applied, together[1], "the result must depend only on the log");
+    let mut replica = replica.restart();
+    let repeated = replica.apply(&[entry]).expect("a validated entry must apply").remove(0);
     assert!(repeated.duplicate, "an attempt takes effect once");
-    assert_eq!((&repeated.verdict, repeated.attempt), (&applied.verdict, applied.attempt), "and says so again");
+    assert_eq!(
+        (&repeated.verdict, repeated.attempt),
+        (&applied.verdict, applied.attempt),
+        "a duplicate must return the same outcome"
+    );
     assert_eq!(repeated, together[2]);
-    assert_eq!(one.dump(), other.dump(), "replicas agree");
+    assert_eq!(replica.dump(), batch_replica.dump(), "replicas agree");
 }

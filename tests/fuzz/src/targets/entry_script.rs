@@ -4,12 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::apply::AppliedEntry;
-use raft_store_core::validate_entry::validate_entry;
 use raft_store_core::kv::ReadKv;
 use raft_store_core::layout::{self, KeyKind, RowValue};
+use raft_store_core::validate_entry::validate_entry;
+use raft_store_core::wire::{
+    AuditEvent, DeleteIf, Guard, IndexPut, KeyRevision, Mutation, Put, TxEntry, guard, mutation,
+};
+use raft_store_core::{AttemptId, IndexId, Keyspace, MarkerId, SetId, TableId, Timestamp};
 use raft_store_core::{TableDescriptor, sweep};
-use raft_store_core::wire::{KeyRevision, AuditEvent, DeleteIf, TxEntry, Guard, IndexPut, Mutation, Put, guard, mutation};
-use raft_store_core::{AttemptId, IndexId, MarkerId, SetId, Keyspace, TableId, Timestamp};
 
 use crate::Target;
 use crate::replica::Replica;
@@ -49,8 +51,14 @@ fn arbitrary_revision(script: &mut InputScript<'_>, at: u64) -> u64 {
 fn arbitrary_guard(script: &mut InputScript<'_>, at: u64, now: u64) -> guard::Kind {
     let near = now.saturating_add(u64::from(script.next_byte())).saturating_sub(20);
     match script.next_below(8) {
-        0..3 => guard::Kind::Unchanged(KeyRevision { key: arbitrary_row_key(script), revision: arbitrary_revision(script, at) }),
-        3 => guard::Kind::Unchanged(KeyRevision { key: arbitrary_counter_key(script), revision: arbitrary_revision(script, at) }),
+        0..3 => guard::Kind::Unchanged(KeyRevision {
+            key: arbitrary_row_key(script),
+            revision: arbitrary_revision(script, at),
+        }),
+        3 => guard::Kind::Unchanged(KeyRevision {
+            key: arbitrary_counter_key(script),
+            revision: arbitrary_revision(script, at),
+        }),
         4 => guard::Kind::Absent(arbitrary_row_key(script)),
         5 => guard::Kind::Absent(arbitrary_index_key(script)),
         6 => guard::Kind::Before(near),
@@ -68,7 +76,11 @@ fn arbitrary_expiry(script: &mut InputScript<'_>, now: u64) -> u64 {
 
 fn arbitrary_mutation(script: &mut InputScript<'_>, at: u64, now: u64) -> mutation::Kind {
     match script.next_below(8) {
-        0..3 => mutation::Kind::Put(Put { key: arbitrary_row_key(script), fields: script.next_bytes(6).to_vec(), expires_ms: arbitrary_expiry(script, now) }),
+        0..3 => mutation::Kind::Put(Put {
+            key: arbitrary_row_key(script),
+            fields: script.next_bytes(6).to_vec(),
+            expires_ms: arbitrary_expiry(script, now),
+        }),
         3 => mutation::Kind::Delete(arbitrary_row_key(script)),
         4 => mutation::Kind::IndexPut(IndexPut { key: arbitrary_index_key(script), record_key: vec![b'a'] }),
         5 => mutation::Kind::IndexDelete(arbitrary_index_key(script)),
@@ -90,8 +102,11 @@ fn arbitrary_entry(script: &mut InputScript<'_>, at: u64, now: &mut u64) -> TxEn
         _ => now.saturating_add(u64::from(script.next_byte())),
     };
     let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, at, *now)) }).collect();
-    let mutations = (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, at, *now)) }).collect();
-    let audit = (0..script.next_below(2)).map(|_| AuditEvent { chain: "vo".into(), body: script.next_bytes(3).to_vec() }).collect();
+    let mutations =
+        (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, at, *now)) }).collect();
+    let audit = (0..script.next_below(2))
+        .map(|_| AuditEvent { chain: "vo".into(), body: script.next_bytes(3).to_vec() })
+        .collect();
     TxEntry {
         attempt: vec![script.next_below(24); 16],
         deadline_ms: now.saturating_add(100).saturating_sub(u64::from(script.next_below(2)) * 200),
@@ -113,7 +128,7 @@ fn check_expiry_index(kv: &dyn ReadKv) {
         .collect();
     let actual: BTreeSet<Vec<u8>> =
         kv.prefix(Keyspace::State, &[KeyKind::Expiry as u8]).unwrap().into_iter().map(|(key, _)| key).collect();
-    assert_eq!(expected, actual, "the expiry index follows the records");
+    assert_eq!(expected, actual, "the expiry index must match the records");
 }
 
 fn check_sweep_terminates(replica: &mut Replica) {
@@ -123,13 +138,13 @@ fn check_sweep_terminates(replica: &mut Replica) {
         let attempt = AttemptId([200 + round; 16]);
         let level = replica.position.level.0;
         let step = sweep::build_next_entry(&replica.kv.snapshot(), &[table], level, now, attempt, now.plus_ms(1000));
-        let Some(mut entry) = step.expect("the sweep finds its way") else { return };
+        let Some(mut entry) = step.expect("the sweep must not fail") else { return };
         entry.timestamp_ms = now.0;
-        validate_entry(&entry, |table| table == TABLE).expect("a sweep's entry passes");
+        validate_entry(&entry, |table| table == TABLE).expect("a sweep entry must be valid");
         replica.apply(&[entry]).unwrap();
         check_expiry_index(&replica.kv.snapshot());
     }
-    panic!("the sweep does not end");
+    panic!("the sweep does not finish");
 }
 
 /// The input is decoded into entries, which three replicas apply: one in a single batch, one entry by entry, and one
@@ -139,7 +154,7 @@ pub fn target(data: &[u8]) {
     let (mut entries, mut now) = (Vec::new(), 1_000_000_u64);
     while !script.is_exhausted() && entries.len() < MAX_ENTRIES {
         let entry = arbitrary_entry(&mut script, entries.len() as u64, &mut now);
-        validate_entry(&entry, |table| table == TABLE).expect("made well-formed");
+        validate_entry(&entry, |table| table == TABLE).expect("a generated entry must be valid");
         entries.push(entry);
     }
     if entries.is_empty() {
@@ -147,14 +162,15 @@ pub fn target(data: &[u8]) {
     }
     let (mut batched, mut single, mut restarted) = (Replica::new(), Replica::new(), Replica::new());
     let results = batched.apply(&entries).unwrap();
-    let one_by_one: Vec<AppliedEntry> = entries.iter().flat_map(|entry| single.apply(std::slice::from_ref(entry)).unwrap()).collect();
-    assert_eq!(results, one_by_one, "batches change nothing");
+    let one_by_one: Vec<AppliedEntry> =
+        entries.iter().flat_map(|entry| single.apply(std::slice::from_ref(entry)).unwrap()).collect();
+    assert_eq!(results, one_by_one, "batching must not change the results");
     let mut after_restarts = Vec::new();
     for entry in &entries {
         after_restarts.extend(restarted.apply(std::slice::from_ref(entry)).unwrap());
         restarted = restarted.restart();
     }
-    assert_eq!(results, after_restarts, "restarts change nothing");
+    assert_eq!(results, after_restarts, "restarts must not change the results");
     assert_eq!(batched.dump(), single.dump());
     assert_eq!(batched.dump(), restarted.dump());
     check_applied_once(&results);
@@ -168,10 +184,13 @@ fn check_applied_once(results: &[AppliedEntry]) {
     let mut clock = Timestamp(0);
     for applied in results {
         if applied.duplicate {
-            let first = first_results.get(&applied.attempt.0).expect("a duplicate has a first");
-            assert_eq!((&applied.verdict, applied.index, applied.timestamp), (&first.verdict, first.index, first.timestamp));
+            let first = first_results.get(&applied.attempt.0).expect("a duplicate must follow a first attempt");
+            assert_eq!(
+                (&applied.verdict, applied.index, applied.timestamp),
+                (&first.verdict, first.index, first.timestamp)
+            );
         } else {
-            assert!(applied.timestamp >= clock, "stamps never fall");
+            assert!(applied.timestamp >= clock, "timestamps must never decrease");
             clock = applied.timestamp;
             first_results.insert(applied.attempt.0, applied);
         }

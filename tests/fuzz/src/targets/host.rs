@@ -8,8 +8,34 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "host",
     run: target,
-    seeds: || crate::text_seeds(&["vo.example.org", "vo.example.org:8443", "[2001:db8::1]:443", "127.0.0.1:80", "https://vo.example.org/", "http://localhost:8080"]),
-    dictionary: &["[", "]", ":", "443", "xn--", "0x7f", "%25", "..", "-", "https://", "@", "/", "?", "::ffff:1.2.3.4", "\u{e9}", "."],
+    seeds: || {
+        crate::text_seeds(&[
+            "vo.example.org",
+            "vo.example.org:8443",
+            "[2001:db8::1]:443",
+            "127.0.0.1:80",
+            "https://vo.example.org/",
+            "http://localhost:8080",
+        ])
+    },
+    dictionary: &[
+        "[",
+        "]",
+        ":",
+        "443",
+        "xn--",
+        "0x7f",
+        "%25",
+        "..",
+        "-",
+        "https://",
+        "@",
+        "/",
+        "?",
+        "::ffff:1.2.3.4",
+        "\u{e9}",
+        ".",
+    ],
     rounds: 10_000,
 };
 
@@ -17,14 +43,14 @@ pub const TARGET: Target = Target {
 pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     if let Ok(host) = HostName::parse(text) {
-        assert_eq!(HostName::parse(host.as_str()).as_ref(), Ok(&host), "{host:?} is its own form");
-        assert_eq!(HostName::parse(&text.to_ascii_uppercase()).as_ref(), Ok(&host), "hosts have no case");
+        assert_eq!(HostName::parse(host.as_str()).as_ref(), Ok(&host), "{host:?} must survive a round trip");
+        assert_eq!(HostName::parse(&text.to_ascii_uppercase()).as_ref(), Ok(&host), "host names are case-insensitive");
         assert!(!host.as_str().contains(['/', '@', '?', '#', '\\', '%']), "{host:?}");
     }
     if let Ok(issuer) = Issuer::parse(text) {
         assert_eq!(issuer.as_str(), text);
         let url = url::Url::parse(text).expect("an issuer is a URL");
-        let host = url.host_str().expect("of a host");
+        let host = url.host_str().expect("an issuer must have a host");
         let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
         assert_eq!(HostName::parse(&format!("{host}{port}")).as_ref(), Ok(issuer.host()));
     }

@@ -8,7 +8,11 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "join_token",
     run: target,
-    seeds: || crate::text_seeds(&["woad1.00112233445566ff.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.MTAuMC4wLjE6NzAwMCxub2RlLTIuZXhhbXBsZS5vcmc6NzAwMA"]),
+    seeds: || {
+        crate::text_seeds(&[
+            "woad1.00112233445566ff.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.MTAuMC4wLjE6NzAwMCxub2RlLTIuZXhhbXBsZS5vcmc6NzAwMA",
+        ])
+    },
     dictionary: &["woad1.", ".", "00112233445566ff", "MTAuMC4wLjE6NzAwMA", "=", "LA"],
     rounds: 20_000,
 };
@@ -20,8 +24,11 @@ pub fn target(data: &[u8]) {
         assert_eq!(id.to_string(), text);
     }
     let Ok(token) = text.parse::<JoinToken>() else { return };
-    assert!((1..=MAX_ADDRESSES).contains(&token.addresses.len()), "a token leads somewhere");
-    let reparsed: JoinToken = token.to_text().parse().expect("a token is its own text");
+    assert!(
+        (1..=MAX_ADDRESSES).contains(&token.addresses.len()),
+        "a token must list between 1 and MAX_ADDRESSES addresses"
+    );
+    let reparsed: JoinToken = token.to_text().parse().expect("a token must survive a round trip");
     assert_eq!((reparsed.id, reparsed.pin, &reparsed.addresses), (token.id, token.pin, &token.addresses));
     assert_eq!(reparsed.secret.expose(), token.secret.expose());
 }

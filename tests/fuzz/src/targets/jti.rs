@@ -9,7 +9,14 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "jti",
     run: target,
-    seeds: || crate::text_seeds(&["w1.2a.0.AAAAAAAAAAAAAAAAAAAAAA", "w1.ffffffffffffffff.AQEBAQEBAQEBAQEBAQEBAQ.AgICAgICAgICAgICAgICAg", "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "vo-1.test"]),
+    seeds: || {
+        crate::text_seeds(&[
+            "w1.2a.0.AAAAAAAAAAAAAAAAAAAAAA",
+            "w1.ffffffffffffffff.AQEBAQEBAQEBAQEBAQEBAQ.AgICAgICAgICAgICAgICAg",
+            "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a",
+            "vo-1.test",
+        ])
+    },
     dictionary: &["w1.", ".0.", "+2a", "00", "AAAAAAAAAAAAAAAAAAAAAB", "{", "urn:uuid:"],
     rounds: 20_000,
 };
@@ -24,7 +31,11 @@ pub fn target(data: &[u8]) {
         assert_eq!(id.to_string().to_ascii_lowercase(), text.to_ascii_lowercase());
     }
     let _ = GroupId::parse(text);
-    for formatted in [ClientId::parse(text).map(|id| id.to_string()), Kid::parse(text).map(|id| id.to_string()), RealmId::parse(text).map(|id| id.to_string())] {
-        assert!(formatted.is_err() || formatted.as_deref() == Ok(text), "an id is kept as it is");
+    for formatted in [
+        ClientId::parse(text).map(|id| id.to_string()),
+        Kid::parse(text).map(|id| id.to_string()),
+        RealmId::parse(text).map(|id| id.to_string()),
+    ] {
+        assert!(formatted.is_err() || formatted.as_deref() == Ok(text), "an ID must survive a round trip");
     }
 }

@@ -13,7 +13,19 @@ pub const TARGET: Target = Target {
     name: "jwt",
     run: target,
     seeds,
-    dictionary: &[".", "..", "=", "eyJhbGciOiJub25lIn0", "eyJraWQiOiJyc2ExIiwiYWxnIjoiSFMyNTYifQ", "eyJraWQiOiJlczEiLCJhbGciOiJSUzI1NiJ9", "AAAA", "-", "_", "+", "/"],
+    dictionary: &[
+        ".",
+        "..",
+        "=",
+        "eyJhbGciOiJub25lIn0",
+        "eyJraWQiOiJyc2ExIiwiYWxnIjoiSFMyNTYifQ",
+        "eyJraWQiOiJlczEiLCJhbGciOiJSUzI1NiJ9",
+        "AAAA",
+        "-",
+        "_",
+        "+",
+        "/",
+    ],
     rounds: 4000,
 };
 
@@ -31,7 +43,7 @@ pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     let fixture = shared_fixture();
     let accepted = fixture.store.with_view(|view| verify(view, &fixture.realm, &fixture.keys, text)).unwrap().is_ok();
-    assert_eq!(accepted, valid_tokens().contains(text), "a token is ours, or none");
+    assert_eq!(accepted, valid_tokens().contains(text), "exactly the issued tokens must be accepted");
     let id_token = fixture.store.with_view(|view| verify_id_token(view, &fixture.realm, &fixture.keys, text)).unwrap();
-    assert!(id_token.is_err() || valid_tokens().contains(text), "an id token is ours, or none");
+    assert!(id_token.is_err() || valid_tokens().contains(text), "only issued ID tokens may be accepted");
 }

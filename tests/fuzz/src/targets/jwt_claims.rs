@@ -5,14 +5,30 @@ use serde_json::Value;
 use woad_identity::tokens::token::verify;
 
 use crate::Target;
-use crate::fixture::{VALID_TOKENS, signer, shared_fixture};
+use crate::fixture::{VALID_TOKENS, shared_fixture, signer};
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "jwt_claims",
     run: target,
     seeds,
-    dictionary: &["\"exp\":", "\"sub\":", "\"nbf\":", "\"iss\":", "\"aud\":", "null", "1e9", "-1", "1.0", "[]", "{}", "\"1\"", "\\u0000", ",", "https://vo.example.org/"],
+    dictionary: &[
+        "\"exp\":",
+        "\"sub\":",
+        "\"nbf\":",
+        "\"iss\":",
+        "\"aud\":",
+        "null",
+        "1e9",
+        "-1",
+        "1.0",
+        "[]",
+        "{}",
+        "\"1\"",
+        "\\u0000",
+        ",",
+        "https://vo.example.org/",
+    ],
     rounds: 1500,
 };
 
@@ -33,9 +49,12 @@ pub fn target(data: &[u8]) {
     assert_eq!(claims["iss"], "https://vo.example.org/");
     assert!(claims["iat"].is_u64() && claims["exp"].is_u64(), "times are whole numbers");
     assert!(claims.get("nbf").is_none_or(Value::is_u64), "times are whole numbers");
-    assert_eq!((claims["exp"].as_u64(), claims["sub"].as_str()), (Some(verified.claims.exp), Some(verified.claims.sub.as_str())));
+    assert_eq!(
+        (claims["exp"].as_u64(), claims["sub"].as_str()),
+        (Some(verified.claims.exp), Some(verified.claims.sub.as_str()))
+    );
     let names = claims.as_object().map_or(0, serde_json::Map::len);
-    assert_eq!(names, count_top_level_members(data), "each claim stands once");
+    assert_eq!(names, count_top_level_members(data), "each claim must occur only once");
     assert_eq!(verified.user.is_none(), claims["sub"] == claims["client_id"]);
 }
 

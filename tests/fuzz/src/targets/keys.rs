@@ -6,7 +6,8 @@ use crate::Target;
 use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "keys", run: target, seeds, dictionary: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
+pub const TARGET: Target =
+    Target { name: "keys", run: target, seeds, dictionary: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
 
 type CompositeKey = (String, u32, [u8; 4]);
 
@@ -22,7 +23,7 @@ fn seeds() -> Vec<Vec<u8>> {
 
 fn check_round_trip<K: Key>(data: &[u8]) {
     if let Ok(key) = K::from_bytes(data) {
-        assert_eq!(key.to_bytes(), data, "a key has one form");
+        assert_eq!(key.to_bytes(), data, "a key must have exactly one encoding");
     }
 }
 
@@ -36,6 +37,10 @@ pub fn target(data: &[u8]) {
     while !reader.is_empty() && reader.read_variable().is_ok() {}
     let mut script = InputScript::new(data);
     let mut texts = || String::from_utf8_lossy(script.next_bytes(12)).into_owned();
-    let (one, other) = ((texts(), texts()), (texts(), texts()));
-    assert_eq!(one.cmp(&other), one.to_bytes().cmp(&other.to_bytes()), "keys lie as their values do: {one:?} {other:?}");
+    let (left, right) = ((texts(), texts()), (texts(), texts()));
+    assert_eq!(
+        left.cmp(&right),
+        left.to_bytes().cmp(&right.to_bytes()),
+        "encoded keys must sort like their values: {left:?} {right:?}"
+    );
 }

@@ -15,6 +15,6 @@ fn seeds() -> Vec<Vec<u8>> {
 /// Checks that a decoded record is unchanged after it is encoded and decoded again.
 pub fn target(data: &[u8]) {
     if let Some(encoded) = log_record(data) {
-        assert_eq!(log_record(&encoded).as_ref(), Some(&encoded), "a record is the same after a journey");
+        assert_eq!(log_record(&encoded).as_ref(), Some(&encoded), "a record must survive a round trip");
     }
 }

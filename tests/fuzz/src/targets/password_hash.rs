@@ -10,7 +10,13 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "password_hash",
     run: target,
-    seeds: || crate::text_seeds(&["$argon2id$v=19$m=19456,t=2,p=1$d29hZC1uby1zdWNoLXVzZXI$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "$argon2i$m=8,t=1,p=1$c2FsdHNhbHQ$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "$2y$10$abcdefghijklmnopqrstuv"]),
+    seeds: || {
+        crate::text_seeds(&[
+            "$argon2id$v=19$m=19456,t=2,p=1$d29hZC1uby1zdWNoLXVzZXI$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
+            "$argon2i$m=8,t=1,p=1$c2FsdHNhbHQ$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
+            "$2y$10$abcdefghijklmnopqrstuv",
+        ])
+    },
     dictionary: &["$", "argon2id", "v=16", "m=4294967295", "t=0", "p=16777215", ",", "keyid=AA", "data=AA"],
     rounds: 10_000,
 };
@@ -34,5 +40,5 @@ pub fn target(data: &[u8]) {
         // If a parameter is repeated, the last value applies, both here and when the hash is computed.
         last.insert(name, value <= maximum);
     }
-    assert!(last.values().all(|cheap| *cheap), "no hash takes more than is ever spent");
+    assert!(last.values().all(|cheap| *cheap), "an accepted hash must not exceed the cost limit");
 }

@@ -9,7 +9,9 @@ pub const TARGET: Target = Target {
     name: "path_scope",
     run: target,
     seeds: || crate::text_seeds(&["/a\n/a/b", "/a/b\n/a", "/\n/x", "/a%20b\n/a%20b/c", "/a\n/a/../b", "/%41\n/A/b"]),
-    dictionary: &["/", "..", ".", "%2e", "%2E%2e", "%2f", "%5c", "\\", ";", "%3b", "%00", "%25", "//", "/../", "a", "\n"],
+    dictionary: &[
+        "/", "..", ".", "%2e", "%2E%2e", "%2f", "%5c", "\\", ";", "%3b", "%00", "%25", "//", "/../", "a", "\n",
+    ],
     rounds: 20_000,
 };
 
@@ -57,11 +59,14 @@ pub fn target(data: &[u8]) {
     if HeldScopes::new(&list, &[]).allows(&scope) {
         for decode in [false, true] {
             let (outer, inner) = (resolve_path(held, decode), resolve_path(requested, decode));
-            assert!(inner.starts_with(&outer), "{requested:?} leads out of {held:?}");
+            assert!(inner.starts_with(&outer), "{requested:?} is outside {held:?}");
         }
     }
     for other in ["storage.modify", "storage.create", "storage.reader", "storage"] {
         let other = Scope::parse(&format!("{other}:{requested}"));
-        assert!(!other.is_ok_and(|other| HeldScopes::new(&list, &[]).allows(&other)), "one action is not another");
+        assert!(
+            !other.is_ok_and(|other| HeldScopes::new(&list, &[]).allows(&other)),
+            "a scope for one action must not allow another"
+        );
     }
 }

@@ -23,13 +23,21 @@ pub(super) fn sample_log_records() -> Vec<proto::LogRecord> {
         Payload::Transaction((super::entry::TARGET.seeds)().remove(0).into()),
         Payload::Membership(membership),
     ];
-    (1..).zip(payloads).map(|(at, payload)| proto::LogRecord { log_id: Some(log_id(at)), payload: Some(payload) }).collect()
+    (1..)
+        .zip(payloads)
+        .map(|(at, payload)| proto::LogRecord { log_id: Some(log_id(at)), payload: Some(payload) })
+        .collect()
 }
 
 fn seeds() -> Vec<Vec<u8>> {
     use prost::Message;
     let vote = Some(proto::Vote { leader: Some(proto::LeaderId { term: 3, node: 2 }), committed: true });
-    let append = proto::AppendRequest { vote, previous: Some(log_id(0)), entries: sample_log_records(), committed: Some(log_id(3)) };
+    let append = proto::AppendRequest {
+        vote,
+        previous: Some(log_id(0)),
+        entries: sample_log_records(),
+        committed: Some(log_id(3)),
+    };
     let proposal = proto::Proposal { entry: vec![1, 2], is_resend: true };
     let rejection = proto::Rejection { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
     let messages: [Vec<u8>; PEER_MESSAGES as usize] = [
@@ -41,8 +49,15 @@ fn seeds() -> Vec<Vec<u8>> {
         proto::AppendResponse { result: Some(append_response::Result::Conflict(log_id(2))) }.encode_to_vec(),
         proto::ProposeBatch { proposals: vec![proposal.clone(), proposal] }.encode_to_vec(),
         proto::ProposeResponse { rejections: vec![rejection] }.encode_to_vec(),
-        proto::HelloRequest { cluster_id: "c".into(), node: 2, last: Some(log_id(4)), ..Default::default() }.encode_to_vec(),
-        proto::JoinRequest { token_id: "00".into(), secret: vec![7; 32], peer_address: "h:1".into(), ..Default::default() }.encode_to_vec(),
+        proto::HelloRequest { cluster_id: "c".into(), node: 2, last: Some(log_id(4)), ..Default::default() }
+            .encode_to_vec(),
+        proto::JoinRequest {
+            token_id: "00".into(),
+            secret: vec![7; 32],
+            peer_address: "h:1".into(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
         proto::HeartbeatRequest { vote, previous: Some(log_id(7)), committed: None }.encode_to_vec(),
     ];
     (0..).zip(messages).map(|(kind, bytes)| [vec![kind], bytes].concat()).collect()
@@ -54,6 +69,6 @@ pub fn target(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let kind = kind % PEER_MESSAGES;
     if let Some(encoded) = peer_message(kind, bytes) {
-        assert_eq!(peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message is the same after a journey");
+        assert_eq!(peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message must survive a round trip");
     }
 }

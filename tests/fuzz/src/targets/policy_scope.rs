@@ -10,8 +10,32 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "policy_scope",
     run: target,
-    seeds: || crate::text_seeds(&["openid\nopenid", "storage.read:/a\nstorage.read:/a/b", "storage\\.(read|modify):/.*\nstorage.read:/x", "(a+)+$\naaaaaaaaaaaaaaaaaaaaaaaa!"]),
-    dictionary: &["(a|a)*", "{1000}", "{0,65535}", "(?i)", "\\A", "\\z", "[[:alpha:]]", ")|(", ".*", "storage.read:/", "/..", "\n", "(?:", "\\p{L}", "^", "$"],
+    seeds: || {
+        crate::text_seeds(&[
+            "openid\nopenid",
+            "storage.read:/a\nstorage.read:/a/b",
+            "storage\\.(read|modify):/.*\nstorage.read:/x",
+            "(a+)+$\naaaaaaaaaaaaaaaaaaaaaaaa!",
+        ])
+    },
+    dictionary: &[
+        "(a|a)*",
+        "{1000}",
+        "{0,65535}",
+        "(?i)",
+        "\\A",
+        "\\z",
+        "[[:alpha:]]",
+        ")|(",
+        ".*",
+        "storage.read:/",
+        "/..",
+        "\n",
+        "(?:",
+        "\\p{L}",
+        "^",
+        "$",
+    ],
     rounds: 1500,
 };
 
@@ -31,8 +55,10 @@ pub fn target(data: &[u8]) {
         let _ = policy_matches(MatchingPolicy::Regexp, rule, policy_scope, &requested);
     }
     let path = policy_matches(MatchingPolicy::Path, PolicyRule::Permit, policy_scope, &requested);
-    let wlcg = ScopeList::parse(policy_scope).ok().filter(|list| list.len() == 1 && policy_scope.starts_with("storage.read:/"));
+    let wlcg = ScopeList::parse(policy_scope)
+        .ok()
+        .filter(|list| list.len() == 1 && policy_scope.starts_with("storage.read:/"));
     if let (Some(true), Some(list)) = (path, wlcg) {
-        assert!(HeldScopes::new(&list, &[]).allows(&requested), "{requested} lies outside {policy_scope}");
+        assert!(HeldScopes::new(&list, &[]).allows(&requested), "{requested} is outside {policy_scope}");
     }
 }

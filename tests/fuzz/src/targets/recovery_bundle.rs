@@ -15,7 +15,16 @@ pub const TARGET: Target = Target {
     name: "recovery_bundle",
     run: target,
     seeds,
-    dictionary: &["woad-recovery-bundle-1", "\"format\":", "-----BEGIN CERTIFICATE-----", "-----END", "\\n", "\\u0000", "{", "[["],
+    dictionary: &[
+        "woad-recovery-bundle-1",
+        "\"format\":",
+        "-----BEGIN CERTIFICATE-----",
+        "-----END",
+        "\\n",
+        "\\u0000",
+        "{",
+        "[[",
+    ],
     rounds: 3000,
 };
 
@@ -43,7 +52,7 @@ fn seeds() -> Vec<Vec<u8>> {
 pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     let Ok(bundle) = RecoveryBundle::from_text(text) else { return };
-    let written = bundle.to_text().expect("a bundle can be written");
-    let reparsed = RecoveryBundle::from_text(&written).expect("a bundle is its own text");
+    let written = bundle.to_text().expect("a bundle must serialise");
+    let reparsed = RecoveryBundle::from_text(&written).expect("a bundle must survive a round trip");
     assert_eq!(*reparsed.to_text().unwrap(), *written);
 }

@@ -11,8 +11,26 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "request_headers",
     run: target,
-    seeds: || crate::text_seeds(&["application/json; charset=utf-8\nidentity\nkey-1", "application/scim+json\n\nk", "application/x-www-form-urlencoded;charset=\"UTF-8\"; x=y\ngzip\n"]),
-    dictionary: &["application/json", "application/scim+json", ";", "charset=", "utf-8", "utf-7", "\"", ",", "identity", "\n", " "],
+    seeds: || {
+        crate::text_seeds(&[
+            "application/json; charset=utf-8\nidentity\nkey-1",
+            "application/scim+json\n\nk",
+            "application/x-www-form-urlencoded;charset=\"UTF-8\"; x=y\ngzip\n",
+        ])
+    },
+    dictionary: &[
+        "application/json",
+        "application/scim+json",
+        ";",
+        "charset=",
+        "utf-8",
+        "utf-7",
+        "\"",
+        ",",
+        "identity",
+        "\n",
+        " ",
+    ],
     rounds: 20_000,
 };
 
@@ -25,10 +43,21 @@ pub fn target(data: &[u8]) {
             headers.insert(name, value);
         }
     }
-    for (media, names) in [(MediaType::Form, &["application/x-www-form-urlencoded"][..]), (MediaType::Json, &["application/json"]), (MediaType::Scim, &["application/scim+json", "application/json"])] {
+    for (media, names) in [
+        (MediaType::Form, &["application/x-www-form-urlencoded"][..]),
+        (MediaType::Json, &["application/json"]),
+        (MediaType::Scim, &["application/scim+json", "application/json"]),
+    ] {
         if media.check(&headers).is_ok() {
-            let content_type = headers[CONTENT_TYPE].to_str().expect("what is accepted is text").to_ascii_lowercase();
-            assert!(names.iter().any(|name| content_type.split(';').next().is_some_and(|content_type| content_type.trim() == *name)), "{content_type}");
+            let content_type =
+                headers[CONTENT_TYPE].to_str().expect("an accepted content type must be text").to_ascii_lowercase();
+            assert!(
+                names.iter().any(|name| content_type
+                    .split(';')
+                    .next()
+                    .is_some_and(|content_type| content_type.trim() == *name)),
+                "{content_type}"
+            );
             let parameters = content_type.split(';').map(str::trim);
             assert!(!parameters.into_iter().any(|parameter| parameter == "charset=utf-7"), "{content_type}");
         }

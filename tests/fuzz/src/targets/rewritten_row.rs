@@ -4,7 +4,7 @@ use prost::Message;
 use raft_store_core::kv::{Batch, Kv, WriteOp};
 use raft_store_core::memory::{MemoryKv, PlainSealer};
 use raft_store_core::wire::mutation;
-use raft_store_core::{AttemptId, Key, Read, Revision, Keyspace, Table, TableId, Timestamp, Tx, View, layout};
+use raft_store_core::{AttemptId, Key, Keyspace, Read, Revision, Table, TableId, Timestamp, Tx, View, layout};
 
 use crate::Target;
 
@@ -75,7 +75,10 @@ fn seeds() -> Vec<Vec<u8>> {
         numbers: vec![1, 300],
         bytes: vec![1, 2],
     };
-    vec![newer.encode_to_vec(), NewerRow { part: Some(NestedMessage::default()), ..NewerRow::default() }.encode_to_vec()]
+    vec![
+        newer.encode_to_vec(),
+        NewerRow { part: Some(NestedMessage::default()), ..NewerRow::default() }.encode_to_vec(),
+    ]
 }
 
 /// The input is the record of the newer version. Inputs that cannot be decoded are skipped.
@@ -87,15 +90,15 @@ pub fn target(data: &[u8]) {
     kv.write(Batch { writes: vec![WriteOp::Set(Keyspace::State, key, Some(value))] }).unwrap();
     let snapshot = kv.snapshot();
     let mut tx = Tx::new(View::open(&snapshot, &PlainSealer, Timestamp(5)).unwrap());
-    let read = tx.get::<Rows>(&1).unwrap().expect("it is there").row;
+    let read = tx.get::<Rows>(&1).unwrap().expect("the record must exist").row;
     assert_eq!(read, older);
     tx.put::<Rows>(1, OlderRow { name: "new".into(), count: 0, ..read }).unwrap().unwrap();
     let entry = tx.finish(AttemptId([1; 16]), Timestamp(9)).unwrap();
     let Some(mutation::Kind::Put(put)) = entry.mutations.into_iter().find_map(|mutation| mutation.kind) else {
-        panic!("a record is written")
+        panic!("the transaction must write a record")
     };
     let after = NewerRow::decode(put.fields.as_slice()).expect("a rewritten record can be read");
     let expected = NewerRow { name: "new".into(), count: 0, ..newer };
     // Compare the bytes, because a field may be NaN, which is not equal to itself.
-    assert_eq!(after.encode_to_vec(), expected.encode_to_vec(), "what is not known stays");
+    assert_eq!(after.encode_to_vec(), expected.encode_to_vec(), "unknown fields must be preserved");
 }

@@ -26,10 +26,15 @@ pub fn target(data: &[u8]) {
             headers.insert(name, value);
         }
     }
-    let mentions_tag = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok()).map(|text| text.contains('*') || text.contains("\"42\""));
+    let mentions_tag = |name| {
+        headers
+            .get(name)
+            .and_then(|value: &HeaderValue| value.to_str().ok())
+            .map(|text| text.contains('*') || text.contains("\"42\""))
+    };
     match check_preconditions(&headers, 42) {
-        Some(true) => assert!(mentions_tag(&IF_MATCH) != Some(false), "the tag asked for is another"),
-        Some(false) => assert!(!headers.is_empty(), "nothing was asked for"),
+        Some(true) => assert!(mentions_tag(&IF_MATCH) != Some(false), "If-Match passed with a different ETag"),
+        Some(false) => assert!(!headers.is_empty(), "a precondition failed although none was sent"),
         None => {}
     }
 }

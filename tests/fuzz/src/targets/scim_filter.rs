@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{MAX_FILTER_BYTES, FuzzResourceType, reformat_filter, filter_matches};
+use woad_scim::fuzz::{FuzzResourceType, MAX_FILTER_BYTES, filter_matches, reformat_filter};
 
 use crate::Target;
 
@@ -11,15 +11,20 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "scim_filter",
     run: target,
-    seeds: || crate::text_seeds(&[
-        r#"userName eq "ada" and (emails[type eq "work" and value co "@example.org"] or not (active eq true))"#,
-        r#"urn:ietf:params:scim:schemas:core:2.0:User:name.familyName sw "L" or meta.lastModified gt "2026-01-01T00:00:00Z""#,
-        r#"displayName pr and members.value eq "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a""#,
-        r#"title ne null or userName ew "\u0041\"" or externalId le "x" and groups pr"#,
-        "not (not (not (userName pr)))",
-        r#"urn:indigo-dc:scim:schemas:IndigoUser:sshKeys.fingerprint eq "a""#,
-    ]),
-    dictionary: &["(", ")", "[", "]", "not (", " and ", " or ", "((((((((", "emails[", "\"", "\\u0000", "\\ud800", " eq ", " pr", "userName", "true", "null", "1e999", "password", "members", "$ref", "."],
+    seeds: || {
+        crate::text_seeds(&[
+            r#"userName eq "ada" and (emails[type eq "work" and value co "@example.org"] or not (active eq true))"#,
+            r#"urn:ietf:params:scim:schemas:core:2.0:User:name.familyName sw "L" or meta.lastModified gt "2026-01-01T00:00:00Z""#,
+            r#"displayName pr and members.value eq "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a""#,
+            r#"title ne null or userName ew "\u0041\"" or externalId le "x" and groups pr"#,
+            "not (not (not (userName pr)))",
+            r#"urn:indigo-dc:scim:schemas:IndigoUser:sshKeys.fingerprint eq "a""#,
+        ])
+    },
+    dictionary: &[
+        "(", ")", "[", "]", "not (", " and ", " or ", "((((((((", "emails[", "\"", "\\u0000", "\\ud800", " eq ", " pr",
+        "userName", "true", "null", "1e999", "password", "members", "$ref", ".",
+    ],
     rounds: 6000,
 };
 
@@ -34,7 +39,12 @@ fn sample_resources() -> &'static [(FuzzResourceType, Map<String, Value>); 4] {
             "urn:indigo-dc:scim:schemas:IndigoUser": {"affiliation": "x"},
         });
         let group = json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a"}]});
-        [(FuzzResourceType::User, object(ada)), (FuzzResourceType::User, Map::new()), (FuzzResourceType::Group, object(group)), (FuzzResourceType::Group, Map::new())]
+        [
+            (FuzzResourceType::User, object(ada)),
+            (FuzzResourceType::User, Map::new()),
+            (FuzzResourceType::Group, object(group)),
+            (FuzzResourceType::Group, Map::new()),
+        ]
     })
 }
 
@@ -48,7 +58,7 @@ pub fn target(data: &[u8]) {
     if formatted.len() > MAX_FILTER_BYTES || formatted.split([' ', '(', ')', '[', ']']).any(is_fraction) {
         return;
     }
-    assert_eq!(reformat_filter(&formatted).as_ref(), Some(&formatted), "a filter is its own text");
+    assert_eq!(reformat_filter(&formatted).as_ref(), Some(&formatted), "a filter must survive a round trip");
     for (kind, resource) in sample_resources() {
         let is_match = filter_matches(*kind, text, resource);
         assert_eq!(filter_matches(*kind, &formatted, resource), is_match, "{formatted}");

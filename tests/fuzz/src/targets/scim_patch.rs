@@ -2,7 +2,7 @@
 //! full.
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{FuzzResourceType, is_attribute_path, apply_patch, read_only_attributes, parse_resource};
+use woad_scim::fuzz::{FuzzResourceType, apply_patch, is_attribute_path, parse_resource, read_only_attributes};
 
 use crate::Target;
 
@@ -12,8 +12,28 @@ pub const TARGET: Target = Target {
     run: target,
     seeds,
     dictionary: &[
-        "\"op\":\"add\",", "\"op\":\"remove\",", "\"op\":\"replace\",", "\"path\":\"emails[type eq \\\"work\\\"].value\",", "\"path\":\"members\",", "\"value\":", "null", "[]", "{}",
-        "emails[", "]", ".value", "primary", "true", "urn:indigo-dc:scim:schemas:IndigoUser", "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User:manager", "roles[primary eq \\\"True\\\"].value", "userName", "name.givenName", "},{", "password", "\\u0000",
+        "\"op\":\"add\",",
+        "\"op\":\"remove\",",
+        "\"op\":\"replace\",",
+        "\"path\":\"emails[type eq \\\"work\\\"].value\",",
+        "\"path\":\"members\",",
+        "\"value\":",
+        "null",
+        "[]",
+        "{}",
+        "emails[",
+        "]",
+        ".value",
+        "primary",
+        "true",
+        "urn:indigo-dc:scim:schemas:IndigoUser",
+        "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User:manager",
+        "roles[primary eq \\\"True\\\"].value",
+        "userName",
+        "name.givenName",
+        "},{",
+        "password",
+        "\\u0000",
     ],
     rounds: 6000,
 };
@@ -39,15 +59,21 @@ fn initial_resource(kind: FuzzResourceType) -> Map<String, Value> {
             "addresses": [{"country": "GB", "primary": true}],
             "urn:indigo-dc:scim:schemas:IndigoUser": {"affiliation": "x"},
         }),
-        FuzzResourceType::Group => json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "type": "User"}]}),
+        FuzzResourceType::Group => {
+            json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "type": "User"}]})
+        }
     };
     value.as_object().cloned().unwrap_or_default()
 }
 
 fn schemas_for(kind: FuzzResourceType) -> Value {
     match kind {
-        FuzzResourceType::User => json!(["urn:ietf:params:scim:schemas:core:2.0:User", "urn:indigo-dc:scim:schemas:IndigoUser"]),
-        FuzzResourceType::Group => json!(["urn:ietf:params:scim:schemas:core:2.0:Group", "urn:indigo-dc:scim:schemas:IndigoGroup"]),
+        FuzzResourceType::User => {
+            json!(["urn:ietf:params:scim:schemas:core:2.0:User", "urn:indigo-dc:scim:schemas:IndigoUser"])
+        }
+        FuzzResourceType::Group => {
+            json!(["urn:ietf:params:scim:schemas:core:2.0:Group", "urn:indigo-dc:scim:schemas:IndigoGroup"])
+        }
     }
 }
 
@@ -56,18 +82,26 @@ fn schemas_for(kind: FuzzResourceType) -> Value {
 pub fn target(data: &[u8]) {
     for kind in [FuzzResourceType::User, FuzzResourceType::Group] {
         let Ok(after) = apply_patch(kind, data, initial_resource(kind)) else { continue };
-        assert_eq!(apply_patch(kind, data, initial_resource(kind)).as_ref(), Ok(&after), "a PATCH says what it does");
+        assert_eq!(
+            apply_patch(kind, data, initial_resource(kind)).as_ref(),
+            Ok(&after),
+            "a PATCH must be deterministic"
+        );
         for name in read_only_attributes(kind) {
-            assert_eq!(after.get(name), initial_resource(kind).get(name), "{name} is not for clients to write");
+            assert_eq!(after.get(name), initial_resource(kind).get(name), "{name} is read-only");
         }
-        assert!(after.keys().all(|name| is_attribute_path(kind, name)), "no attribute is made up");
+        assert!(after.keys().all(|name| is_attribute_path(kind, name)), "a PATCH must not add unknown attributes");
         let name_attribute = if kind == FuzzResourceType::User { "userName" } else { "displayName" };
         if after.contains_key(name_attribute) {
             let mut full_resource = after.clone();
             full_resource.insert("schemas".into(), schemas_for(kind));
             let body = serde_json::to_vec(&full_resource).expect("JSON");
             let parsed = parse_resource(kind, &body);
-            assert_eq!(parsed.as_ref().map(normalize_object), Ok(normalize_object(&after)), "what comes out could have been sent");
+            assert_eq!(
+                parsed.as_ref().map(normalize_object),
+                Ok(normalize_object(&after)),
+                "the result must be a valid request body"
+            );
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Fuzzes user and group resources as SCIM clients send them.
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{FuzzResourceType, read_only_attributes, parse_resource};
+use woad_scim::fuzz::{FuzzResourceType, parse_resource, read_only_attributes};
 
 use crate::Target;
 
@@ -10,7 +10,26 @@ pub const TARGET: Target = Target {
     name: "scim_resource",
     run: target,
     seeds,
-    dictionary: &["\"schemas\":[", "\"userName\":\"", "\"emails\":[{", "\"EMAILS\":", "null", "[[[[[[[[", "{\"a\":{\"a\":", "\\ud800", "1e999", "\"active\":\"True\"", "\"password\":", "\"id\":", "urn:indigo-dc:scim:schemas:IndigoUser", "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User", "\"manager\":", "\"roles\":[\"", "\u{feff}", "\u{0}"],
+    dictionary: &[
+        "\"schemas\":[",
+        "\"userName\":\"",
+        "\"emails\":[{",
+        "\"EMAILS\":",
+        "null",
+        "[[[[[[[[",
+        "{\"a\":{\"a\":",
+        "\\ud800",
+        "1e999",
+        "\"active\":\"True\"",
+        "\"password\":",
+        "\"id\":",
+        "urn:indigo-dc:scim:schemas:IndigoUser",
+        "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User",
+        "\"manager\":",
+        "\"roles\":[\"",
+        "\u{feff}",
+        "\u{0}",
+    ],
     rounds: 8000,
 };
 
@@ -48,10 +67,13 @@ pub fn target(data: &[u8]) {
     for kind in [FuzzResourceType::User, FuzzResourceType::Group] {
         let Ok(parsed) = parse_resource(kind, data) else { continue };
         let text = data.strip_prefix(b"\xef\xbb\xbf").unwrap_or(data);
-        let raw: Value = serde_json::from_slice(text).expect("what is taken is JSON");
+        let raw: Value = serde_json::from_slice(text).expect("accepted input must be JSON");
         assert!(raw.is_object() && depth(&raw) <= 18);
-        assert!(!has_null(&parsed), "null is as good as absent, and gone");
-        assert!(read_only_attributes(kind).iter().all(|name| !parsed.contains_key(*name)), "nothing read-only is taken");
+        assert!(!has_null(&parsed), "null values must be dropped");
+        assert!(
+            read_only_attributes(kind).iter().all(|name| !parsed.contains_key(*name)),
+            "read-only attributes must be dropped"
+        );
         assert!(parsed.values().all(|value| value.as_array().is_none_or(|values| !values.is_empty())));
         assert_eq!(parse_resource(kind, data), Ok(parsed));
     }

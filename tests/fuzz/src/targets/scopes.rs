@@ -8,8 +8,27 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "scopes",
     run: target,
-    seeds: || crate::text_seeds(&["openid profile\nopenid", "storage.read:/ wlcg.groups\nstorage.read:/a/b wlcg.groups:/cms/x", "iam:admin.read scim:read offline_access\nscim:read", "a b c a"]),
-    dictionary: &[" ", "\n", "storage.read:/", "storage.modify:/a", "wlcg.groups:/", "wlcg.groups", "/..", "%2e", ";", "openid", "iam:admin."],
+    seeds: || {
+        crate::text_seeds(&[
+            "openid profile\nopenid",
+            "storage.read:/ wlcg.groups\nstorage.read:/a/b wlcg.groups:/cms/x",
+            "iam:admin.read scim:read offline_access\nscim:read",
+            "a b c a",
+        ])
+    },
+    dictionary: &[
+        " ",
+        "\n",
+        "storage.read:/",
+        "storage.modify:/a",
+        "wlcg.groups:/",
+        "wlcg.groups",
+        "/..",
+        "%2e",
+        ";",
+        "openid",
+        "iam:admin.",
+    ],
     rounds: 10_000,
 };
 
@@ -20,11 +39,11 @@ pub fn target(data: &[u8]) {
     let (held, requested) = text.split_once('\n').unwrap_or((text, text));
     let Ok(held) = ScopeList::parse(held) else { return };
     assert!(held.len() <= MAX_SCOPES && held.iter().all(|scope| (1..=MAX_SCOPE_LEN).contains(&scope.as_str().len())));
-    assert_eq!(ScopeList::parse(&held.to_string()).as_ref(), Ok(&held), "a list is its own text");
+    assert_eq!(ScopeList::parse(&held.to_string()).as_ref(), Ok(&held), "a scope list must survive a round trip");
     let Ok(requested) = ScopeList::parse(requested) else { return };
     for scope in &held {
         if let Ok(normalized) = canonicalise(scope, &[]) {
-            assert_eq!(canonicalise(&normalized, &[]).as_ref(), Ok(&normalized), "normal once, normal for ever");
+            assert_eq!(canonicalise(&normalized, &[]).as_ref(), Ok(&normalized), "normalisation must be idempotent");
         }
     }
     for (scope, granted) in check_requested(&held, Some(&requested), &[]) {

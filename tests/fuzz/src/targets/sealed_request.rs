@@ -4,27 +4,27 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
 use woad_identity::authentication::continuation::{self, ContinuationKind};
-use woad_identity::opaque_token::TokenHash;
 use woad_identity::authentication::csrf;
+use woad_identity::opaque_token::TokenHash;
+use woad_identity::protocols::oauth::authorize::AuthorizationRequest;
 use woad_identity::protocols::oauth::refresh;
 
 use crate::Target;
 use crate::fixture::shared_fixture;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target {
-    name: "sealed_request",
-    run: target,
-    seeds,
-    dictionary: &["wr1.", "=", "-", "_"],
-    rounds: 8000,
-};
+pub const TARGET: Target =
+    Target { name: "sealed_request", run: target, seeds, dictionary: &["wr1.", "=", "-", "_"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     let request = b"\x0a\x02rp\x12\x16https://rp.example/cb/x".to_vec();
-    vec![seal(ContinuationKind::Authorization, &request).into_bytes(), seal(ContinuationKind::Csrf, &[3; 32]).into_bytes(), request, b"wr1.AQEBAQEBAQEBAQEBAQEBAQ.AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB".to_vec()]
+    vec![
+        seal(ContinuationKind::Authorization, &request).into_bytes(),
+        seal(ContinuationKind::Csrf, &[3; 32]).into_bytes(),
+        request,
+        b"wr1.AQEBAQEBAQEBAQEBAQEBAQ.AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB".to_vec(),
+    ]
 }
 
 fn seal(kind: ContinuationKind, payload: &[u8]) -> String {
@@ -43,15 +43,23 @@ pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     let _ = (TokenHash::from_presented(text), refresh::is_refresh_token(text));
     let fixture = shared_fixture();
-    let read = |kind| fixture.store.with_view(|view| continuation::verify(view, &fixture.realm.key, kind, text, Duration::from_secs(60))).unwrap();
-    for kind in [ContinuationKind::Authorization, ContinuationKind::Logout, ContinuationKind::Csrf, ContinuationKind::Device] {
-        if let Some(opened) = read(kind) {
-            assert_eq!(seal(kind, &opened.payload), text, "what opens was sealed here");
-            let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).expect("what opens is base64url");
-            assert!(bytes.starts_with(&opened.payload));
+    let read = |kind| {
+        fixture
+            .store
+            .with_view(|view| continuation::verify(view, &fixture.realm.key, kind, text, Duration::from_secs(60)))
+            .unwrap()
+    };
+    for kind in
+        [ContinuationKind::Authorization, ContinuationKind::Logout, ContinuationKind::Csrf, ContinuationKind::Device]
+    {
+        if let Some(unsealed) = read(kind) {
+            assert_eq!(seal(kind, &unsealed.payload), text, "only values sealed with this key may be accepted");
+            let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).expect("an accepted value must be base64url");
+            assert!(bytes.starts_with(&unsealed.payload));
         }
     }
     let browser = TokenHash::from_presented(&"A".repeat(43)).unwrap();
-    let is_valid = fixture.store.with_view(|view| csrf::verify_token(view, &fixture.realm.key, &browser, text)).unwrap();
-    assert!(!is_valid, "no form was shown to that browser");
+    let is_valid =
+        fixture.store.with_view(|view| csrf::verify_token(view, &fixture.realm.key, &browser, text)).unwrap();
+    assert!(!is_valid, "a CSRF token that was never issued was accepted");
 }

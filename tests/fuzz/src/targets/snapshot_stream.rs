@@ -111,13 +111,13 @@ pub fn target(data: &[u8]) {
         fix_checksums(&mut parts);
     }
     thread_local! {
-        static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a temporary directory");
+        static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("cannot create a temporary directory");
     }
     let chunks = parts.iter().cloned().map(|part| SnapshotChunk { part: Some(part) });
     let result = TEMP_DIR.with(|dir| snapshot(dir.path(), chunks));
     if result.is_ok() {
         let end = parts.iter().position(|part| matches!(part, Part::Trailer(_))).map_or(0, |at| at + 1);
-        assert!(is_complete(&parts[..end]), "only a whole snapshot is taken in");
+        assert!(is_complete(&parts[..end]), "only a complete snapshot may be accepted");
     }
 }
 

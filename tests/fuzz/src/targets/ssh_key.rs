@@ -8,7 +8,13 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "ssh_key",
     run: target,
-    seeds: || crate::text_seeds(&["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f ada@host", "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4fAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQ=="]),
+    seeds: || {
+        crate::text_seeds(&[
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f ada@host",
+            "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4fAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
+            "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQ==",
+        ])
+    },
     dictionary: &["ssh-rsa ", "ssh-ed25519 ", "sk-ssh-ed25519@openssh.com ", "AAAA", "////", "=", " ", "no-pty "],
     rounds: 10_000,
 };
@@ -17,6 +23,6 @@ pub const TARGET: Target = Target {
 pub fn target(data: &[u8]) {
     let Some(text) = crate::as_utf8(data) else { return };
     let Ok(key) = SshPublicKey::parse(text) else { return };
-    assert_eq!(SshPublicKey::parse(key.as_str()).as_ref(), Ok(&key), "a key is its own form");
+    assert_eq!(SshPublicKey::parse(key.as_str()).as_ref(), Ok(&key), "a key must survive a round trip");
     assert!(key.as_str().split(' ').count() == 2 && key.as_str().is_ascii());
 }

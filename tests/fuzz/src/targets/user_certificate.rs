@@ -9,7 +9,13 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "user_certificate",
     run: target,
-    seeds: || vec![include_bytes!("../../fixtures/person.pem").to_vec(), include_bytes!("../../fixtures/node.der").to_vec(), sample_certificate_der()],
+    seeds: || {
+        vec![
+            include_bytes!("../../fixtures/person.pem").to_vec(),
+            include_bytes!("../../fixtures/node.der").to_vec(),
+            sample_certificate_der(),
+        ]
+    },
     dictionary: &["-----BEGIN CERTIFICATE-----\n", "-----END CERTIFICATE-----", "\n", "\u{6}\u{3}U\u{4}\u{3}"],
     rounds: 6000,
 };
@@ -24,7 +30,11 @@ fn check_pem(text: &str) {
     let Ok(identity) = CertificateIdentity::from_pem(text) else { return };
     for name in [&identity.subject, &identity.issuer] {
         // A name that an administrator reads here and types elsewhere must identify the same user.
-        assert_eq!(DistinguishedName::parse(name.as_str()).as_ref(), Ok(name), "a name read is the name typed");
+        assert_eq!(
+            DistinguishedName::parse(name.as_str()).as_ref(),
+            Ok(name),
+            "a displayed name must parse to the same name"
+        );
     }
     let reparsed = CertificateIdentity::from_pem(&identity.pem);
     assert_eq!(reparsed.as_ref(), Ok(&identity));

@@ -1,6 +1,6 @@
 //! Fuzzes the requests that VOMS clients send after the handshake: HTTP, bare XML and SOAP.
 
-use woad_voms::{RequestParser, RequestParseError, VomsRequest};
+use woad_voms::{RequestParseError, RequestParser, VomsRequest};
 
 use crate::Target;
 
@@ -8,13 +8,29 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "voms_request",
     run: target,
-    seeds: || crate::text_seeds(&[
-        "0GET /generate-ac?fqans=/lab/Role=pilot&lifetime=43200 HTTP/1.0\nUser-Agent: voms APIs 2.0\n\n",
-        "GET /generate-ac?fqans=all&order=/lab/a:x,/lab&targets=se.lab.example, HTTP/1.1\r\nHost: a\r\n\r\n",
-        "<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>B/lab/a:x</command><command>N</command><order>/lab</order><base64>1</base64><version>4</version><lifetime>1</lifetime></voms>",
-        "POST /voms/lab/services/VOMSCompatibility HTTP/1.1\r\nContent-Length: 58\r\n\r\n<E><Body><getGridmapUsers><a>/lab</a></getGridmapUsers></Body></E>",
-    ]),
-    dictionary: &["\n\n", "\r\n\r\n", "</voms>", "<command>", "</command>", "&lt;", "&#60;", "<![CDATA[", "<!DOCTYPE", "%2F", "/Role=", "Content-Length: ", "0"],
+    seeds: || {
+        crate::text_seeds(&[
+            "0GET /generate-ac?fqans=/lab/Role=pilot&lifetime=43200 HTTP/1.0\nUser-Agent: voms APIs 2.0\n\n",
+            "GET /generate-ac?fqans=all&order=/lab/a:x,/lab&targets=se.lab.example, HTTP/1.1\r\nHost: a\r\n\r\n",
+            "<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>B/lab/a:x</command><command>N</command><order>/lab</order><base64>1</base64><version>4</version><lifetime>1</lifetime></voms>",
+            "POST /voms/lab/services/VOMSCompatibility HTTP/1.1\r\nContent-Length: 58\r\n\r\n<E><Body><getGridmapUsers><a>/lab</a></getGridmapUsers></Body></E>",
+        ])
+    },
+    dictionary: &[
+        "\n\n",
+        "\r\n\r\n",
+        "</voms>",
+        "<command>",
+        "</command>",
+        "&lt;",
+        "&#60;",
+        "<![CDATA[",
+        "<!DOCTYPE",
+        "%2F",
+        "/Role=",
+        "Content-Length: ",
+        "0",
+    ],
     rounds: 10_000,
 };
 
@@ -32,7 +48,7 @@ fn parse_chunks(chunks: impl Iterator<Item = impl AsRef<[u8]>>) -> Result<VomsRe
 /// that clients can read.
 pub fn target(data: &[u8]) {
     let result = parse_chunks(std::iter::once(data));
-    assert_eq!(parse_chunks(data.chunks(7)), result, "pieces make no difference");
+    assert_eq!(parse_chunks(data.chunks(7)), result, "the result must not depend on chunk boundaries");
     match result {
         Ok(VomsRequest::Attributes(attribute_request)) => {
             let lists = [&attribute_request.fqans.fqans, &attribute_request.fqans.order, &attribute_request.targets];

@@ -36,17 +36,17 @@ async fn only_one_of_200_creates_of_a_name_succeeds_across_three_nodes() -> Resu
         json!({
             "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"],
             "userName": user_name,
-            "name": { "givenName": "Test", "familyName": "Person" },
+            "name": { "givenName": "Test", "familyName": "User" },
             "emails": [{ "value": email }],
         })
     };
     let same_name = (0..CONCURRENCY).map(|n| user("mira".into(), format!("mira{n}@example.org")));
-    let same_email = (0..CONCURRENCY).map(|n| user(format!("person{n}"), "shared@example.org".into()));
+    let same_email = (0..CONCURRENCY).map(|n| user(format!("user{n}"), "shared@example.org".into()));
     let group = json!({ "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"], "displayName": "cms" });
     let expected = BTreeMap::from([(201, 1), (409, CONCURRENCY - 1)]);
     for (label, path, bodies) in [
         ("user name", "/scim/Users", same_name.collect()),
-        ("e-mail address", "/scim/Users", same_email.collect()),
+        ("email address", "/scim/Users", same_email.collect()),
         ("group name", "/scim/Groups", vec![group; CONCURRENCY]),
     ] {
         let statuses = race(&fixture.cluster.endpoints(), &client.token, path, bodies).await?;

@@ -83,8 +83,8 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
     let attributes = ("api/account/attributes/AccountAttributesController", format!("{account}/attributes"));
     let set = RequestBody::Json(json!({ "name": "nickname", "value": "mt" }));
     dashboard.call((attributes.0, 200), "PUT", &attributes.1, set).await?;
-    let all = dashboard.get(attributes.0, &attributes.1).await?;
-    ensure!(all == json!([{ "name": "nickname", "value": "mt" }]), "{all}");
+    let listed_attributes = dashboard.get(attributes.0, &attributes.1).await?;
+    ensure!(listed_attributes == json!([{ "name": "nickname", "value": "mt" }]), "{listed_attributes}");
     dashboard
         .call((attributes.0, 204), "DELETE", &format!("{}?name=nickname", attributes.1), RequestBody::Empty)
         .await?;
@@ -220,9 +220,9 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         let page = dashboard.get(class, &path).await?;
         ensure!(page["totalResults"] == 1 && page["Resources"][0]["client_id"] == id, "{path}: {page}");
     }
-    let all = dashboard.get(class, "/iam/api/clients?count=100&startIndex=1").await?;
-    let all = all["Resources"].as_array().context("no list")?;
-    ensure!(all.iter().any(|client| client["client_id"] == id), "{all:?}");
+    let client_list = dashboard.get(class, "/iam/api/clients?count=100&startIndex=1").await?;
+    let client_list = client_list["Resources"].as_array().context("no list")?;
+    ensure!(client_list.iter().any(|client| client["client_id"] == id), "{client_list:?}");
     dashboard.call((class, 204), "DELETE", &owner, RequestBody::Empty).await?;
     dashboard.call((class, 204), "DELETE", &item, RequestBody::Empty).await.map(drop)
 }

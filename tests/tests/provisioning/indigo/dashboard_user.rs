@@ -19,11 +19,11 @@ pub(super) async fn run_scenario(fixture: &Fixture, client: &TestApplication) ->
     manage_clients(&dashboard).await?;
     let consents = "api/account/approved/ApprovedSiteController";
     dashboard.call((consents, 200), "DELETE", "/api/approved/dashboard", RequestBody::Empty).await?;
-    ensure!(dashboard.send("GET", "/scim/Me", RequestBody::Empty).await?.status == 401, "the approval was taken back");
+    ensure!(dashboard.send("GET", "/scim/Me", RequestBody::Empty).await?.status == 401, "the consent must be revoked");
 
     // To sign out, the dashboard removes INDIGO IAM's cookies and requests a new sign-in.
     let authorize = client.authorization_url(DASHBOARD_SCOPES, &[]);
-    ensure!(!browser.open(&authorize).await?.has_input("password"), "not signed in any more");
+    ensure!(!browser.open(&authorize).await?.has_input("password"), "the user must still be signed in");
     browser.set_cookie("JSESSIONID", "");
     browser.set_cookie("SESSION", "");
     let page = browser.open(&authorize).await?;

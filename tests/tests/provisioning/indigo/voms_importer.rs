@@ -153,8 +153,8 @@ async fn voms_importer_can_run_twice() -> Result<()> {
         for number in 0..user_count {
             import_user(&importer, number, &groups, is_rerun).await?;
         }
-        let all = fetch_user_page(&importer, 0).await?;
-        ensure!(all["totalResults"] == user_count, "{all}");
+        let user_page = fetch_user_page(&importer, 0).await?;
+        ensure!(user_page["totalResults"] == user_count, "{user_page}");
         let mut now = Vec::new();
         for number in 0..user_count {
             now.push(fetch_user_page(&importer, number).await?["Resources"][0].clone());

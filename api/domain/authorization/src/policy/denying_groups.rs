@@ -35,15 +35,15 @@ impl Polarity {
 }
 
 /// Collects the entities that can cause a denial from an expression in Cedar's JSON policy format.
-fn collect_denying(node: &Value, polarity: Polarity, found: &mut BTreeSet<EntityName>) {
+fn collect_denying(node: &Value, polarity: Polarity, denying: &mut BTreeSet<EntityName>) {
     let string = |key| node.get(key).and_then(Value::as_str);
     if let (Some(kind), Some(id)) = (string("type"), string("id"))
         && polarity != Polarity::Grants
     {
-        found.insert((kind.to_owned(), id.to_owned()));
+        denying.insert((kind.to_owned(), id.to_owned()));
     }
     for item in node.as_array().into_iter().flatten() {
-        collect_denying(item, polarity, found);
+        collect_denying(item, polarity, denying);
     }
     for (key, child) in node.as_object().into_iter().flatten() {
         let polarity = match key.as_str() {
@@ -53,18 +53,18 @@ fn collect_denying(node: &Value, polarity: Polarity, found: &mut BTreeSet<Entity
             | "is" | "&&" | "||" | "left" | "right" | "arg" | "if-then-else" | "then" | "else" => polarity,
             _ => Polarity::Either,
         };
-        collect_denying(child, polarity, found);
+        collect_denying(child, polarity, denying);
     }
 }
 
 /// Returns the entities that can cause a denial in a policy file, or `None` if the file cannot be parsed.
 fn find_denying_entities(text: &str) -> Option<BTreeSet<EntityName>> {
-    let mut found = BTreeSet::new();
+    let mut denying = BTreeSet::new();
     for policy in PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).ok()?.policies() {
         let polarity = if policy.effect() == Effect::Permit { Polarity::Grants } else { Polarity::Denies };
-        collect_denying(&policy.to_json().ok()?, polarity, &mut found);
+        collect_denying(&policy.to_json().ok()?, polarity, &mut denying);
     }
-    Some(found)
+    Some(denying)
 }
 
 /// A user's groups, and the policy files that may refer to them or to their roles.

@@ -148,13 +148,13 @@ impl PolicyEngine {
     pub(crate) fn requests_for_new_policies(&self, other: Option<&Self>) -> Vec<EvaluationRequest> {
         let texts: HashSet<String> =
             other.iter().flat_map(|other| other.policies.values()).map(ToString::to_string).collect();
-        let mut found = BTreeSet::new();
+        let mut denying = BTreeSet::new();
         for policy in self.policies.values().filter(|policy| !texts.contains(&policy.to_string())) {
             let (scoped, resource) = (scope_actions(policy), scope_resource(policy));
             for (name, action) in self.schema.actions.iter().filter(|(_, action)| action.is_among(&scoped)) {
                 let resource =
                     resource.as_ref().map(|uid| (uid.type_name().to_string(), uid.id().unescaped().to_owned()));
-                found.extend(action.resource_types.iter().map(|kind| (name, kind, resource.clone())));
+                denying.extend(action.resource_types.iter().map(|kind| (name, kind, resource.clone())));
             }
         }
         let request = |(action, kind, scoped): (&String, &String, Option<(String, String)>)| {
@@ -172,11 +172,11 @@ impl PolicyEngine {
                 context: Map::new(),
             }
         };
-        found.into_iter().map(request).collect()
+        denying.into_iter().map(request).collect()
     }
 
     fn parse_parents(&self, resource: &PolicyResource, aliases: &UserAliases) -> Option<Vec<EntityUid>> {
-        let Some(given) = resource.properties.get(PARENTS).filter(|item| !item.is_null()) else {
+        let Some(parents) = resource.properties.get(PARENTS).filter(|item| !item.is_null()) else {
             return Some(Vec::new());
         };
         let parent = |item: &Value| {
@@ -186,7 +186,7 @@ impl PolicyEngine {
                 aliases,
             ))
         };
-        given.as_array().filter(|all| all.len() <= MAX_PARENTS)?.iter().map(parent).collect()
+        parents.as_array().filter(|items| items.len() <= MAX_PARENTS)?.iter().map(parent).collect()
     }
 
     pub(crate) fn prepare(

@@ -95,13 +95,14 @@ impl PolicySetFiles {
             return Ok(None);
         };
         let bindings = cedar_policies::load_bindings(read, &stored_version)?;
-        let mut all = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
-        for name in all.written.keys() {
-            let text =
-                all.render(read, realm, client, name)?.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
-            all.files.insert(name.clone(), text);
+        let mut policy_files = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
+        for name in policy_files.written.keys() {
+            let text = policy_files
+                .render(read, realm, client, name)?
+                .ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
+            policy_files.files.insert(name.clone(), text);
         }
-        Ok(Some(all))
+        Ok(Some(policy_files))
     }
 
     /// Reads the stored text of a file, with the current names of its groups.
@@ -129,14 +130,14 @@ impl PolicySetFiles {
 
     /// Computes the bindings to store with these files.
     fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, AbortError> {
-        let mut all = BTreeMap::new();
+        let mut by_file = BTreeMap::new();
         for (name, text) in self.files.iter().filter(|_| view.level() >= BINDINGS_SINCE) {
             let stored = self.bindings.get(name).filter(|_| self.written.contains_key(name));
             let mut bindings = stored.cloned().unwrap_or_else(|| FileBindings::unbound(name, text));
             bindings.bind(view, realm)?;
-            all.insert(name.clone(), bindings);
+            by_file.insert(name.clone(), bindings);
         }
-        Ok(all)
+        Ok(by_file)
     }
 
     /// Reads a version of a client's policy set, or the active version if `version` is `None`.
@@ -328,8 +329,8 @@ pub fn list_versions(
     caller: &Caller,
 ) -> AuthorizationResult<Vec<PolicyVersionView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
-    let views = all.into_iter().rev().map(|stored_version| {
+    let versions = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
+    let views = versions.into_iter().rev().map(|stored_version| {
         let PolicyVersion { files, saved_at_ms: at_ms, policies, tests, .. } = stored_version.row;
         PolicyVersionView {
             version: stored_version.key.2,

@@ -95,7 +95,11 @@ impl<'a> UserMentions<'a> {
             (SchemaType::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
                 *self.0.entry(id).or_default() |= is_readable;
             }
-            (SchemaType::Set(kind), Value::Array(all)) => all.iter().for_each(|item| self.add_value(kind, item, false)),
+            (SchemaType::Set(kind), Value::Array(items)) => {
+                for item in items {
+                    self.add_value(kind, item, false);
+                }
+            }
             (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, is_readable),
             _ => {}
         }

@@ -124,7 +124,7 @@ fn only_an_administrator_gives_a_group_a_name_that_a_stored_policy_leaves_unreso
     let new = NewGroup { id: GroupId([4; 16]), name: "leads".into(), parent: Some(lab), ..NewGroup::default() };
     assert_rejected(fixture.run(|tx| group::create(tx, &vo(), &new, &helen).into_result()), "name-reserved");
     fixture.join(MIRA, fixture.create_group(4, "leads", Some(3)));
-    fixture.rename_group(lab, "institute", &root()).unwrap();
+    fixture.rename_group(lab, "workshop", &root()).unwrap();
     assert_eq!(fixture.denial_reason("mira", &json!({})), Value::Null);
 }
 
@@ -137,7 +137,7 @@ fn users_in_a_request_have_their_groups_and_attributes() {
     let literal = format!(r#"resource.author.userName == User::"{BEN}".userName"#);
     for (condition, banned, other) in [
         (r#"resource.author in Group::"embargoed""#, ("ben", BEN), "mira"),
-        (r#"resource.author has email && resource.author.email like "ben@*""#, ("ben", BEN), "nobody"),
+        (r#"resource.author has email && resource.author.email like "ben@*""#, ("ben", BEN), "unknown"),
         (r#"context has via && context.via.by in Group::"embargoed""#, ("BEN", BEN), "ada"),
         (r#"resource.drive in Drive::"d" && resource.author == principal"#, ("mira", MIRA), "ben"),
         ("resource.readers.contains(principal)", ("mira", MIRA), "ben"),

@@ -78,9 +78,9 @@ fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Re
         "Bool" | "Boolean" => SchemaType::Bool,
         "Set" => SchemaType::Set(Box::new(parse_type(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
         "Record" => {
-            let all = object_members(declared, "attributes")
+            let attributes = object_members(declared, "attributes")
                 .map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
-            SchemaType::Record(all.collect::<Result<_, String>>()?)
+            SchemaType::Record(attributes.collect::<Result<_, String>>()?)
         }
         "Entity" => SchemaType::Entity(parse_type_name(text("name"))?),
         "ipaddr" => SchemaType::Extension(|text| RestrictedExpression::new_ip(text)),
@@ -124,14 +124,18 @@ impl PolicySchema {
             entities.insert(name.clone(), (parse_type_name(name)?, shape(declared.get("shape"))?));
             types_with_parents.extend(declared.pointer("/memberOfTypes/0").map(|_| name.clone()));
         }
-        let (all, kind) = (cedar.action_entities().map_err(|error| error.to_string())?, parse_type_name("Action")?);
+        let (action_entities, kind) =
+            (cedar.action_entities().map_err(|error| error.to_string())?, parse_type_name("Action")?);
         let mut actions = BTreeMap::new();
         for (name, declared) in object_members(json, "actions") {
             let action_uid = entity_uid(&kind, name);
-            let (Some(entity), Some(types)) = (all.get(&action_uid), cedar.resources_for_action(&action_uid)) else {
+            let (Some(entity), Some(types)) =
+                (action_entities.get(&action_uid), cedar.resources_for_action(&action_uid))
+            else {
                 continue;
             };
-            let anchors = all.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
+            let anchors =
+                action_entities.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
             let (resource_types, context) =
                 (types.map(ToString::to_string).collect(), shape(declared.pointer("/appliesTo/context"))?);
             actions.insert(name.clone(), SchemaAction { entity: entity.clone(), anchors, resource_types, context });

@@ -52,7 +52,7 @@ impl PolicySubject {
         attributes.insert("userName".to_owned(), row.user_name.clone());
         let email = row.primary_email().filter(|email| email.verified || email.provenance != self_asserted);
         attributes.extend(email.map(|email| ("email".to_owned(), email.value.clone())));
-        let held = CatalogueCache::new(read, realm)
+        let effective_roles = CatalogueCache::new(read, realm)
             .effective_roles(*id, &|application| application == client.key.1.as_str())?;
         Ok(Self {
             id: unchecked::client::pairwise_subject(read, client, *id)?.to_string(),
@@ -61,7 +61,7 @@ impl PolicySubject {
                 .into_iter()
                 .map(|group| group.full_name)
                 .collect(),
-            roles: held.iter().map(|held| held.role.name().to_owned()).collect(),
+            roles: effective_roles.iter().map(|effective| effective.role.name().to_owned()).collect(),
         })
     }
 }

@@ -100,7 +100,7 @@ fn request_that_no_policy_covers_is_denied() {
         EvaluationRequest { resource: PolicyResource { kind: "Disk".into(), ..read.resource.clone() }, ..read.clone() };
     fixture.set_user_active(BEN, false);
     for (user, request, reason) in [
-        ("nobody", &read, "unknown_subject"),
+        ("unknown", &read, "unknown_subject"),
         ("ben", &read, "inactive_subject"),
         ("mira", &build_request("burn", &json!({})), "unknown_action"),
         ("mira", &elsewhere, "unknown_resource_type"),
@@ -196,7 +196,7 @@ fn policy_strategy() -> impl Strategy<Value = (&'static str, [&'static str; 3])>
     let actions = &["action", "action == Action::\"read\"", "action in [Action::\"read\", Action::\"edit\"]"];
     let resources =
         &["resource", "resource == Page::\"home\"", "resource == Page::\"other\"", "resource in Folder::\"f\""];
-    let one_of = |all: &'static [&'static str]| prop::sample::select(all);
+    let one_of = |choices: &'static [&'static str]| prop::sample::select(choices);
     (one_of(&["permit", "permit", "forbid"]), [one_of(principals), one_of(actions), one_of(resources)])
 }
 

@@ -64,12 +64,12 @@ impl SchemaType {
             Self::Long => text.trim().parse().ok().map(RestrictedExpression::new_long),
             Self::Bool => text.trim().to_ascii_lowercase().parse().ok().map(RestrictedExpression::new_bool),
             Self::Set(element) => {
-                let all = text
+                let items = text
                     .split(',')
                     .map(str::trim)
                     .filter(|item| !item.is_empty())
                     .map(|item| element.convert_text(item));
-                all.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
+                items.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
             }
             Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => {
                 self.convert_json(&text.into(), &UserAliases::new())

@@ -31,25 +31,26 @@ fn build_rows(
         all.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
     }
     if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
-        let held = CatalogueCache::new(view, &realm.key)
+        let effective_roles = CatalogueCache::new(view, &realm.key)
             .effective_roles(id, &|application| filter.matches_application(application))?;
-        for held in held.into_iter().filter(|held| filter.matches_role(&held.role)) {
-            let (by_group, through) = (name(held.via_group)?, held.included_by.map(|role| role.to_string()));
+        for assignment in effective_roles.into_iter().filter(|assignment| filter.matches_role(&assignment.role)) {
+            let (by_group, through) =
+                (name(assignment.via_group)?, assignment.included_by.map(|role| role.to_string()));
             all.push(AccessEntry {
                 by_group,
                 through,
-                ..AccessEntry::direct("role", held.role.to_string(), held.ends_ms)
+                ..AccessEntry::direct("role", assignment.role.to_string(), assignment.ends_ms)
             });
         }
     }
     let scopes: ScopeList = match filter {
         AccessFilter::User(_) => {
-            for held in unchecked::role::list_for_user(view, &realm.key, &user)? {
-                let role = name(held.role.group())?
-                    .map_or_else(|| held.role.name().to_owned(), |group| format!("manager:{group}"));
+            for assignment in unchecked::role::list_for_user(view, &realm.key, &user)? {
+                let role = name(assignment.role.group())?
+                    .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
                 all.push(AccessEntry {
-                    by_group: name(held.via_group)?,
-                    ..AccessEntry::direct("woad-role", role, held.ends_ms)
+                    by_group: name(assignment.via_group)?,
+                    ..AccessEntry::direct("woad-role", role, assignment.ends_ms)
                 });
             }
             token::list_scopes_in_use(view, realm)?.into_iter().collect()

@@ -81,7 +81,7 @@ impl PolicySimulation {
             if requests.len() > MAX_REQUESTS {
                 return Err(AuthorizationError::LimitExceeded(
                     MAX_REQUESTS,
-                    "questions in a dry run: specify the relevant ones",
+                    "requests in a dry run: specify only the relevant ones",
                 ));
             }
         }

@@ -49,7 +49,7 @@ pub(super) fn start_assignments(
     Ok((&["role", "holder", "id", "name", "starts", "ends"], step))
 }
 
-/// Starts the report of an access review's items and their answers.
+/// Starts the report of an access review's items and their decisions.
 pub(super) fn start_review(
     view: &View<'_>,
     realm: &RealmId,

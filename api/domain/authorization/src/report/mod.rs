@@ -50,9 +50,9 @@ pub fn start(
     parameters: &ReportParameters,
     caller: &Caller,
 ) -> AuthorizationResult<RunningReport> {
-    let (name, known) = REPORTS
+    let (name, parameter_names) = REPORTS
         .into_iter()
-        .find(|(known, _)| *known == name)
+        .find(|(report_name, _)| *report_name == name)
         .ok_or_else(|| AuthorizationError::ReportNotFound(find::truncate_for_error(name)))?;
     // Group managers can see the access review of their group.
     let permission = match name {
@@ -61,7 +61,7 @@ pub fn start(
         _ => Permission::ReadRealm,
     };
     find::authorize(view, realm, caller, permission)?;
-    parameters.reject_unknown(known)?;
+    parameters.reject_unknown(parameter_names)?;
     let (columns, step) = match name {
         "access" => access::start(view, realm, parameters)?,
         "assignments" => lists::start_assignments(view, realm, parameters)?,

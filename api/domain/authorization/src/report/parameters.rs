@@ -10,9 +10,10 @@ use crate::find;
 pub struct ReportParameters(Vec<(String, String)>);
 
 impl<N: Into<String>, V: Into<String>> FromIterator<(N, V)> for ReportParameters {
-    fn from_iter<I: IntoIterator<Item = (N, V)>>(all: I) -> Self {
+    fn from_iter<I: IntoIterator<Item = (N, V)>>(pairs: I) -> Self {
         Self(
-            all.into_iter()
+            pairs
+                .into_iter()
                 .map(|(name, value)| (name.into(), value.into()))
                 .filter(|(_, value)| !value.is_empty())
                 .collect(),
@@ -22,7 +23,7 @@ impl<N: Into<String>, V: Into<String>> FromIterator<(N, V)> for ReportParameters
 
 impl ReportParameters {
     pub(super) fn get(&self, name: &str) -> Option<&str> {
-        self.0.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
     pub(super) fn required(&self, name: &'static str) -> Result<&str, AuthorizationError> {
@@ -39,8 +40,8 @@ impl ReportParameters {
 
     /// Rejects parameters that the report would ignore, because the caller would mistake an unfiltered list for a
     /// filtered one.
-    pub(super) fn reject_unknown(&self, known: &[&str]) -> Result<(), AuthorizationError> {
-        match self.0.iter().find(|(name, _)| name != "after" && !known.contains(&name.as_str())) {
+    pub(super) fn reject_unknown(&self, allowed_names: &[&str]) -> Result<(), AuthorizationError> {
+        match self.0.iter().find(|(name, _)| name != "after" && !allowed_names.contains(&name.as_str())) {
             Some((name, _)) => Err(AuthorizationError::invalid_field(
                 "parameter",
                 format!("this report has no parameter {}", find::truncate_for_error(name)),

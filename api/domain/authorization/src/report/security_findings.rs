@@ -47,7 +47,7 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     ("old-secret", "Its secret is older than two years.", "Rotate the secret."),
     (
         "power-by-secret",
-        "A shared secret is all that protects its privileges over all accounts.",
+        "The client has privileges over all accounts, but authenticates only with a shared secret.",
         "Authenticate it with a key or a certificate.",
     ),
     (
@@ -87,8 +87,8 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     ),
 ];
 
-fn finding_rows(id: Option<&str>, name: &str, found: &[(&str, bool)]) -> Vec<ReportRow> {
-    let weak = WEAKNESSES.iter().filter(|(code, ..)| found.contains(&(code, true)));
+fn finding_rows(id: Option<&str>, name: &str, checks: &[(&str, bool)]) -> Vec<ReportRow> {
+    let weak = WEAKNESSES.iter().filter(|(code, ..)| checks.contains(&(code, true)));
     weak.map(|(code, finding, remedy)| {
         vec![id.into(), name.into(), (*code).into(), (*finding).into(), (*remedy).into()]
     })
@@ -140,44 +140,44 @@ fn is_exempt_from_owners(
 
 fn realm_rows(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ReportRow>, AbortError> {
     let administrators = unchecked::user::active_administrators(view, &realm.key)?.len();
-    let found = [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
-    let mut all = finding_rows(None, &realm.row.display_name, &found);
+    let checks = [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
+    let mut rows = finding_rows(None, &realm.row.display_name, &checks);
     for policy in view.all::<RealmPolicies>(&realm.key)? {
-        let found = [("parents-open", policy.row.to_fields()?.leaves_parents_open())];
-        all.extend(finding_rows(None, &format!("scope policy {}", policy.key.1), &found));
+        let checks = [("parents-open", policy.row.to_fields()?.leaves_parents_open())];
+        rows.extend(finding_rows(None, &format!("scope policy {}", policy.key.1), &checks));
     }
     for reference in unchecked::references::list_unresolved(view, &realm.key)? {
-        all.extend(finding_rows(
+        rows.extend(finding_rows(
             None,
             &format!("{reference}: {}", reference.target),
             &[("unresolved-reference", true)],
         ));
     }
-    Ok(all)
+    Ok(rows)
 }
 
 fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -> Result<Vec<ReportRow>, AbortError> {
     if !client.row.active {
         return Ok(Vec::new());
     }
-    let mut found = check_client(&client.row, realm, view.now())?.to_vec();
-    found.push(("owner-exempt", is_exempt_from_owners(view, client)?));
+    let mut checks = check_client(&client.row, realm, view.now())?.to_vec();
+    checks.push(("owner-exempt", is_exempt_from_owners(view, client)?));
     let has_users = client.row.saml.is_none()
         && client.row.grant_types.len() > usize::from(client.row.allows_grant(GrantType::ClientCredentials));
-    found.push(("all-roles", has_users && client.row.has_all_role_audiences()));
-    found.push(("unverified-sector", access::has_unverified_sector(&client.row)));
+    checks.push(("all-roles", has_users && client.row.has_all_role_audiences()));
+    checks.push(("unverified-sector", access::has_unverified_sector(&client.row)));
     let id = client.key.1.as_str();
-    let mut all = finding_rows(Some(id), &client.row.client_name, &found);
+    let mut rows = finding_rows(Some(id), &client.row.client_name, &checks);
     let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;
-    all.extend(finding_rows(
+    rows.extend(finding_rows(
         Some(id),
         &format!("client {id} (role_audiences)"),
         &[("unresolved-reference", is_unresolved)],
     ));
     for defect in list_ineffective_policies(view, client)? {
-        all.extend(finding_rows(Some(id), &defect, &[("ineffective-policy", true)]));
+        rows.extend(finding_rows(Some(id), &defect, &[("ineffective-policy", true)]));
     }
-    Ok(all)
+    Ok(rows)
 }
 
 fn user_rows(

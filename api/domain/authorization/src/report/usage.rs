@@ -83,9 +83,9 @@ pub(super) fn start_tokens(
             after = (last.key.1, last.key.2.clone());
             return Ok(true);
         }
-        let mut all: Vec<_> = std::mem::take(&mut sums).into_iter().collect();
-        all.sort_by_key(|(_, (tokens, _))| std::cmp::Reverse(*tokens));
-        for (id, (tokens, last)) in all {
+        let mut totals: Vec<_> = std::mem::take(&mut sums).into_iter().collect();
+        totals.sort_by_key(|(_, (tokens, _))| std::cmp::Reverse(*tokens));
+        for (id, (tokens, last)) in totals {
             let name = ClientId::parse(&id).ok().map(|id| client::load_name(view, &realm.key, &id)).transpose()?;
             table.rows.push(vec![id.into(), name.flatten().into(), tokens.into(), format_day(last)]);
         }

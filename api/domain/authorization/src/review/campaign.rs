@@ -27,7 +27,7 @@ pub struct CreateAccessReviewRequest {
     /// The client whose roles administrators review. If neither this nor `group` is set, the realm's roles are
     /// reviewed.
     pub application: Option<String>,
-    /// The group whose members are reviewed. The group's managers can also answer.
+    /// The group whose members are reviewed. The group's managers can also record decisions.
     pub group: Option<String>,
     /// The end of the review, in milliseconds since 1970.
     pub ends_ms: u64,
@@ -52,7 +52,7 @@ pub fn create(
     if !(now + 1..=now + MAX_DAYS * DAY_MS).contains(&new.ends_ms) {
         return AuthorizationError::invalid_field(
             "ends_ms",
-            format!("the end must be in the future, and within the next {MAX_DAYS} days"),
+            format!("the deadline must be in the future and within the next {MAX_DAYS} days"),
         )
         .into_result();
     }
@@ -120,7 +120,7 @@ pub struct AccessReviewView {
     /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed`
     /// or `cancelled`.
     pub state: &'static str,
-    /// The time until which the review accepts answers, in milliseconds since 1970.
+    /// The time until which the review accepts decisions, in milliseconds since 1970.
     pub ends_ms: u64,
     /// Whether access that has not been confirmed by the end is revoked.
     pub withdraw_unanswered: bool,
@@ -129,9 +129,9 @@ pub struct AccessReviewView {
     /// The number of users who would lose a role or a membership as a result, counted when the review was held; zero in
     /// any other state.
     pub held_users: u64,
-    /// Whether a restore may have lost answers. Such a review is held at its end if any item is unanswered.
+    /// Whether a restore may have lost decisions. Such a review is held at its deadline if any item is unanswered.
     pub restored: bool,
-    /// Whether the caller may answer.
+    /// Whether the caller may record decisions.
     #[serde(skip)]
     pub answers: bool,
     /// Whether the caller may extend or cancel the review, or approve it if it is held.
@@ -149,7 +149,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
     };
     let can_control =
         view.level() >= ClusterLevel::RELEASE_0_4 && find::has_permission(view, realm, caller, Permission::Administer)?;
-    let mut all = Vec::new();
+    let mut reviews = Vec::new();
     for StoredRecord { key, row, .. } in stored.into_iter().rev() {
         if !find::has_permission(view, realm, caller, Permission::for_reading_review(reviewed_group(&row)))? {
             continue;
@@ -164,7 +164,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
         };
         let group = reviewed_group(&row)
             .map(|id| unchecked::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
-        all.push(AccessReviewView {
+        reviews.push(AccessReviewView {
             id: key.1,
             answers: state == "open"
                 && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
@@ -180,5 +180,5 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             withdraw_unanswered: row.revokes_unanswered,
         });
     }
-    Ok(all)
+    Ok(reviews)
 }

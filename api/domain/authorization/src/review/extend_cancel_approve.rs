@@ -31,7 +31,7 @@ fn update_review(
     Ok(unchecked::record_event(tx, &write_access, event, &review_id.to_string(), changes)?)
 }
 
-/// Gives an access review a later end. A held review accepts answers again, and an earlier approval no longer applies.
+/// Extends an access review's deadline. A held review accepts decisions again, and an earlier approval is cancelled.
 pub fn extend(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -44,7 +44,7 @@ pub fn extend(
         if ends_ms <= now.max(review.ends_ms) {
             return Err(AuthorizationError::invalid_field(
                 "ends_ms",
-                "the new end must be in the future, and later than the present one",
+                "the new deadline must be in the future and later than the current one",
             ));
         }
         // The items would expire before the review ends.
@@ -60,7 +60,7 @@ pub fn extend(
     })
 }
 
-/// Closes an access review without revoking anything more. Its answers are kept, and access that was already revoked
+/// Closes an access review without revoking anything more. Its decisions are kept, and access already revoked
 /// stays revoked.
 pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<()> {
     let now = tx.now().0;

@@ -52,18 +52,18 @@ pub struct DueReviews {
 
 /// Finds the access reviews that are due, and counts the held ones.
 pub fn find_due(view: &View<'_>) -> Result<DueReviews, AbortError> {
-    let mut found = DueReviews::default();
+    let mut due_reviews = DueReviews::default();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for StoredRecord { key, row, .. } in view.scan::<AccessReviews>(&realm.key, None, usize::MAX)? {
             if row.held_item_count != 0 {
-                found.held += 1;
+                due_reviews.held += 1;
             } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0))
             {
-                found.due.push(key);
+                due_reviews.due.push(key);
             }
         }
     }
-    Ok(found)
+    Ok(due_reviews)
 }
 
 /// Reads the next accesses that a review covers, and returns them with the next cursor unless the scan is complete.
@@ -76,23 +76,26 @@ fn read_accesses(
     if let Some(group) = reviewed_group(&review.row) {
         let after = if let Some((RoleHolder::User(user), _)) = after { Some(*user) } else { None };
         let members = unchecked::group::list_members(view, realm, group, after, RECORDS_PER_STEP)?;
-        let found: Vec<ItemCursor> =
+        let accesses: Vec<ItemCursor> =
             members.iter().map(|membership| (RoleHolder::User(membership.key.1), String::new())).collect();
-        let next = found.last().filter(|_| found.len() == RECORDS_PER_STEP).cloned();
-        return Ok((found, next));
+        let next = accesses.last().filter(|_| accesses.len() == RECORDS_PER_STEP).cloned();
+        return Ok((accesses, next));
     }
     let after = after.and_then(|(holder, role)| Some((realm.clone(), *holder, RoleName::parse(role).ok()?)));
-    let (page, mut catalogues, mut found) = (
+    let (page, mut catalogues, mut accesses) = (
         view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?,
         CatalogueCache::new(view, realm),
         Vec::new(),
     );
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
         if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
-            found.push((assignment.key.1, assignment.key.2.to_string()));
+            accesses.push((assignment.key.1, assignment.key.2.to_string()));
         }
     }
-    Ok((found, page.last().filter(|_| page.len() == RECORDS_PER_STEP).map(|last| (last.key.1, last.key.2.to_string()))))
+    Ok((
+        accesses,
+        page.last().filter(|_| page.len() == RECORDS_PER_STEP).map(|last| (last.key.1, last.key.2.to_string())),
+    ))
 }
 
 fn collect_items(
@@ -100,9 +103,9 @@ fn collect_items(
     review: StoredRecord<AccessReviews>,
     after: Option<&ItemCursor>,
 ) -> Result<Option<ItemCursor>, AbortError> {
-    let (found, next) = read_accesses(EvaluatedTx::new(tx).before(), &review, after)?;
+    let (accesses, next) = read_accesses(EvaluatedTx::new(tx).before(), &review, after)?;
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
-    for (holder, role) in found {
+    for (holder, role) in accesses {
         let item = ReviewItem { retained_until_ms: review.row.retained_until_ms, ..ReviewItem::default() };
         let _ = tx.put::<ReviewItems>((review.key.0.clone(), review.key.1, holder, role), item)?;
     }
@@ -192,13 +195,14 @@ fn count_members(
     if !unanswered.read_members(EvaluatedTx::new(tx).before(), &key.0, RECORDS_PER_STEP)? {
         return Ok(Some(ReviewPhase::CountMembers(unanswered)));
     }
-    let (held, held_users) = (unanswered.items.affected as u64, unanswered.affected_users() as u64);
-    let needs_approval = unanswered.is_too_many() || (row.restored && held != 0);
+    let (held_items, held_users) = (unanswered.items.affected as u64, unanswered.affected_users() as u64);
+    let needs_approval = unanswered.is_too_many() || (row.restored && held_items != 0);
     if row.approved || !needs_approval {
         return Ok(Some(ReviewPhase::Revoke(None)));
     }
-    let changes =
-        json!({ "unanswered": held, "users": held_users, "items": unanswered.items.total, "restored": row.restored });
+    let changes = json!({
+        "unanswered": held_items, "users": held_users, "items": unanswered.items.total, "restored": row.restored
+    });
     unchecked::record_event(
         tx,
         &unchecked::unchecked_access(&key.0, caller),
@@ -210,7 +214,7 @@ fn count_members(
     let _ = tx.put::<AccessReviews>(
         key,
         AccessReview {
-            held_item_count: held,
+            held_item_count: held_items,
             held_user_count: held_users,
             retained_until_ms: row.ends_ms + RETENTION_MS,
             ..row
@@ -220,7 +224,7 @@ fn count_members(
 }
 
 /// Returns whether the end of a review revokes unanswered items. If its list was never completed, reviewers had no
-/// chance to answer.
+/// chance to decide.
 const fn revokes_unanswered(review: &AccessReview) -> bool {
     review.revokes_unanswered && review.opened_ms != 0
 }
@@ -238,7 +242,7 @@ fn close(
             let result = revoke_access(tx, &review.row, item, caller)
                 .and_then(|()| record_decision(tx, item.clone(), WITHDRAWN, caller));
             return match result {
-                // A membership that an identity source manages can't be revoked here, and stays unanswered.
+                // A membership that an identity source manages cannot be revoked here, and stays unanswered.
                 Ok(()) | Err(OperationError::Rejected(_)) => Ok(Some(ReviewPhase::Revoke(Some(item_cursor(item))))),
                 Err(OperationError::Abort(abort)) => Err(abort),
             };

@@ -3,8 +3,8 @@
 //!
 //! A job first builds the list of items, and the review opens only when that list is complete. At the review's end, the
 //! job revokes unconfirmed access if the review is configured to. If that would revoke a lot, or a restore may have
-//! lost answers, the review is held until an administrator approves, extends or cancels it. The `review` report shows
-//! the list with its answers.
+//! lost decisions, the review is held until an administrator approves, extends or cancels it. The `review` report shows
+//! the list with its decisions.
 
 mod campaign;
 mod decision;

@@ -122,7 +122,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_eq!(fixture.memory.with_view(find_due).unwrap(), DueReviews { due: Vec::new(), held: 1 });
 
     let extend_to = |ends_ms| fixture.run(|tx| extend(tx, &vo(), 1, ends_ms, &root()));
-    assert_rejected(extend_to(hour(1)), "later than the present one");
+    assert_rejected(extend_to(hour(1)), "later than the current one");
     assert_rejected(extend_to(u64::MAX), "within the next 366 days");
     extend_to(hour(2)).unwrap();
     fixture.submit_decision((members[0], ""), true, &root()).unwrap();
@@ -255,6 +255,9 @@ fn no_new_field_is_written_before_the_upgrade_is_finalised() {
     assert!(
         matches!(cancelled, Err(woad_identity::transaction_step::OperationError::Rejected(reason)) if reason.code == "upgrade-not-finalised")
     );
-    assert!(run_step(&mut tx, &(vo(), 1), None, &root()).unwrap().into_inner().is_some(), "it goes on to withdraw");
+    assert!(
+        run_step(&mut tx, &(vo(), 1), None, &root()).unwrap().into_inner().is_some(),
+        "the job continues with the revocations"
+    );
     assert!(!tx.has_written());
 }

@@ -54,7 +54,7 @@ fn validate_assignment(
     if validity.ends_ms != 0 && validity.ends_ms <= validity.starts_ms.max(tx.now().0) {
         return AuthorizationError::invalid_field(
             "ends_ms",
-            "the role would end before it begins, or has already ended",
+            "the role's end time must be in the future and after its start time",
         )
         .into_result();
     }
@@ -85,8 +85,8 @@ fn store_assignment(
 ) -> AuthorizationResult<()> {
     let MembershipPeriod { starts_ms, ends_ms } = validity;
     let mut changes = json!({ "role": key.2.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
-    if let (Some(all), Some(proposer)) = (changes.as_object_mut(), proposer) {
-        all.insert("proposed_by".to_owned(), proposer.to_string().into());
+    if let (Some(members), Some(proposer)) = (changes.as_object_mut(), proposer) {
+        members.insert("proposed_by".to_owned(), proposer.to_string().into());
     }
     let event_name = match key.1 {
         RoleHolder::User(_) => "user.grant_app_role",

@@ -31,7 +31,7 @@ pub fn list(
     caller: &Caller,
 ) -> AuthorizationResult<Vec<ApplicationRoleView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let all = match application {
+    let stored_catalogues = match application {
         None => view.scan::<RoleCatalogues>(realm, None, usize::MAX)?,
         Some(id) => {
             if !id.is_empty() {
@@ -41,7 +41,7 @@ pub fn list(
         }
     };
     let (mut catalogues, mut roles) = (CatalogueCache::new(view, realm), Vec::new());
-    for catalogue in all {
+    for catalogue in stored_catalogues {
         for (name, definition) in catalogue.row.roles {
             let mut includes = Vec::new();
             for (other, created_revision) in definition.includes {

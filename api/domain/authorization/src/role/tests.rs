@@ -36,11 +36,11 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
     }
     assert_rejected(
         fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), period, &root())),
-        "has already ended",
+        "must be in the future",
     );
     assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");
     assert_rejected(fixture.define_role_as("wiki/reader", &["batch/submit"], false, &root()), "another application");
-    assert_rejected(fixture.define_role_as("nobody/reader", &[], false, &root()), "no-such-client");
+    assert_rejected(fixture.define_role_as("unknown/reader", &[], false, &root()), "no-such-client");
 }
 
 #[test]
@@ -76,9 +76,9 @@ fn application_role_grants_no_woad_permission_regardless_of_its_name() {
 #[test]
 fn user_administrator_cannot_confer_a_role_that_they_lack() {
     let fixture = Fixture::new();
-    let (helen, own) = (fixture.caller("helen"), fixture.create_group(1, "desk", None));
+    let (helen, desk) = (fixture.caller("helen"), fixture.create_group(1, "desk", None));
     let (strong, below) = (fixture.create_group(2, "owners", None), fixture.create_group(3, "deputies", Some(2)));
-    fixture.join(HELEN, own);
+    fixture.join(HELEN, desk);
     fixture.define_role("wiki/owner", &[]);
     fixture.define_role("staff", &["wiki/owner"]);
     fixture.grant_role("staff", Group(strong));
@@ -96,10 +96,10 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
         assert_rejected(join(user, group), DENIED);
     }
     assert_rejected(
-        fixture.run(|tx| group::set_parent(tx, &vo(), own, Some(strong), &helen).into_result().map(drop)),
+        fixture.run(|tx| group::set_parent(tx, &vo(), desk, Some(strong), &helen).into_result().map(drop)),
         DENIED,
     );
-    assert_eq!(join(BEN, own), Ok(()));
+    assert_eq!(join(BEN, desk), Ok(()));
     assert!(fixture.roles_of("helen").is_empty() && fixture.roles_of("ben").is_empty());
 
     fixture.grant_role("staff", User(HELEN));

@@ -57,10 +57,11 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
     let list = |view: &raft_store_core::View<'_>| {
         outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
     };
-    let all = fixture.memory.with_view(list).unwrap();
-    let found: BTreeMap<_, _> = all.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
-    assert_eq!(found.len(), all.len(), "one per user");
-    found
+    let emails = fixture.memory.with_view(list).unwrap();
+    let by_recipient: BTreeMap<_, _> =
+        emails.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
+    assert_eq!(by_recipient.len(), emails.len(), "one email per user");
+    by_recipient
 }
 
 /// Simulates a mail server that accepts every email.
@@ -76,7 +77,7 @@ fn deliver(fixture: &TestRealm) {
 #[test]
 fn all_users_are_notified_once_of_a_new_aup_and_again_before_the_deadline() {
     let fixture = new_fixture();
-    assert_eq!(run_job(&fixture), 0, "there are no rules");
+    assert_eq!(run_job(&fixture), 0, "the realm has no AUP");
     set_aup(&fixture, &yearly_aup());
     assert_eq!(run_job(&fixture), 2);
     let both = |kind: &str| -> BTreeMap<String, String> {
@@ -95,7 +96,7 @@ fn all_users_are_notified_once_of_a_new_aup_and_again_before_the_deadline() {
             deliver(&fixture);
         }
     }
-    assert_eq!(notified, [(13, 1), (14, 1)], "Ben, the day before and at the end");
+    assert_eq!(notified, [(13, 1), (14, 1)], "Ben is notified the day before and at the deadline");
 }
 
 #[test]
@@ -104,11 +105,11 @@ fn no_users_are_scanned_after_the_deadline_if_signatures_never_expire() {
     set_aup(&fixture, &AupPatch { validity_days: None, ..yearly_aup() });
     assert_eq!(run_job(&fixture), 2);
     fixture.advance_time(15 * DAY);
-    assert_eq!(run_job(&fixture), 2, "their time is over");
+    assert_eq!(run_job(&fixture), 2, "the time to sign has run out");
     fixture.advance_time(DAY);
     assert_eq!(fixture.memory.with_view(|view| next_batch(view, &vo())).unwrap(), None);
     set_aup(&fixture, &AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() });
-    assert_eq!(run_job(&fixture), 2, "there are new ones");
+    assert_eq!(run_job(&fixture), 2, "the AUP has changed");
 }
 
 #[test]
@@ -156,8 +157,8 @@ fn batch_is_processed_only_once() {
     let batch = fixture.memory.with_view(|view| next_batch(view, &vo())).unwrap().unwrap();
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [1; 10])), 2);
     assert_eq!(fixture.run_operation(|tx| send_reminders(tx, &vo(), &batch, [2; 10])), 0);
-    let done = fixture.memory.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();
-    assert_eq!(done.row.sent_until_ms, NOW_MS);
+    let reminders = fixture.memory.with_view(|view| view.get::<aup::AupReminders>(&vo())).unwrap().unwrap();
+    assert_eq!(reminders.row.sent_until_ms, NOW_MS);
 }
 
 #[test]
@@ -171,7 +172,7 @@ fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
     let touched = aup::AupTerms { effective_at_ms: day, grace_until_ms: day, invalid_before_ms: 0, validity_days: 0 };
     assert_eq!(notified(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { deadline_ms: None }));
     assert_eq!(notified(touched, 10, day + 9, 9 * day), None);
-    assert_eq!(notified(touched, day, day - 1, 9 * day), None, "signed for good");
+    assert_eq!(notified(touched, day, day - 1, 9 * day), None, "the signature does not expire");
     let new = aup::AupTerms { grace_until_ms: 15 * day, ..touched };
     assert_eq!(notified(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) }));
     assert_eq!(

@@ -145,7 +145,7 @@ email_kinds! {
     /// password.
     RegistrationApproved "registration-approved" { "user": "mira", "link?": SAMPLE_LINK, "days": 7 },
     /// A registration request was rejected.
-    RegistrationRejected "registration-refused" { "reason?": "Please apply with the address of your institute." },
+    RegistrationRejected "registration-refused" { "reason?": "Please apply with your institutional email address." },
     /// An applicant appears to be a member already, and is asked whether the account is theirs.
     RegistrationSimilar "registration-similar" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",

@@ -28,7 +28,7 @@ pub struct ResolvedTemplate {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EmailTemplateError {
     /// There is no such kind of email.
-    #[error("there is no email template {0:?}; woadctl email-template list shows all of them")]
+    #[error("there is no email template {0:?}; list the templates with `woadctl email-template list`")]
     UnknownKind(String),
     /// The language code is invalid.
     #[error("the language must be a code of two or three letters, such as en or de")]

@@ -101,7 +101,7 @@ pub(super) fn render(source: &str, values: &Map<String, Value>) -> Result<Render
 fn render_part(part: &str, first_line: usize, values: &Map<String, Value>) -> Result<String, TemplateError> {
     ENGINE.render_str(part, Serde(values)).map_err(|error| {
         let message = match (error.kind(), error.detail()) {
-            (ErrorKind::OutOfFuel, _) => "the template takes too much work to render".to_owned(),
+            (ErrorKind::OutOfFuel, _) => "the template is too expensive to render".to_owned(),
             (ErrorKind::UndefinedError, Some(detail)) => detail.to_owned(),
             (kind, None) => kind.to_string(),
             (kind, Some(detail)) => format!("{kind}: {detail}"),

@@ -96,9 +96,9 @@ fn realm_can_override_templates_and_add_languages() {
     let text = |language| send_example(&fixture, language, EmailKind::AccountSuspended).text;
     assert_eq!((text("en"), text("pl")), ("Bye Mira Vogt\n".into(), "Do widzenia Mira Vogt\n".into()));
     assert!(text("de").contains("gesperrt"));
-    let all = fixture.memory.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
-    let replaced: Vec<_> = all.iter().filter(|text| text.is_custom).map(|text| text.language.as_str()).collect();
-    assert_eq!((replaced, all.len()), (vec!["en", "pl"], 4 * EmailKind::ALL.len() + 1));
+    let templates = fixture.memory.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
+    let replaced: Vec<_> = templates.iter().filter(|text| text.is_custom).map(|text| text.language.as_str()).collect();
+    assert_eq!((replaced, templates.len()), (vec!["en", "pl"], 4 * EmailKind::ALL.len() + 1));
     let key = EmailTemplateKey::parse("account-suspended", "en").unwrap();
     fixture.run_operation(|tx| overrides::reset(tx, &vo(), &key, &system_caller()));
     assert!(text("en").contains("suspended"));

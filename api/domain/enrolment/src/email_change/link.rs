@@ -40,7 +40,7 @@ impl PendingEmailChange {
 
 /// Returns the change that an emailed link confirms, or `None` if the link was not issued by Woad, has expired, was
 /// used, or has been superseded. The link is revoked with the user's sessions when their password changes or they are
-/// signed out everywhere. This function changes nothing, because programs such as mail filters open links before users
+/// signed out everywhere. This function changes nothing, because programs such as spam filters open links before users
 /// do.
 ///
 /// # Errors
@@ -50,11 +50,12 @@ pub fn validate_link(
     realm: &RealmId,
     secret: &str,
 ) -> Result<Option<PendingEmailChange>, AbortError> {
-    let Some(opened) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)? else {
+    let Some(verified) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)?
+    else {
         return Ok(None);
     };
-    let Some((change, revision)) = PendingEmailChange::from_payload(&opened.payload) else { return Ok(None) };
-    let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|mark| mark.position);
+    let Some((change, revision)) = PendingEmailChange::from_payload(&verified.payload) else { return Ok(None) };
+    let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|cursor| cursor.position);
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
     let is_valid = newest == Some(revision.0)
         && not_before.is_none_or(|at| revision >= at)

@@ -21,7 +21,7 @@ pub enum RequestEmailChangeError {
     #[error("users of this realm cannot change their own email address")]
     NotAllowed,
     /// The text is not an email address.
-    #[error("this is not an email address")]
+    #[error("the email address is not valid")]
     InvalidEmail,
     /// The user already has this address, and it is verified.
     #[error("the user already has this email address")]

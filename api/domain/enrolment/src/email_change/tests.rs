@@ -45,15 +45,19 @@ fn new_address_applies_once_confirmed_and_the_old_one_is_notified() {
     assert_eq!(
         fixture.confirm_email_change(PAT, &secret),
         Err(ConfirmEmailChangeError::InvalidLink),
-        "it is not theirs"
+        "the link belongs to another user"
     );
     assert_eq!(fixture.confirm_email_change(MIRA, &secret), Ok(()));
     let emails = fixture.emails(MIRA);
     assert_eq!((emails.len(), emails[0].value.as_str(), emails[0].verified), (1, NEW_ADDRESS, true));
-    let (to, about, text) = fixture.queued_emails().pop().unwrap();
-    assert_eq!((to.as_str(), about.as_str()), ("mira@example.org", "address-changed"));
+    let (to, template, text) = fixture.queued_emails().pop().unwrap();
+    assert_eq!((to.as_str(), template.as_str()), ("mira@example.org", "address-changed"));
     assert!(!text.contains(NEW_ADDRESS));
-    assert_eq!(fixture.confirm_email_change(MIRA, &secret), Err(ConfirmEmailChangeError::InvalidLink), "it works once");
+    assert_eq!(
+        fixture.confirm_email_change(MIRA, &secret),
+        Err(ConfirmEmailChangeError::InvalidLink),
+        "the link can be used only once"
+    );
     assert_eq!(fixture.request_email_change(MIRA, "Mira@New.example"), Err(RequestEmailChangeError::Unchanged));
 }
 

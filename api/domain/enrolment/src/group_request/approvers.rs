@@ -41,9 +41,9 @@ pub(crate) fn list_responsible_users(
     id: GroupId,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     for group in group::load_ancestry(read, realm, id)?.unwrap_or_default() {
-        let found = list_active_managers(read, realm, group.key.1)?;
-        if !found.is_empty() {
-            return Ok(found);
+        let managers = list_active_managers(read, realm, group.key.1)?;
+        if !managers.is_empty() {
+            return Ok(managers);
         }
     }
     user::active_administrators(read, realm)
@@ -68,9 +68,9 @@ fn list_active_managers(
             }
         }
     }
-    let mut found = Vec::new();
+    let mut active_users = Vec::new();
     for user in user_ids {
-        found.extend(user::get(read, realm, user)?.filter(|user| user::is_active(&user.row, read.now())));
+        active_users.extend(user::get(read, realm, user)?.filter(|user| user::is_active(&user.row, read.now())));
     }
-    Ok(found)
+    Ok(active_users)
 }

@@ -98,15 +98,15 @@ pub fn decide(
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<StoredRecord<GroupRequests>, DecideGroupRequestError> {
-    let Some(found) = group_request::get(tx, &realm.key, id)? else {
+    let Some(stored_request) = group_request::get(tx, &realm.key, id)? else {
         // Other callers must not learn which requests exist.
         access::authorize(tx, &realm.key, caller, Permission::Provision)?;
         return reject(GroupRequestNotFoundError.into());
     };
-    let (user, group) = (found.row.user()?, found.row.group()?);
+    let (user, group) = (stored_request.row.user()?, stored_request.row.group()?);
     let join_path = find_join_path(tx, &realm.key, user, group)?;
     let write_access = authorize_decision(tx, &realm.key, (group, join_path), caller)?;
-    let (from, to) = (found.row.state()?, decision.state());
+    let (from, to) = (stored_request.row.state()?, decision.state());
     // A user who has joined the group by other means no longer needs a decision.
     let is_closed = from != GroupRequestState::Pending
         || (join_path == JoinPath::AlreadyMember && to == GroupRequestState::Rejected);
@@ -119,7 +119,7 @@ pub fn decide(
     }
     let now = tx.now();
     let kept_until_ms = now.plus_ms(u64::try_from(RETENTION.as_millis()).unwrap_or(u64::MAX)).0;
-    let mut row = GroupRequest { state: to.stored(), changed_ms: now.0, kept_until_ms, ..found.row };
+    let mut row = GroupRequest { state: to.stored(), changed_ms: now.0, kept_until_ms, ..stored_request.row };
     let mut ends_ms = 0;
     let event = match decision {
         GroupRequestDecision::Approve { ends_ms: requested_expiry } => {

@@ -122,11 +122,11 @@ fn check_permissions(
     groups: impl Iterator<Item = GroupId>,
     permission: fn(GroupId) -> Permission,
 ) -> Result<BTreeMap<GroupId, bool>, AbortError> {
-    let mut all: Vec<GroupId> = groups.collect();
-    all.sort_unstable();
-    all.dedup();
-    let permissions: Vec<Permission> = all.iter().copied().map(permission).collect();
-    Ok(all.into_iter().zip(access::check_permissions(read, realm, caller, &permissions)?).collect())
+    let mut group_ids: Vec<GroupId> = groups.collect();
+    group_ids.sort_unstable();
+    group_ids.dedup();
+    let permissions: Vec<Permission> = group_ids.iter().copied().map(permission).collect();
+    Ok(group_ids.into_iter().zip(access::check_permissions(read, realm, caller, &permissions)?).collect())
 }
 
 /// Lists a user's own requests, newest first. A client sees them only if it may read the user's groups.
@@ -142,17 +142,17 @@ pub fn list_own(
     if access::check_permissions(read, realm, caller, &[Permission::ReadUserGroups(user)])? != [true] {
         return Ok(Vec::new());
     }
-    let mut found = group_request::list_for_user(read, realm, user)?;
-    found.sort_by_key(|request| std::cmp::Reverse(request.row.created_ms));
-    build_views(read, realm, found)
+    let mut requests = group_request::list_for_user(read, realm, user)?;
+    requests.sort_by_key(|request| std::cmp::Reverse(request.row.created_ms));
+    build_views(read, realm, requests)
 }
 
 fn build_views(
     read: &impl Read,
     realm: &RealmId,
-    found: Vec<StoredRecord<GroupRequests>>,
+    requests: Vec<StoredRecord<GroupRequests>>,
 ) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
-    found.into_iter().filter_map(|request| build_view(read, realm, request).transpose()).collect()
+    requests.into_iter().filter_map(|request| build_view(read, realm, request).transpose()).collect()
 }
 
 /// Returns one request to its requester, to a manager of the group, or to a caller who may read all requests. Returns
@@ -166,19 +166,19 @@ pub fn find_request(
     id: RequestId,
     caller: &Caller,
 ) -> Result<Option<ResolvedGroupRequest>, AbortError> {
-    let found =
+    let resolved =
         group_request::get(read, realm, id)?.map(|request| build_view(read, realm, request)).transpose()?.flatten();
     let mut sufficient = vec![Permission::ReadRegistrations];
-    if let Some(found) = &found {
-        sufficient.push(Permission::ReadGroup(found.group));
-        if caller.user_id() == Some(found.user.key.1) {
-            sufficient.push(Permission::ReadUserGroups(found.user.key.1));
+    if let Some(resolved) = &resolved {
+        sufficient.push(Permission::ReadGroup(resolved.group));
+        if caller.user_id() == Some(resolved.user.key.1) {
+            sufficient.push(Permission::ReadUserGroups(resolved.user.key.1));
         }
     }
     if !access::check_permissions(read, realm, caller, &sufficient)?.contains(&true) {
         return Err(AbortError::denied(PermissionDenial::MissingPermission("iam:admin.read")));
     }
-    Ok(found)
+    Ok(resolved)
 }
 
 /// Lists the requests that a caller may see: their own, those for groups that they manage, or all of them if they may
@@ -192,40 +192,40 @@ pub fn list(
     filter: &GroupRequestFilter,
     caller: &Caller,
 ) -> Result<Result<Vec<ResolvedGroupRequest>, TooManyGroupRequestsError>, AbortError> {
-    let found = match &filter.user_name {
+    let requests = match &filter.user_name {
         Some(name) => match user::find_by_name(view, realm, name)? {
             Some(user) => group_request::list_for_user(view, realm, user.key.1)?,
             None => Vec::new(),
         },
         None if filter.state == Some(GroupRequestState::Pending) => group_request::list_pending(view, realm)?,
         None => match load_all(view, realm)? {
-            Some(all) => all,
+            Some(scanned) => scanned,
             None => return Ok(Err(TooManyGroupRequestsError)),
         },
     };
-    let mut found = filter_visible(view, realm, found, caller)?;
+    let mut requests = filter_visible(view, realm, requests, caller)?;
     let group_name = filter.group_name.as_deref().map(fold::group_name);
-    found.retain(|request| {
+    requests.retain(|request| {
         filter.state.is_none_or(|state| state == request.state)
             && group_name.as_ref().is_none_or(|name| *name == fold::group_name(&request.group_name))
     });
     let sort_key = |request: &ResolvedGroupRequest| {
         (fold::user_name(&request.user.row.user_name), request.group_name.clone(), request.row.created_ms)
     };
-    found.sort_by_cached_key(sort_key);
-    Ok(Ok(found))
+    requests.sort_by_cached_key(sort_key);
+    Ok(Ok(requests))
 }
 
 /// Loads all requests of a realm. Returns `None` if there are more than [`MAX_LISTED`].
 fn load_all(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<StoredRecord<GroupRequests>>>, AbortError> {
-    let mut all: Vec<StoredRecord<GroupRequests>> = Vec::new();
+    let mut requests: Vec<StoredRecord<GroupRequests>> = Vec::new();
     loop {
-        let page = group_request::list_page(view, realm, all.last().map(|last| last.key.1), PAGE_SIZE)?;
+        let page = group_request::list_page(view, realm, requests.last().map(|last| last.key.1), PAGE_SIZE)?;
         if page.is_empty() {
-            return Ok(Some(all));
+            return Ok(Some(requests));
         }
-        all.extend(page);
-        if all.len() > MAX_LISTED {
+        requests.extend(page);
+        if requests.len() > MAX_LISTED {
             return Ok(None);
         }
     }
@@ -235,21 +235,21 @@ fn load_all(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<StoredRecord<
 fn filter_visible(
     view: &View<'_>,
     realm: &RealmId,
-    found: Vec<StoredRecord<GroupRequests>>,
+    requests: Vec<StoredRecord<GroupRequests>>,
     caller: &Caller,
 ) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
     let mut general = vec![Permission::ReadRegistrations];
     general.extend(caller.user_id().map(Permission::ReadUserGroups));
     let granted = access::check_permissions(view, realm, caller, &general)?;
-    let found = build_views(view, realm, found)?;
+    let requests = build_views(view, realm, requests)?;
     if granted.first() == Some(&true) {
-        return Ok(found);
+        return Ok(requests);
     }
     let (caller_id, sees_own) = (caller.user_id(), granted.get(1) == Some(&true));
     let can_read_group =
-        check_permissions(view, realm, caller, found.iter().map(|request| request.group), Permission::ReadGroup)?;
+        check_permissions(view, realm, caller, requests.iter().map(|request| request.group), Permission::ReadGroup)?;
     let can_see = |request: &ResolvedGroupRequest| {
         (sees_own && caller_id == Some(request.user.key.1)) || can_read_group.get(&request.group) == Some(&true)
     };
-    Ok(found.into_iter().filter(can_see).collect())
+    Ok(requests.into_iter().filter(can_see).collect())
 }

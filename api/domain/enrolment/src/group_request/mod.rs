@@ -54,8 +54,8 @@ const fn reject<T, E>(error: E) -> TxResult<T, E> {
 }
 
 /// Unwraps a record that this transaction has just written.
-fn expect_written<T>(found: Option<T>) -> Result<T, AbortError> {
-    found.ok_or_else(|| AbortError::corrupt("group membership request"))
+fn expect_written<T>(record: Option<T>) -> Result<T, AbortError> {
+    record.ok_or_else(|| AbortError::corrupt("group membership request"))
 }
 
 /// Returns a member's full name, or their user name if they have none.

@@ -80,25 +80,25 @@ pub fn send_reminders(
     // Group by email address, because administrators may share a mailbox for requests.
     let mut by_recipient: BTreeMap<String, (EmailRecipient, Vec<String>)> = BTreeMap::new();
     for id in due {
-        let Some(found) = group_request::get(tx, &realm.key, *id)? else { continue };
-        if found.row.state()? != GroupRequestState::Pending {
+        let Some(request) = group_request::get(tx, &realm.key, *id)? else { continue };
+        if request.row.state()? != GroupRequestState::Pending {
             continue;
         }
-        let (user, group) = (found.row.user()?, found.row.group()?);
+        let (user, group) = (request.row.user()?, request.row.group()?);
         let row = match find_join_path(tx, &realm.key, user, group)? {
             JoinPath::GroupNotFound => {
-                tx.delete::<GroupRequests>(&found.key)?;
+                tx.delete::<GroupRequests>(&request.key)?;
                 continue;
             }
             JoinPath::AlreadyMember => {
                 let (state, kept_until_ms) = (GroupRequestState::Approved.stored(), now + to_millis(REMINDER_AGE));
-                GroupRequest { state, changed_ms: now, kept_until_ms, ..found.row }
+                GroupRequest { state, changed_ms: now, kept_until_ms, ..request.row }
             }
             JoinPath::Through(_) => {
                 let requester = user::get(tx, &realm.key, user)?.map(|user| display_name(&user.row));
                 let name = group::full_name(tx, &realm.key, group)?;
                 let line = format!("{}: {}", requester.unwrap_or_default(), name.unwrap_or_default());
-                let approvers = list_approvers(tx, &realm.key, &found.row)?;
+                let approvers = list_approvers(tx, &realm.key, &request.row)?;
                 let recipients = if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) };
                 for recipient in recipients.into_iter().take(BATCH_SIZE) {
                     by_recipient
@@ -107,11 +107,11 @@ pub fn send_reminders(
                         .1
                         .push(line.clone());
                 }
-                GroupRequest { reminded_ms: now, ..found.row }
+                GroupRequest { reminded_ms: now, ..request.row }
             }
         };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
-        let _ = tx.put::<GroupRequests>(found.key, row)?;
+        let _ = tx.put::<GroupRequests>(request.key, row)?;
     }
     for (position, (recipient, lines)) in by_recipient.into_values().take(BATCH_SIZE).enumerate() {
         let email_request = EmailRequest {

@@ -67,7 +67,7 @@ impl Fixture {
 
     /// Returns a caller with a browser session for this user.
     pub(crate) fn session_caller(&self, id: UserId) -> Caller {
-        let (_, name) = USERS.iter().find(|(known, _)| *known == id).unwrap();
+        let (_, name) = USERS.iter().find(|(user_id, _)| *user_id == id).unwrap();
         let token = self.sign_in_user(name);
         let session = self.memory.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
         Caller::session(&session, None, "r1")

@@ -39,15 +39,15 @@ impl Fixture {
 
     fn pending_for(&self, actor: UserId) -> Vec<RequestId> {
         let (realm, caller) = (self.realm_row(), self.session_caller(actor));
-        let found: Vec<StoredRecord<GroupRequests>> =
+        let requests: Vec<StoredRecord<GroupRequests>> =
             self.memory.with_view(|view| super::list_pending(view, &realm, &caller)).unwrap();
-        found.into_iter().map(|request| request.key.1).collect()
+        requests.into_iter().map(|request| request.key.1).collect()
     }
 
     fn visible_to(&self, actor: UserId, filter: &GroupRequestFilter) -> Vec<String> {
         let caller = self.session_caller(actor);
-        let found = self.memory.with_view(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
-        found
+        let requests = self.memory.with_view(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
+        requests
             .iter()
             .map(|request| format!("{} {} {}", request.user.row.user_name, request.group_name, request.state.name()))
             .collect()
@@ -55,11 +55,11 @@ impl Fixture {
 
     /// Returns the recipient and kind of each email, oldest first.
     fn email_summaries(&self) -> Vec<String> {
-        let all = self
+        let messages = self
             .memory
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
-        all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+        messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
     }
 
     fn is_group_member(&self, user: UserId, group: GroupId) -> bool {
@@ -130,17 +130,17 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
     let id = fixture.request_membership(MIRA, PROD).unwrap();
     assert_eq!((fixture.pending_for(PETRA), fixture.pending_for(MAX)), (vec![], vec![id]));
     let approvers_of = |id| -> Vec<UserId> {
-        let of = |view: &raft_store_core::View<'_>| {
+        let read_approvers = |view: &raft_store_core::View<'_>| {
             let row = woad_identity::lifecycle::group_request::get(view, &vo(), id)?.unwrap().row;
             list_approvers(view, &vo(), &row)
         };
-        fixture.memory.with_view(of).unwrap().into_iter().map(|user| user.key.1).collect()
+        fixture.memory.with_view(read_approvers).unwrap().into_iter().map(|user| user.key.1).collect()
     };
     assert_eq!(approvers_of(id), [MAX]);
     fixture.join(MIRA, CMS, None);
     assert_eq!((fixture.pending_for(PETRA), approvers_of(id)), (vec![id], vec![PETRA]));
     fixture.set_user_active(PETRA, false);
-    assert_eq!(approvers_of(id), [MAX], "the next one above");
+    assert_eq!(approvers_of(id), [MAX], "the manager of the parent group approves");
     let free = fixture.request_membership(PAT, UNMANAGED).unwrap();
     assert_eq!(approvers_of(free), [ADA], "the group has no manager");
 }
@@ -171,13 +171,14 @@ fn members_see_their_own_requests_and_managers_those_for_their_groups() {
     assert_eq!(fixture.visible_to(MAX, &any), ["mira cms pending", "pat cms/prod pending"]);
     assert_eq!(fixture.visible_to(PETRA, &any), ["pat cms/prod pending"]);
     assert_eq!(fixture.visible_to(ADA, &any).len(), 4);
-    let of = |name: &str| GroupRequestFilter { user_name: Some(name.into()), ..GroupRequestFilter::default() };
+    let filter_by_user =
+        |name: &str| GroupRequestFilter { user_name: Some(name.into()), ..GroupRequestFilter::default() };
     assert_eq!(
-        fixture.visible_to(ADA, &of("ADA")),
+        fixture.visible_to(ADA, &filter_by_user("ADA")),
         ["ada free pending"],
-        "an administrator is a member like all others"
+        "an administrator's own request is pending like any other"
     );
-    assert_eq!(fixture.visible_to(MIRA, &of("pat")), [""; 0]);
+    assert_eq!(fixture.visible_to(MIRA, &filter_by_user("pat")), [""; 0]);
     let free = GroupRequestFilter {
         group_name: Some("Free".into()),
         state: Some(GroupRequestState::Pending),
@@ -186,7 +187,11 @@ fn members_see_their_own_requests_and_managers_those_for_their_groups() {
     assert_eq!(fixture.visible_to(ADA, &free), ["ada free pending", "mira free pending"]);
     let approved = GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() };
     fixture.join(PAT, PROD, None);
-    assert_eq!(fixture.visible_to(ADA, &approved), ["pat cms/prod approved"], "who was put there needs no decision");
+    assert_eq!(
+        fixture.visible_to(ADA, &approved),
+        ["pat cms/prod approved"],
+        "adding the user to the group approves the request"
+    );
     assert_eq!(fixture.pending_for(MAX).len(), 1);
 }
 
@@ -258,8 +263,8 @@ fn every_request_in_a_large_backlog_gets_a_reminder() {
         assert_eq!(fixture.run_reminders(), 1);
         fixture.advance_time(DAY);
     }
-    let all = fixture.memory.with_view(|view| list_pending(view, &vo())).unwrap();
-    assert!(all.len() == 160 && all.iter().all(|request| request.row.reminded_ms != 0));
+    let requests = fixture.memory.with_view(|view| list_pending(view, &vo())).unwrap();
+    assert!(requests.len() == 160 && requests.iter().all(|request| request.row.reminded_ms != 0));
 }
 
 #[test]

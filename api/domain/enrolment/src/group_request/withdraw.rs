@@ -21,18 +21,18 @@ pub fn withdraw(
     id: RequestId,
     caller: &Caller,
 ) -> TxResult<(), GroupRequestNotFoundError> {
-    let Some(found) = group_request::get(tx, realm, id)? else {
+    let Some(request) = group_request::get(tx, realm, id)? else {
         access::authorize(tx, realm, caller, Permission::Provision)?;
         return reject(GroupRequestNotFoundError);
     };
-    let (user_id, group) = (found.row.user()?, found.row.group()?);
-    let is_own = caller.user_id() == Some(user_id) && found.row.state()? == GroupRequestState::Pending;
+    let (user_id, group) = (request.row.user()?, request.row.group()?);
+    let is_own = caller.user_id() == Some(user_id) && request.row.state()? == GroupRequestState::Pending;
     let write_access = if is_own {
         access::authorize(tx, realm, caller, Permission::ManageSessions(user_id))?
     } else {
         authorize_decision(tx, realm, (group, find_join_path(tx, realm, user_id, group)?), caller)?
     };
-    tx.delete::<GroupRequests>(&found.key)?;
+    tx.delete::<GroupRequests>(&request.key)?;
     let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
     unchecked::record_event(tx, &write_access, "group_request.withdraw", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))

@@ -54,18 +54,18 @@ pub fn accept(
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<AcceptOutcome, InvitationNotFoundError> {
-    let Some(found) = invitation::find_by_token(tx, &realm.key, token)? else { return not_found() };
+    let Some(stored) = invitation::find_by_token(tx, &realm.key, token)? else { return not_found() };
     let Some(id) = caller.user_id() else { return not_found() };
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(tx, &realm.key, id)? else { return not_found() };
-    let (invitation_id, changes) = (found.key.1.to_string(), json!({ "user": id.to_string() }));
-    let is_invited = has_email(&user.row, &found.row.email);
-    if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, Some(id))? {
-        fulfil(tx, &found, id, caller)?;
+    let (invitation_id, changes) = (stored.key.1.to_string(), json!({ "user": id.to_string() }));
+    let is_invited = has_email(&user.row, &stored.row.email);
+    if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, Some(id))? {
+        fulfil(tx, &stored, id, caller)?;
         unchecked::record_event(tx, &write_access, "invitation.accept", &invitation_id, changes)?;
         return Ok(TxDecision::Commit(Ok(AcceptOutcome::Joined)));
     }
-    match found.row.claimant()? {
+    match stored.row.claimant()? {
         Some(claimant) if claimant == id => return Ok(TxDecision::NoWrite(Ok(AcceptOutcome::ApprovalRequested))),
         // Keep the existing claimant, so that an approver never admits a different user from the one shown on their
         // page.
@@ -79,11 +79,11 @@ pub fn accept(
         claimant: id.0.to_vec(),
         claimed_ms: now.0,
         expires_ms: approval_deadline(now).0,
-        ..found.row.clone()
+        ..stored.row.clone()
     };
     // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
-    let _ = tx.put::<Invitations>(found.key.clone(), row)?;
-    request_approval(tx, realm, &found, id, random)?;
+    let _ = tx.put::<Invitations>(stored.key.clone(), row)?;
+    request_approval(tx, realm, &stored, id, random)?;
     unchecked::record_event(tx, &write_access, "invitation.claim", &invitation_id, changes)?;
     Ok(TxDecision::Commit(Ok(AcceptOutcome::ApprovalRequested)))
 }

@@ -124,9 +124,9 @@ pub fn resend(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Invitations>, InviteError> {
-    let Some(found) = invitation::get(tx, &realm.key, id)? else { return reject(InvitationNotFoundError.into()) };
-    let write_access = access::authorize_admission(tx, &realm.key, &found.row.groups()?, caller)?;
-    let stored = match send_invitation(tx, realm, id, found.row, randomness)? {
+    let Some(existing) = invitation::get(tx, &realm.key, id)? else { return reject(InvitationNotFoundError.into()) };
+    let write_access = access::authorize_admission(tx, &realm.key, &existing.row.groups()?, caller)?;
+    let stored = match send_invitation(tx, realm, id, existing.row, randomness)? {
         Ok(stored) => stored,
         Err(error) => return reject(error.into()),
     };

@@ -22,9 +22,9 @@ pub fn revoke(
     id: InvitationId,
     caller: &Caller,
 ) -> TxResult<(), InvitationNotFoundError> {
-    let Some(found) = invitation::get(tx, realm, id)? else { return not_found() };
-    let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
-    tx.delete::<Invitations>(&found.key)?;
+    let Some(stored) = invitation::get(tx, realm, id)? else { return not_found() };
+    let write_access = access::authorize_admission(tx, realm, &stored.row.groups()?, caller)?;
+    tx.delete::<Invitations>(&stored.key)?;
     unchecked::record_event(tx, &write_access, "invitation.withdraw", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -40,13 +40,13 @@ pub fn approve_claim(
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<(), InvitationNotFoundError> {
-    let Some((found, claimant, write_access)) = find_claimed(tx, &realm.key, id, caller)? else { return not_found() };
+    let Some((stored, claimant, write_access)) = find_claimed(tx, &realm.key, id, caller)? else { return not_found() };
     if user::get(tx, &realm.key, claimant)?.is_none() {
         return not_found();
     }
-    woad_identity::users::group::authorize_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
-    fulfil(tx, &found, claimant, caller)?;
-    notify_claimant(tx, realm, &found, claimant, random)?;
+    woad_identity::users::group::authorize_add_member(tx, &realm.key, claimant, &stored.row.groups()?, caller)?;
+    fulfil(tx, &stored, claimant, caller)?;
+    notify_claimant(tx, realm, &stored, claimant, random)?;
     unchecked::record_event(
         tx,
         &write_access,
@@ -67,10 +67,10 @@ pub fn reject_claim(
     id: InvitationId,
     caller: &Caller,
 ) -> TxResult<(), InvitationNotFoundError> {
-    let Some((found, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
-    let row = Invitation { claimant: Vec::new(), claimed_ms: 0, expires_ms: found.row.link_expires_ms, ..found.row };
+    let Some((stored, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
+    let row = Invitation { claimant: Vec::new(), claimed_ms: 0, expires_ms: stored.row.link_expires_ms, ..stored.row };
     // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
-    let _ = tx.put::<Invitations>(found.key, row)?;
+    let _ = tx.put::<Invitations>(stored.key, row)?;
     unchecked::record_event(
         tx,
         &write_access,
@@ -89,7 +89,7 @@ fn find_claimed<'a>(
     id: InvitationId,
     caller: &'a Caller,
 ) -> Result<Option<(StoredRecord<Invitations>, UserId, WriteAccess<'a>)>, AbortError> {
-    let Some(found) = invitation::get(tx, realm, id)? else { return Ok(None) };
-    let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
-    Ok(found.row.claimant()?.map(|claimant| (found, claimant, write_access)))
+    let Some(stored) = invitation::get(tx, realm, id)? else { return Ok(None) };
+    let write_access = access::authorize_admission(tx, realm, &stored.row.groups()?, caller)?;
+    Ok(stored.row.claimant()?.map(|claimant| (stored, claimant, write_access)))
 }

@@ -63,7 +63,7 @@ pub fn find_by_token(
     realm: &RealmId,
     token: &TokenHash,
 ) -> Result<Option<ResolvedInvitation>, AbortError> {
-    invitation::find_by_token(read, realm, token)?.map(|found| ResolvedInvitation::new(read, found)).transpose()
+    invitation::find_by_token(read, realm, token)?.map(|stored| ResolvedInvitation::new(read, stored)).transpose()
 }
 
 /// Returns whether a caller may send invitations for any group, including invitations without a group.
@@ -105,22 +105,22 @@ pub fn list(
     // Check each combination of groups only once.
     let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut views = Vec::new();
-    for found in invitation::list(view, &realm.key)? {
+    for stored in invitation::list(view, &realm.key)? {
         // Some invitations are kept after their link expires, because a registration refers to them.
-        let is_open = view.now().0 < found.row.link_expires_ms || !found.row.claimant.is_empty();
-        let is_permitted = match permission_cache.get(&found.row.groups) {
+        let is_open = view.now().0 < stored.row.link_expires_ms || !stored.row.claimant.is_empty();
+        let is_permitted = match permission_cache.get(&stored.row.groups) {
             Some(is_permitted) => *is_permitted,
-            None => access::can_admit(view, &realm.key, &found.row.groups()?, caller)?,
+            None => access::can_admit(view, &realm.key, &stored.row.groups()?, caller)?,
         };
-        permission_cache.insert(found.row.groups.clone(), is_permitted);
+        permission_cache.insert(stored.row.groups.clone(), is_permitted);
         if is_open && is_permitted {
-            let approvable_groups = match found.row.claimant()? {
-                Some(member) if access::can_add_invitee(view, &realm.key, &found.row, member, caller)? => {
-                    Some(groups_to_join(view, &found, member)?)
+            let approvable_groups = match stored.row.claimant()? {
+                Some(member) if access::can_add_invitee(view, &realm.key, &stored.row, member, caller)? => {
+                    Some(groups_to_join(view, &stored, member)?)
                 }
                 _ => None,
             };
-            views.push(ResolvedInvitation { approvable_groups, ..ResolvedInvitation::new(view, found)? });
+            views.push(ResolvedInvitation { approvable_groups, ..ResolvedInvitation::new(view, stored)? });
         }
     }
     views.sort_by_key(|resolved: &ResolvedInvitation| {

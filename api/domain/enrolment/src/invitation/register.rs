@@ -77,12 +77,12 @@ pub fn register(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<InviteeRegistrationOutcome, InviteeRegistrationError> {
-    let Some(found) = invitation::find_by_token(tx, &realm.key, token)? else {
+    let Some(stored) = invitation::find_by_token(tx, &realm.key, token)? else {
         return Ok(TxDecision::NoWrite(Err(InvitationNotFoundError.into())));
     };
-    let new = NewRegistration { invitation: Some(found.key.1), group: None, ..new.clone() };
-    let is_invited = mailbox::is_same(trim(&new.email), &found.row.email);
-    if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, None)? {
+    let new = NewRegistration { invitation: Some(stored.key.1), group: None, ..new.clone() };
+    let is_invited = mailbox::is_same(trim(&new.email), &stored.row.email);
+    if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, None)? {
         let admitted = registration::admit(tx, realm, &new, id, user_id, randomness, caller)?;
         return Ok(admitted.map(|result| {
             result.map(|_| InviteeRegistrationOutcome::Admitted).map_err(InviteeRegistrationError::from)
@@ -91,9 +91,9 @@ pub fn register(
     let applied = registration::submit(tx, realm, &new, id, user_id, randomness, caller)?;
     if let TxDecision::Commit(Ok(_)) = &applied {
         // Keep the invitation, so that the approver can see which address was invited.
-        let row = Invitation { expires_ms: approval_deadline(tx.now()).0, ..found.row };
+        let row = Invitation { expires_ms: approval_deadline(tx.now()).0, ..stored.row };
         // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
-        let _ = tx.put::<Invitations>(found.key, row)?;
+        let _ = tx.put::<Invitations>(stored.key, row)?;
     }
     Ok(applied.map(|result| {
         result.map(|_| InviteeRegistrationOutcome::AwaitingApproval).map_err(InviteeRegistrationError::from)

@@ -66,11 +66,11 @@ impl Fixture {
 
     /// Returns the recipient and kind of each email, oldest first.
     fn sent_emails(&self) -> Vec<String> {
-        let all = self
+        let invitations = self
             .memory
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
             .unwrap();
-        all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+        invitations.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
     }
 
     fn count_invitations_visible_to(&self, actor: UserId) -> usize {
@@ -88,8 +88,8 @@ fn member_joins_immediately_if_invited_at_one_of_their_addresses() {
     let before = fixture.user_record(MIRA);
     assert_eq!(fixture.accept(&link, MIRA), Ok(AcceptOutcome::Joined));
     assert_eq!(fixture.groups(MIRA), ["cms"]);
-    assert_eq!(fixture.user_record(MIRA), before, "the profile stays");
-    assert_eq!(fixture.accept(&link, MIRA), Err(InvitationNotFoundError), "it is used up");
+    assert_eq!(fixture.user_record(MIRA), before, "the profile is unchanged");
+    assert_eq!(fixture.accept(&link, MIRA), Err(InvitationNotFoundError), "the invitation can be accepted only once");
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn second_claimant_of_a_forwarded_invitation_has_to_wait() {
     assert_eq!(
         outcomes,
         (Ok(AcceptOutcome::ApprovalRequested), Ok(AcceptOutcome::ClaimedByOther)),
-        "the inviter's yes is for whom they see"
+        "the inviter's approval applies only to the first claimant"
     );
     let caller = fixture.session_caller(MAX);
     fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.key.1, &caller));
@@ -154,7 +154,7 @@ fn invitation_is_valid_for_seven_days_and_opening_it_changes_nothing() {
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
     let (realm, caller, again) = (fixture.realm_row(), fixture.session_caller(MAX), fixture.link_randomness());
     fixture.run_operation(|tx| resend(tx, &realm, stored.key.1, &again, &caller));
-    assert!(fixture.open_invitation_link(&link).is_none(), "the earlier link has ended");
+    assert!(fixture.open_invitation_link(&link).is_none(), "the earlier link is no longer valid");
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
     assert!(fixture.open_invitation_link(&again).is_some());
     fixture.advance_time(Duration::from_secs(1));

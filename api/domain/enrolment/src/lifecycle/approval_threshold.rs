@@ -1,6 +1,6 @@
 //! Decides when a run is too large to proceed without approval.
 
-/// This many may always be suspended or removed at once.
+/// The number of suspensions or removals that never needs approval.
 const ALWAYS_ALLOWED: usize = 10;
 /// Above that, the limit is one in this many: 5 %.
 const THRESHOLD_DIVISOR: usize = 20;

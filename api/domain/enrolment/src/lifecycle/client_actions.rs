@@ -32,8 +32,8 @@ fn list_recipients(
             .iter()
             .map(|address| EmailRecipient { address: address.clone(), ..EmailRecipient::default() }),
     );
-    let mut known = BTreeSet::new();
-    recipients.retain(|recipient| known.insert(recipient.address.to_lowercase()));
+    let mut seen_addresses = BTreeSet::new();
+    recipients.retain(|recipient| seen_addresses.insert(recipient.address.to_lowercase()));
     Ok(recipients)
 }
 

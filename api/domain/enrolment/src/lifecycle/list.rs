@@ -65,5 +65,5 @@ pub fn list(
                 && expiry.needs_approval_by(view.now().0.saturating_add(RUN_WINDOW_MS)),
         })
     };
-    expiry::list(view, realm, after, limit)?.into_iter().map(|found| build_view((found.key.1, found.row))).collect()
+    expiry::list(view, realm, after, limit)?.into_iter().map(|stored| build_view((stored.key.1, stored.row))).collect()
 }

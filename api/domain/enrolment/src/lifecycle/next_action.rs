@@ -242,7 +242,7 @@ mod tests {
         assert_eq!(
             next(90, Some(expiry_at(Announced, EndDate, false))),
             Some(LifecycleAction::Cancel),
-            "it was put off"
+            "the end time was postponed"
         );
     }
 
@@ -255,9 +255,17 @@ mod tests {
             ..DEFAULT_STATE
         };
         assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndDate)));
-        assert_eq!(LifecycleState { days: LifecycleDays::default(), ..expired }.next_action(), None, "as in 0.2");
-        let kept = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
-        assert_eq!(kept.next_action(), None, "who left before the grace stays out, and is told nothing");
+        assert_eq!(
+            LifecycleState { days: LifecycleDays::default(), ..expired }.next_action(),
+            None,
+            "no action without lifecycle settings, as in release 0.2"
+        );
+        let with_grace = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
+        assert_eq!(
+            with_grace.next_action(),
+            None,
+            "an account that expired before the grace period was set stays expired and is not notified"
+        );
     }
 
     #[test]
@@ -282,7 +290,11 @@ mod tests {
         };
         let used = LifecycleState { idle_since_ms: NOW - 99 * DAY_MS, ..idle };
         assert_eq!((idle.next_action(), used.next_action()), (Some(LifecycleAction::Warn(Unused)), None));
-        assert_eq!(LifecycleState { is_usable: false, ..idle }.next_action(), None, "it was suspended manually");
+        assert_eq!(
+            LifecycleState { is_usable: false, ..idle }.next_action(),
+            None,
+            "the account was suspended manually"
+        );
         for (expiry, works, of_idle, of_used) in [
             (
                 Some(expiry_at(PendingSuspension, Unused, true)),
@@ -310,6 +322,6 @@ mod tests {
         }
         let ended =
             LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
-        assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has a mail of its own");
+        assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has its own email");
     }
 }

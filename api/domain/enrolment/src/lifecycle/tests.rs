@@ -53,11 +53,11 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 
 /// Returns the recipient and kind of each email.
 fn email_summaries(fixture: &TestRealm) -> Vec<String> {
-    let all = fixture
+    let messages = fixture
         .memory
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
         .unwrap();
-    all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 
 fn find_user(fixture: &TestRealm, id: UserId) -> Option<User> {
@@ -108,17 +108,17 @@ fn past_end_time_deletes_no_account_without_all_warnings() {
 fn removal_is_announced_to_accounts_that_expired_before_it_was_enabled() {
     let fixture = new_fixture(SettingsPatch::default());
     set_account_end(&fixture, MIRA, NOW_MS - 60 * DAY_MS);
-    assert!(run_job(&fixture).is_empty(), "an end date acts by itself, as in 0.2");
+    assert!(run_job(&fixture).is_empty(), "an end time takes effect without the job, as in release 0.2");
     update_settings(&fixture, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
     assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
     fixture.advance_time(DAY * 29);
     assert!(run_job(&fixture).is_empty());
     update_settings(&fixture, SettingsPatch { removal_days: Some(0), ..SettingsPatch::default() });
     run_job(&fixture);
-    assert_eq!(stage_label(&fixture, MIRA).as_deref(), None, "nothing of this is on");
+    assert_eq!(stage_label(&fixture, MIRA).as_deref(), None, "the lifecycle settings are off");
     update_settings(&fixture, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
     fixture.advance_time(DAY * 5);
-    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"], "its period starts again");
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"], "the period starts again");
     assert!(find_user(&fixture, MIRA).is_some());
 }
 
@@ -201,8 +201,8 @@ fn single_action_exempts_a_user() {
     run_job(&fixture);
     assert_eq!(status(&fixture, MIRA), Some(UserStatus::Suspended));
     let realm = realm_row(&fixture);
-    let whose = LifecycleSubject::User(MIRA);
-    fixture.run_operation(|tx| exempt(tx, &realm, &whose, &job_caller()));
+    let subject = LifecycleSubject::User(MIRA);
+    fixture.run_operation(|tx| exempt(tx, &realm, &subject, &job_caller()));
     fixture.advance_time(DAY * 99);
     assert!(run_job(&fixture).is_empty());
     assert_eq!(status(&fixture, MIRA), Some(UserStatus::Active));
@@ -212,7 +212,7 @@ fn single_action_exempts_a_user() {
     update_settings(&fixture, SettingsPatch { end_grace_days: Some(0), ..SettingsPatch::default() });
     let realm = realm_row(&fixture);
     assert_eq!(
-        fixture.memory.run(|tx| exempt(tx, &realm, &whose, &job_caller())).unwrap(),
+        fixture.memory.run(|tx| exempt(tx, &realm, &subject, &job_caller())).unwrap(),
         Err(ExemptError::EndTimePassed)
     );
 }
@@ -226,8 +226,8 @@ fn last_administrator_does_not_expire() {
     assert_eq!(run_job(&fixture), ["mira@example.org account-unused"]);
     fixture.advance_time(DAY * 14);
     let realm = realm_row(&fixture);
-    let found = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
-    let [due] = found.as_slice() else { panic!("{found:?}") };
+    let due_actions = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
+    let [due] = due_actions.as_slice() else { panic!("{due_actions:?}") };
     let taken = fixture.memory.run(|tx| apply_action(tx, &realm, due, [9; 10], &job_caller())).unwrap();
     assert_eq!(
         (taken, status(&fixture, MIRA)),
@@ -282,14 +282,14 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
     let realm = realm_row(&fixture);
     let many = ExpiryTally { total: 1_000, affected: 300 };
-    let asked = || {
+    let approval_requests = || {
         fixture
             .memory
             .run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller()))
             .unwrap();
     };
-    asked();
-    asked();
+    approval_requests();
+    approval_requests();
     assert_eq!(email_summaries(&fixture), ["anna@example.org ends-waiting"]);
     let waits = || {
         fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some()

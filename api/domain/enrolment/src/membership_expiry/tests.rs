@@ -33,11 +33,11 @@ fn run_job(fixture: &Fixture) -> Vec<String> {
 /// Returns all emails, oldest first.
 fn email_summaries(fixture: &Fixture) -> Vec<String> {
     let caller = Caller::system();
-    let all = fixture
+    let messages = fixture
         .memory
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 999, &caller))
         .unwrap();
-    all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
+    messages.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 
 fn join(fixture: &Fixture, user: UserId, group: GroupId, days: u32) {
@@ -51,10 +51,10 @@ fn members_and_managers_are_notified_once_before_expiry() {
     let fixture = Fixture::new();
     join(&fixture, PAT, CMS, 60);
     join(&fixture, PAT, PROD, 60);
-    assert!(run_job(&fixture).is_empty(), "too early");
+    assert!(run_job(&fixture).is_empty(), "no reminder is due yet");
     fixture.advance_time(DAY * 42);
     let notified = ["max@example.org memberships-end", "pat@example.org membership-ends"];
-    assert_eq!(run_job(&fixture), notified, "one mail for the group and those below it");
+    assert_eq!(run_job(&fixture), notified, "one email covers the group and its subgroups");
     assert!(run_job(&fixture).is_empty());
     fixture.advance_time(DAY);
     assert!(run_job(&fixture).is_empty());
@@ -76,7 +76,7 @@ fn many_members_are_notified_in_batches_and_their_manager_once() {
     let fixture = Fixture::new();
     for n in 0..120_u8 {
         let id = UserId([n; 16]);
-        fixture.insert_user(id, &format!("person{n}"), "", None);
+        fixture.insert_user(id, &format!("user{n}"), "", None);
         join(&fixture, id, CMS, 10);
     }
     let notified = run_job(&fixture);
@@ -92,9 +92,9 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     join(&fixture, MIRA, CMS, 90);
     let (max, petra) = (fixture.session_caller(MAX), fixture.session_caller(PETRA));
     let of_cms = |caller: &Caller| fixture.memory.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
-    assert!(of_cms(&petra).is_err(), "she manages the group below");
-    let found = of_cms(&max).unwrap().unwrap();
-    assert_eq!((found.group_name.as_str(), found.count, found.members[0].1.key.1), ("cms", 1, PAT));
+    assert!(of_cms(&petra).is_err(), "Petra manages only the subgroup");
+    let expiring = of_cms(&max).unwrap().unwrap();
+    assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
     let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
     let extend = |user, group, ends_ms, caller: &Caller| {
@@ -106,7 +106,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     assert_eq!(extend(PETRA, CMS, day(40), &max), Err(ExtendMembershipError::NotMember));
     assert_eq!(extend(PAT, CMS, day(40), &max), Ok(()));
     assert_eq!((ends(CMS), ends(PROD)), (day(40), day(40)));
-    assert_eq!(extend(PAT, CMS, 0, &max), Ok(()), "for ever");
+    assert_eq!(extend(PAT, CMS, 0, &max), Ok(()), "zero removes the expiry");
     assert_eq!((ends(CMS), ends(PROD)), (0, 0));
 }
 

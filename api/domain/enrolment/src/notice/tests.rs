@@ -38,11 +38,11 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 
 /// Returns the kinds of all emails, oldest first.
 fn email_kinds(fixture: &TestRealm) -> Vec<String> {
-    let all = fixture
+    let messages = fixture
         .memory
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator()))
         .unwrap();
-    all.into_iter().rev().map(|email| email.row.about).collect()
+    messages.into_iter().rev().map(|email| email.row.about).collect()
 }
 
 fn new_fixture() -> TestRealm {
@@ -68,7 +68,7 @@ fn users_are_notified_once_of_changes_to_their_account() {
     fixture.run_operation(|tx| password::set(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
     assert_eq!(run_job(&fixture), ["account-restored", "password-changed"]);
     fixture.run_operation(|tx| password::set_temporary(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
-    assert!(run_job(&fixture).is_empty(), "the user who chose it passes it on");
+    assert!(run_job(&fixture).is_empty(), "no notice is sent for a temporary password");
     let patch = UserPatch { service_account: Some(true), ..UserPatch::default() };
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();

@@ -14,7 +14,7 @@ use super::notifications::{LINK_LIFETIME, notify_auto_approved};
 use super::{RegistrationNotFoundError, account, reject, save_request};
 
 /// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
-/// nothing, because programs such as mail filters open links before users do.
+/// nothing, because programs such as spam filters open links before users do.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,30 +42,36 @@ pub fn confirm(
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
-    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
+    let Some(stored) = registration::find_by_link(tx, &realm.key, token)? else {
         return reject(RegistrationNotFoundError);
     };
     let write_access = unchecked::unchecked_access(&realm.key, caller);
-    let id = found.key.1;
-    let row = match found.row.status()? {
+    let id = stored.key.1;
+    let row = match stored.row.status()? {
         RequestStatus::New => {
-            delete_other_requests(tx, realm, &found)?;
+            delete_other_requests(tx, realm, &stored)?;
             let confirmed = RegistrationRequest {
                 status: RequestStatus::Confirmed.stored().into(),
                 changed_ms: tx.now().0,
                 ends_ms: 0,
                 proved: true,
-                ..found.row
+                ..stored.row
             };
             auto_approve(tx, realm, (id, confirmed), token, random, caller)?
         }
-        RequestStatus::Approved if !found.row.proved => {
-            let is_same_address = |address: &str| mailbox::is_same(address, &found.row.email);
-            unchecked::user::mark_email_verified(tx, &realm.key, found.row.account()?, is_same_address, &write_access)?;
-            RegistrationRequest { proved: true, ..found.row }
+        RequestStatus::Approved if !stored.row.proved => {
+            let is_same_address = |address: &str| mailbox::is_same(address, &stored.row.email);
+            unchecked::user::mark_email_verified(
+                tx,
+                &realm.key,
+                stored.row.account()?,
+                is_same_address,
+                &write_access,
+            )?;
+            RegistrationRequest { proved: true, ..stored.row }
         }
         RequestStatus::Confirmed | RequestStatus::Approved | RequestStatus::Rejected => {
-            return Ok(TxDecision::NoWrite(Ok(found)));
+            return Ok(TxDecision::NoWrite(Ok(stored)));
         }
     };
     unchecked::record_event(tx, &write_access, "registration.confirm", &id.to_string(), json!({}))?;

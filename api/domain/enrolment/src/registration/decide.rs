@@ -84,9 +84,9 @@ pub(super) fn find_for_decision<'a>(
     caller: &'a Caller,
 ) -> Result<Result<(StoredRecord<RegistrationRequests>, WriteAccess<'a>), RegistrationNotFoundError>, AbortError> {
     match registration::get(tx, &realm.key, id)? {
-        Some(found) => {
-            let write_access = authorize_decision(tx, &realm.key, &found.row, caller)?;
-            Ok(Ok((found, write_access)))
+        Some(stored) => {
+            let write_access = authorize_decision(tx, &realm.key, &stored.row, caller)?;
+            Ok(Ok((stored, write_access)))
         }
         None => access::authorize(tx, &realm.key, caller, Permission::DecideRegistration(None))
             .map(|_| Err(RegistrationNotFoundError)),
@@ -106,11 +106,11 @@ pub fn decide(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, DecideRegistrationError> {
-    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
-        Ok(found) => found,
+    let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
+        Ok(stored) => stored,
         Err(not_found) => return reject(not_found.into()),
     };
-    let from = found.row.status()?;
+    let from = stored.row.status()?;
     let to = match decision {
         RegistrationDecision::Approve { .. } => RequestStatus::Approved,
         RegistrationDecision::Reject { .. } => RequestStatus::Rejected,
@@ -118,7 +118,7 @@ pub fn decide(
     if !from.is_open() {
         return reject(DecideRegistrationError::AlreadyDecided { from, to });
     }
-    let mut row = found.row;
+    let mut row = stored.row;
     let row = match decision {
         RegistrationDecision::Approve { labels } => {
             if !labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)? {

@@ -50,23 +50,23 @@ pub fn find_duplicates(
     realm: &RealmId,
     request: &RegistrationRequest,
 ) -> Result<Vec<(UserId, DuplicateMatch)>, AbortError> {
-    let mut found = BTreeSet::new();
+    let mut user_ids = BTreeSet::new();
     if let Some(certificate) = &request.certificate {
         let certificate = to_certificate_identity(certificate)?;
         let holder = user::find_by_certificate(view, realm, &certificate)?.map(|user| user.key.1);
-        found.extend(holder.map(|id| (DuplicateMatch::Certificate, id)));
+        user_ids.extend(holder.map(|id| (DuplicateMatch::Certificate, id)));
         let same_subject = user::find_by_subject(view, realm, &certificate.subject)?.into_iter().take(MAX_MATCHES);
-        found.extend(
+        user_ids.extend(
             same_subject.filter(|(id, _)| Some(*id) != holder).map(|(id, _)| (DuplicateMatch::CertificateSubject, id)),
         );
     }
     let same_email = user::find_by_email(view, realm, &request.email)?.into_iter().take(MAX_MATCHES);
-    found.extend(same_email.map(|user| (DuplicateMatch::Email, user.key.1)));
+    user_ids.extend(same_email.map(|user| (DuplicateMatch::Email, user.key.1)));
     let name =
         NameParts { given: request.given_name.clone(), family: request.family_name.clone(), ..NameParts::default() };
     let same_name = user::find_by_similar_name(view, realm, &name, MAX_MATCHES)?;
-    found.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.key.1)));
+    user_ids.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.key.1)));
     // Exclude the account that was created from this request.
     let own_id = request.account()?;
-    Ok(found.into_iter().filter(|(_, id)| *id != own_id).map(|(match_kind, id)| (id, match_kind)).collect())
+    Ok(user_ids.into_iter().filter(|(_, id)| *id != own_id).map(|(match_kind, id)| (id, match_kind)).collect())
 }

@@ -20,7 +20,7 @@ pub fn find_request(
     caller: &Caller,
 ) -> Result<Option<ResolvedRegistration>, AbortError> {
     match registration::get(read, realm, id)? {
-        Some(found) if can_decide(read, realm, &found.row, caller)? => build_view(read, found).map(Some),
+        Some(stored) if can_decide(read, realm, &stored.row, caller)? => build_view(read, stored).map(Some),
         _ => Ok(None),
     }
 }

@@ -152,9 +152,9 @@ impl NewRegistration {
         realm: &StoredRecord<Realms>,
     ) -> Result<Result<Vec<GroupId>, SubmitRegistrationError>, AbortError> {
         if let Some(id) = self.invitation {
-            let found = invitation::get(read, &realm.key, id)?;
-            return Ok(found
-                .map(|found| found.row.groups())
+            let stored = invitation::get(read, &realm.key, id)?;
+            return Ok(stored
+                .map(|stored| stored.row.groups())
                 .transpose()?
                 .ok_or(SubmitRegistrationError::InvitationNotFound));
         }

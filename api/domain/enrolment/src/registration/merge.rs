@@ -35,7 +35,7 @@ pub enum MergeRegistrationError {
     #[error("no such user")]
     UserNotFound,
     /// A different user is signed in.
-    #[error("sign in to the account that you were asked about")]
+    #[error("sign in to the account that this registration is to be merged into")]
     WrongUser,
     /// The certificate cannot be added to the account.
     #[error(transparent)]
@@ -75,20 +75,20 @@ pub fn offer_merge(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, MergeRegistrationError> {
-    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
-        Ok(found) => found,
+    let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
+        Ok(stored) => stored,
         Err(not_found) => return reject(not_found.into()),
     };
-    let status = found.row.status()?;
+    let status = stored.row.status()?;
     if status != RequestStatus::Confirmed {
         return reject(MergeRegistrationError::NotConfirmed(status));
     }
     if domain_user::get(tx, &realm.key, member)?.is_none() {
         return reject(MergeRegistrationError::UserNotFound);
     }
-    group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
+    group::authorize_add_member(tx, &realm.key, member, &stored.row.groups()?, caller)?;
     let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
-    let row = RegistrationRequest { decided_by, matching_user: member.0.to_vec(), ..found.row };
+    let row = RegistrationRequest { decided_by, matching_user: member.0.to_vec(), ..stored.row };
     let row = match send_merge_offer(tx, realm, id, row, randomness)? {
         Ok(row) => row,
         Err(error) => return reject(error.into()),
@@ -109,11 +109,11 @@ pub fn merge(
     token: &TokenHash,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, MergeRegistrationError> {
-    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
+    let Some(stored) = registration::find_by_link(tx, &realm.key, token)? else {
         return reject(RegistrationNotFoundError.into());
     };
-    let Some(member) = found.row.matching_user()? else { return reject(RegistrationNotFoundError.into()) };
-    let status = found.row.status()?;
+    let Some(member) = stored.row.matching_user()? else { return reject(RegistrationNotFoundError.into()) };
+    let status = stored.row.status()?;
     if status != RequestStatus::Confirmed {
         return reject(MergeRegistrationError::NotConfirmed(status));
     }
@@ -123,22 +123,22 @@ pub fn merge(
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(member))?;
     // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
     // gained one.
-    if let Some(author) = found.row.decided_by()? {
+    if let Some(author) = stored.row.decided_by()? {
         group::authorize_add_member(
             tx,
             &realm.key,
             member,
-            &found.row.groups()?,
+            &stored.row.groups()?,
             &unchecked::inviter_caller(&realm.key, author),
         )?;
     }
-    if let Err(error) = apply_to_account(tx, realm, &found.row, member, caller)? {
+    if let Err(error) = apply_to_account(tx, realm, &stored.row, member, caller)? {
         return reject(error);
     }
     let user = domain_user::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
-    let row = RegistrationRequest { account: member.0.to_vec(), ..found.row };
-    let row = mark_approved(tx, &write_access, found.key.1, row, &user, None)?;
-    save_request(tx, &realm.key, found.key.1, row)?;
+    let row = RegistrationRequest { account: member.0.to_vec(), ..stored.row };
+    let row = mark_approved(tx, &write_access, stored.key.1, row, &user, None)?;
+    save_request(tx, &realm.key, stored.key.1, row)?;
     Ok(TxDecision::Commit(Ok(user)))
 }
 

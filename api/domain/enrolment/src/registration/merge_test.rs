@@ -67,7 +67,7 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
     assert_eq!(
         fixture.read_as_system(|seen| seen.user(MIRA)).unwrap().row.certificates.len(),
         1,
-        "nothing merges by itself"
+        "registrations are not merged automatically"
     );
     let merged =
         |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
@@ -76,8 +76,8 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
     }
     let mira = merged(&fixture.session_caller(MIRA)).unwrap();
     assert_eq!((mira.key.1, mira.row.certificates.len(), mira.row.emails.len()), (MIRA, 2, 2));
-    assert_eq!(mira.row.name.unwrap().given, "Mira", "her profile stays as it is");
-    assert!(fixture.user_named("lena").is_none(), "there is one account");
+    assert_eq!(mira.row.name.unwrap().given, "Mira", "Mira's profile is unchanged");
+    assert!(fixture.user_named("lena").is_none(), "no second account is created");
     let request = fixture.find_registration(&link).unwrap();
     assert_eq!((request.row.status().unwrap(), request.row.account().unwrap()), (RequestStatus::Approved, MIRA));
     assert!(merged(&fixture.session_caller(MIRA)).is_err());

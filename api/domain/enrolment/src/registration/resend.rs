@@ -71,14 +71,14 @@ pub fn resend(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, ResendError> {
-    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
-        Ok(found) => found,
+    let (stored, write_access) = match find_for_decision(tx, realm, id, caller)? {
+        Ok(stored) => stored,
         Err(not_found) => return reject(not_found.into()),
     };
-    let sent = match found.row.status()? {
-        RequestStatus::New => resend_confirmation(tx, realm, id, found.row, corrected, randomness)?,
+    let sent = match stored.row.status()? {
+        RequestStatus::New => resend_confirmation(tx, realm, id, stored.row, corrected, randomness)?,
         _ if corrected.is_some() => Err(ResendError::EmailNotChangeable),
-        RequestStatus::Approved => resend_password_link(tx, realm, id, found.row, randomness, caller)?,
+        RequestStatus::Approved => resend_password_link(tx, realm, id, stored.row, randomness, caller)?,
         status => Err(ResendError::NothingToSend(status)),
     };
     let row = match sent {

@@ -40,8 +40,8 @@ fn applicant_registers_confirms_is_approved_and_chooses_a_password() {
     assert!(user.emails[0].verified && user.emails[0].value == LENA);
     assert_eq!(fixture.password_link(&password).unwrap().user.key.1, approved.row.account().unwrap());
     let emails = fixture.queued_emails();
-    let about: Vec<_> = emails.iter().map(|(to, about, _)| (to.as_str(), about.as_str())).collect();
-    assert_eq!(about, [(LENA, "registration-approved")], "it takes the place of the first, if that was not sent");
+    let template: Vec<_> = emails.iter().map(|(to, template, _)| (to.as_str(), template.as_str())).collect();
+    assert_eq!(template, [(LENA, "registration-approved")], "the approval email replaces the unsent first email");
     assert!(emails[0].2.contains(&format!("/link/{}", password.token.reveal())), "{}", emails[0].2);
 }
 
@@ -73,7 +73,11 @@ fn applicants_cannot_label_themselves() {
     let bert = NewRegistration { user_name: "bert".into(), email: "bert@example.org".into(), ..labelled.clone() };
     let (request, _) = fixture.submit_registration(&bert, &fixture.session_caller(ADA)).unwrap();
     fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
-    assert_eq!(fixture.user_named("bert").unwrap().labels, std::slice::from_ref(&ignore), "an administrator sets them");
+    assert_eq!(
+        fixture.user_named("bert").unwrap().labels,
+        std::slice::from_ref(&ignore),
+        "an administrator's approval sets the labels"
+    );
 
     let cora = NewRegistration {
         user_name: "cora".into(),
@@ -86,7 +90,7 @@ fn applicants_cannot_label_themselves() {
         .decide_registration(id, &RegistrationDecision::Approve { labels: vec![ignore] }, &fixture.session_caller(MAX))
         .unwrap()
         .unwrap();
-    assert_eq!(fixture.user_named("cora").unwrap().labels, [], "a group's manager does not");
+    assert_eq!(fixture.user_named("cora").unwrap().labels, [], "a group manager's approval sets no labels");
 
     let (role, system) = (Role::UserAdministrator, Caller::system());
     fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(PAT), None, &system));
@@ -161,7 +165,7 @@ fn link_confirms_its_own_request_and_deletes_others_with_the_address() {
         ..lena_registration()
     };
     let (_, second) = fixture.submit_registration(&eve, &anonymous_caller()).unwrap();
-    assert_eq!(fixture.queued_emails().len(), 2, "neither mail takes the place of the other");
+    assert_eq!(fixture.queued_emails().len(), 2, "neither email replaces the other");
     assert_eq!(fixture.confirm_registration(&first).unwrap().row.given_name, "Lena");
     assert_eq!(
         (fixture.find_registration(&second), fixture.confirm_registration(&second)),
@@ -201,8 +205,8 @@ fn registering_with_a_members_address_is_reported_only_by_email() {
     assert_eq!(request.row.status().unwrap(), RequestStatus::New);
     assert_eq!(fixture.find_registration(&link), None);
     let emails = fixture.queued_emails();
-    let (to, about, text) = &emails[0];
-    assert_eq!((to.as_str(), about.as_str()), ("mira@example.org", "registration-known"));
+    let (to, template, text) = &emails[0];
+    assert_eq!((to.as_str(), template.as_str()), ("mira@example.org", "registration-known"));
     assert!(text.contains("\"mira\"") && !text.contains("Lena"), "{text}");
 }
 
@@ -228,7 +232,7 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     assert!(matches!(again("nowhere"), Err(ResendError::InvalidEmail(_))));
     assert_eq!(again(LENA).unwrap().row.email, LENA);
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
-    assert_eq!(fixture.confirm_registration(&first), Err(RegistrationNotFoundError), "the old link is dead");
+    assert_eq!(fixture.confirm_registration(&first), Err(RegistrationNotFoundError), "the old link is no longer valid");
     assert!(fixture.confirm_registration(&second).is_ok());
     assert_eq!(again("x@example.org").unwrap_err(), ResendError::EmailNotChangeable);
 }
@@ -264,7 +268,7 @@ fn the_link_to_the_first_password_goes_to_the_address_that_the_account_has_now()
     assert_eq!(again(), Ok(()));
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
     fixture.set_user_active(account, false);
-    assert_eq!(again(), Err(ResendError::NothingToSend(RequestStatus::Approved)), "no link works for them");
+    assert_eq!(again(), Err(ResendError::NothingToSend(RequestStatus::Approved)), "no link works for a suspended user");
 }
 
 #[test]
@@ -276,8 +280,8 @@ fn managers_decide_only_requests_for_their_group() {
     };
     let (ours, others) = (to(Some(CMS), "nora"), to(None, "otto"));
     let waiting_for = |by: &Caller| -> Vec<RequestId> {
-        let found = fixture.memory.with_view(|view| list_pending(view, &fixture.realm_row(), by)).unwrap();
-        found.into_iter().map(|request| request.key.1).collect()
+        let requests = fixture.memory.with_view(|view| list_pending(view, &fixture.realm_row(), by)).unwrap();
+        requests.into_iter().map(|request| request.key.1).collect()
     };
     assert_eq!(waiting_for(&fixture.session_caller(ADA)), [ours, others]);
     assert_eq!(
@@ -302,18 +306,18 @@ fn rejected_applicant_is_told_the_reason_if_the_address_is_verified() {
     let fixture = Fixture::with_registration();
     let (id, link) = fixture.confirmed_applicant(&lena_registration());
     fixture
-        .decide_registration(id, &rejection("Only for members of the institute.", true), &fixture.session_caller(ADA))
+        .decide_registration(id, &rejection("Only for members of the institution.", true), &fixture.session_caller(ADA))
         .unwrap()
         .unwrap();
     assert_eq!(status(&fixture, &link), Some(RequestStatus::Rejected));
-    assert!(fixture.queued_emails().pop().unwrap().2.contains("Only for members of the institute."));
+    assert!(fixture.queued_emails().pop().unwrap().2.contains("Only for members of the institution."));
     assert!(fixture.user_named("lena").is_none());
     let (request, _) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
     let before = fixture.queued_emails().len();
     fixture.decide_registration(request.key.1, &rejection("No.", true), &fixture.session_caller(ADA)).unwrap().unwrap();
     assert_eq!(fixture.queued_emails().len(), before);
     fixture.advance_time(RETENTION);
-    assert_eq!(fixture.find_registration(&link), None, "nothing is kept of them for long");
+    assert_eq!(fixture.find_registration(&link), None, "the request is deleted after the retention period");
 }
 
 #[test]
@@ -339,7 +343,7 @@ fn open_realm_needs_no_approval() {
     fixture.update_settings(SettingsPatch { registration: Some("open".into()), ..SettingsPatch::default() });
     let (_, link) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
     assert_eq!(fixture.confirm_registration(&link).unwrap().row.status().unwrap(), RequestStatus::Approved);
-    assert!(fixture.password_link(&link).is_ok(), "the same link leads to the password");
+    assert!(fixture.password_link(&link).is_ok(), "the same link sets the password");
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
     let (id, _) = fixture.confirmed_applicant(&NewRegistration {
         email: "n@lab.example".into(),

@@ -113,11 +113,11 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
         (!sources.is_empty())
             .then(|| (RELYING_PARTY_ENTITY_TYPE.to_owned(), build_relying_party_metadata(realm, &sources))),
     );
-    let mark = |mark| json!({ "trust_mark_type": trust_mark_type(mark), "trust_mark": mark });
+    let trust_mark = |trust_mark| json!({ "trust_mark_type": trust_mark_type(trust_mark), "trust_mark": trust_mark });
     let mut claims = json!({
         "iss": row.issuer, "sub": row.issuer, "iat": now, "exp": now + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,
         "authority_hints": row.federation_authorities.split_whitespace().collect::<Vec<_>>(),
-        "trust_marks": row.federation_trust_marks.split_whitespace().map(mark).collect::<Vec<_>>(),
+        "trust_marks": row.federation_trust_marks.split_whitespace().map(trust_mark).collect::<Vec<_>>(),
     });
     if let Some(claims) = claims.as_object_mut() {
         claims.retain(|_, value| *value != json!([]));

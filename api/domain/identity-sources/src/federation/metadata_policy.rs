@@ -151,7 +151,7 @@ impl ParameterPolicy {
             return if self.essential { Err("the parameter is essential but missing") } else { Ok(None) };
         };
         if self.one_of.is_some_and(|items| !items.contains(&current)) {
-            return Err("it is not in one_of");
+            return Err("the value is not in one_of");
         }
         if let Some(allowed) = self.subset_of {
             current = intersection(list(current)?, &allowed).into();

@@ -118,7 +118,7 @@ impl TrustChain {
         for EntityStatement { claims, .. } in self.subordinate_statements.iter().rev() {
             let merged = policy
                 .merge(claims.metadata_policy.get(entity_type).into_iter().flatten(), &claims.metadata_policy_crit);
-            merged.map_err(|reason| format!("the policy of {} can't be used: {reason}", claims.iss))?;
+            merged.map_err(|reason| format!("the policy of {} cannot be used: {reason}", claims.iss))?;
         }
         policy
             .apply(metadata)

@@ -47,7 +47,7 @@ impl TrustChain {
     #[must_use]
     pub fn trust_marks(&self, mark_type: &str, now: u64) -> Vec<TrustMark> {
         let anchor = &self.anchor.claims;
-        let mark = |text: &str| {
+        let parse_mark = |text: &str| {
             let (claims, mut expires_at) = parse_current_claims(text, (mark_type, self.leaf.subject()), now)?;
             let issuers = anchor.trust_mark_issuers.get(mark_type);
             issuers
@@ -64,13 +64,13 @@ impl TrustChain {
         };
         let list =
             self.leaf.claims.trust_marks.iter().filter_map(|item| item.get("trust_mark").and_then(Value::as_str));
-        list.filter_map(mark).take(MAX_MARKS_PER_TYPE).collect()
+        list.filter_map(parse_mark).take(MAX_MARKS_PER_TYPE).collect()
     }
 
     /// Returns whether a trust mark was issued and signed by this chain's leaf or by its trust anchor.
     #[must_use]
-    pub fn has_issued(&self, mark: &TrustMark) -> bool {
-        let issuer = [&self.leaf, &self.anchor].into_iter().find(|item| item.subject() == mark.issuer);
-        issuer.is_some_and(|issuer| is_signed_by(&issuer.keys, &mark.jwt, "trust-mark+jwt"))
+    pub fn has_issued(&self, trust_mark: &TrustMark) -> bool {
+        let issuer = [&self.leaf, &self.anchor].into_iter().find(|item| item.subject() == trust_mark.issuer);
+        issuer.is_some_and(|issuer| is_signed_by(&issuer.keys, &trust_mark.jwt, "trust-mark+jwt"))
     }
 }

@@ -137,9 +137,10 @@ impl UpstreamLoginState {
         realm: &RealmId,
         text: &str,
     ) -> Result<Option<(Self, SourceConfig)>, AbortError> {
-        let opened =
+        let verified =
             continuation::verify(read, realm, continuation::ContinuationKind::UpstreamLogin, text, MAX_LOGIN_DURATION)?;
-        let Some(login_state) = opened.and_then(|opened| serde_json::from_slice::<Self>(&opened.payload).ok()) else {
+        let Some(login_state) = verified.and_then(|verified| serde_json::from_slice::<Self>(&verified.payload).ok())
+        else {
             return Ok(None);
         };
         let source = SourceId::parse(&login_state.manager)

@@ -86,11 +86,11 @@ impl UnlinkedIdentity {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn from_cookie(read: &impl Read, realm: &RealmId, cookie: Option<&str>) -> Result<Option<Self>, AbortError> {
-        let opened = cookie
+        let verified = cookie
             .map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME))
             .transpose()?
             .flatten();
-        Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
+        Ok(verified.and_then(|verified| serde_json::from_slice(&verified.payload).ok()))
     }
 }
 

@@ -42,10 +42,10 @@ fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssert
     let checks_scopes = source.is_on(identity_source::FEDERATION) || !idp.scopes.is_empty();
     let mut claims = Map::new();
     for (uri, values) in &assertion.attributes {
-        let known = attribute::find_known(uri);
-        let is_unscoped = !checks_scopes || known.is_none_or(|candidate| !candidate.is_scoped);
+        let known_attribute = attribute::find_known(uri);
+        let is_unscoped = !checks_scopes || known_attribute.is_none_or(|candidate| !candidate.is_scoped);
         let values: Value = values.iter().filter(|value| is_unscoped || idp.is_in_scope(value)).cloned().collect();
-        claims.extend(known.map(|candidate| (candidate.name.to_owned(), values.clone())));
+        claims.extend(known_attribute.map(|candidate| (candidate.name.to_owned(), values.clone())));
         claims.insert(uri.clone(), values);
     }
     // Only the settings decide whether email addresses are considered verified.

@@ -123,11 +123,11 @@ pub fn for_each(view: &View<'_>, source: &SourceConfig, mut visit: impl FnMut(Sa
 /// # Errors
 /// When storage fails.
 pub fn find_single(view: &View<'_>, source: &SourceConfig) -> Result<Option<SamlIdp>, AbortError> {
-    let mut found = Vec::new();
+    let mut idps = Vec::new();
     if !source.is_on(identity_source::FEDERATION) {
-        for_each(view, source, |candidate| found.push(candidate))?;
+        for_each(view, source, |candidate| idps.push(candidate))?;
     }
-    Ok(found.pop())
+    Ok(idps.pop())
 }
 
 /// Returns a value that changes whenever [`for_each`] would visit different IdPs, except when an individual IdP

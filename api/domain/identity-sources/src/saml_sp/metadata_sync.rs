@@ -90,7 +90,7 @@ pub fn upsert_idps(
     bump_generation_if_written(tx, source).map(|()| (created, changed))
 }
 
-/// Scans one page of a feed's records after `after`. Returns the keys of those that are not among the `seen` entities,
+/// Scans one page of a feed's records after `after`. Returns the keys of those whose entity is not in `seen_hashes`,
 /// and the cursor for the next page.
 ///
 /// # Errors
@@ -98,13 +98,13 @@ pub fn upsert_idps(
 pub fn find_removed(
     view: &View<'_>,
     (source, url): (&SourceConfig, &str),
-    seen: &BTreeSet<[u8; 32]>,
+    seen_hashes: &BTreeSet<[u8; 32]>,
     after: Option<&IdpKey>,
 ) -> Result<(Vec<IdpKey>, Option<IdpKey>), AbortError> {
     let page =
         view.scan::<SamlIdps>(&(source.realm.clone(), source.id.clone(), hash(url)), after, REMOVAL_BATCH_SIZE)?;
     let next = page.last().map(|last| last.key.clone());
-    Ok((page.into_iter().map(|stored| stored.key).filter(|key| !seen.contains(&key.3)).collect(), next))
+    Ok((page.into_iter().map(|stored| stored.key).filter(|key| !seen_hashes.contains(&key.3)).collect(), next))
 }
 
 /// Removes the records that [`find_removed`] found.

@@ -110,18 +110,18 @@ impl IdpSearchIndex {
         // Iterate over the lists of all query words in lockstep. Each list contains every match, so the shortest one
         // ends the search.
         let mut iterators: Vec<_> = query_words.iter().map(|word| self.positions_with_prefix(word)).collect();
-        let mut found: Vec<&IdpSummary> = Vec::new();
+        let mut results: Vec<&IdpSummary> = Vec::new();
         loop {
             for iterator in &mut iterators {
                 let Some((summary, indexed_words)) =
-                    iterator.next().and_then(|position| self.entries.get(position)).filter(|_| found.len() < limit)
+                    iterator.next().and_then(|position| self.entries.get(position)).filter(|_| results.len() < limit)
                 else {
-                    return found;
+                    return results;
                 };
                 if needles.iter().all(|needle| indexed_words.contains(needle))
-                    && !found.iter().any(|candidate| std::ptr::eq(*candidate, summary))
+                    && !results.iter().any(|candidate| std::ptr::eq(*candidate, summary))
                 {
-                    found.push(summary);
+                    results.push(summary);
                 }
             }
         }
@@ -156,7 +156,7 @@ mod tests {
     #[test]
     fn idps_are_found_by_any_name_ignoring_case_and_accents() {
         let search = sample_index();
-        for (query, found) in [
+        for (query, expected) in [
             ("ZÜR uni", "uzh.example"),
             ("universitat", "uzh.example"),
             ("lodzki", "lodz.example"),
@@ -168,7 +168,7 @@ mod tests {
             ("second", ""),
         ] {
             let domains: Vec<&str> = search.find(query, 9).iter().map(|category| category.domain.as_str()).collect();
-            assert_eq!(domains.join(" "), found, "{query}");
+            assert_eq!(domains.join(" "), expected, "{query}");
         }
         let first = search.find("uni", 1);
         assert_eq!(

@@ -65,14 +65,14 @@ impl AccessContext {
                 let live = token::check_active(read, &realm.key, token)?.map_err(|_| no_longer_valid())?;
                 let scopes = token::effective_scopes(read, &realm, &live, token)?;
                 // Self-service permissions would expose the groups that a group-restricted token must not reveal.
-                let own = token.group_limit().is_none();
+                let allows_self_service = token.group_limit().is_none();
                 let strength = match token.authentication().1.as_slice() {
                     // Nodes of release 0.3 omit `amr` from most tokens.
                     [] if read.level() < ClusterLevel::RELEASE_0_4 => AuthStrength::Unchecked,
                     methods => AuthStrength::from_methods(methods),
                 };
                 match live.user {
-                    Some(user) => Self::UserToken { scopes, user: Box::new(user), allows_self_service: own, strength },
+                    Some(user) => Self::UserToken { scopes, user: Box::new(user), allows_self_service, strength },
                     None => Self::ClientToken(scopes),
                 }
             }
@@ -103,7 +103,7 @@ impl AccessContext {
         realm: &RealmId,
         permission: Permission,
     ) -> Result<bool, AbortError> {
-        let by_scope = |held: &ScopeList| permission.scopes().iter().any(|scope| held.allows(scope));
+        let by_scope = |granted: &ScopeList| permission.scopes().iter().any(|scope| granted.allows(scope));
         let user = match self {
             Self::Operator => return Ok(true),
             Self::ClientToken(held) => return Ok(by_scope(held)),

@@ -46,7 +46,7 @@ impl Permission {
         group.map_or(Self::ReadRealm, Self::ReadGroup)
     }
 
-    /// Returns the permission needed to answer an access review of a group or, with `None`, of roles.
+    /// Returns the permission needed to record decisions in an access review of a group or, with `None`, of roles.
     #[must_use]
     pub fn for_answering_review(group: Option<GroupId>) -> Self {
         group.map_or(Self::Administer, Self::ManageGroup)

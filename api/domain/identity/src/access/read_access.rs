@@ -354,9 +354,9 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Returns the groups with this external ID, which a provisioning client assigned.
     pub fn groups_by_external_id(self, id: &str) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
-        let found = group::find_by_external_id(self.read, self.realm, id)?;
-        let Some(filter) = self.source_filter else { return Ok(found) };
-        found.into_iter().filter_map(|group| filter.filter_group(self.read, group).transpose()).collect()
+        let stored = group::find_by_external_id(self.read, self.realm, id)?;
+        let Some(filter) = self.source_filter else { return Ok(stored) };
+        stored.into_iter().filter_map(|group| filter.filter_group(self.read, group).transpose()).collect()
     }
 
     /// Lists at most `limit` memberships of a group after `after`, ordered by user ID, including those that have not
@@ -367,15 +367,15 @@ impl ReadAccess<'_, View<'_>> {
         mut after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
-        let mut found = Vec::new();
+        let mut results = Vec::new();
         loop {
-            let remaining = limit - found.len();
+            let remaining = limit - results.len();
             let page = group::list_members(self.read, self.realm, group, after, remaining)?;
             let is_last = page.len() < remaining;
             after = page.last().map(|last| last.key.1);
-            found.extend(self.filter_visible(page, |item| (item.key.1, group))?);
-            if is_last || found.len() == limit {
-                return Ok(found);
+            results.extend(self.filter_visible(page, |item| (item.key.1, group))?);
+            if is_last || results.len() == limit {
+                return Ok(results);
             }
         }
     }

@@ -309,9 +309,9 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
     let mut wrong = Vec::new();
     for (marks, description, action) in &table {
         let expected: String = marks.split_whitespace().collect();
-        let found: String = callers.iter().map(|by| try_action(&fixture, by, description, action)).collect();
-        if found != expected {
-            wrong.push(format!("{found} in place of {expected}: {description}"));
+        let actual: String = callers.iter().map(|by| try_action(&fixture, by, description, action)).collect();
+        if actual != expected {
+            wrong.push(format!("{actual} in place of {expected}: {description}"));
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
@@ -384,16 +384,16 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     let (ben, alice, pia) =
         (session_caller(&fixture, BEN), session_caller(&fixture, uid(1)), session_caller(&fixture, PIA));
     let tokens = [2, 1, 5].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
-    let all = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(may_help);
-    assert_eq!(all(), ['+'; 6]);
+    let outcomes = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(may_help);
+    assert_eq!(outcomes(), ['+'; 6]);
     fixture.advance_seconds(6);
-    assert_eq!(all(), ['-', '+', '+', '-', '+', '+'], "Ben's had an end");
+    assert_eq!(outcomes(), ['-', '+', '+', '-', '+', '+'], "Ben's role has expired");
     fixture.leave(1, 6);
-    assert_eq!(all(), ['-', '-', '+', '-', '-', '+'], "Alice left the group");
+    assert_eq!(outcomes(), ['-', '-', '+', '-', '-', '+'], "Alice left the group");
     fixture
         .transact(|tx| admin_role::revoke(tx, &vo(), Role::UserAdministrator, RoleHolder::User(PIA), &root()))
         .unwrap();
-    assert_eq!(all(), ['-'; 6], "Pia's was taken back");
+    assert_eq!(outcomes(), ['-'; 6], "Pia's role was revoked");
 }
 
 /// Two replicas may evaluate both transactions at the same time: the one applied second must then be evaluated again.
@@ -404,11 +404,17 @@ fn losing_a_role_conflicts_with_using_it() {
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
     let suspend = |by: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &by);
     let take = |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
-    assert!(fixture.has_conflict(take(RoleHolder::User(PIA)), suspend(pia.clone())), "a user's role");
-    assert!(fixture.has_conflict(take(RoleHolder::Group(STAFF)), suspend(greta.clone())), "a group's role");
+    assert!(
+        fixture.has_conflict(take(RoleHolder::User(PIA)), suspend(pia.clone())),
+        "revoking the caller's role conflicts"
+    );
+    assert!(
+        fixture.has_conflict(take(RoleHolder::Group(STAFF)), suspend(greta.clone())),
+        "revoking the role of the caller's group conflicts"
+    );
     let leave = |tx: &mut Tx<'_>| group::remove_member(tx, &vo(), GRETA, STAFF, &root());
     assert!(fixture.has_conflict(leave, suspend(greta)), "a membership");
     // An action on a user also conflicts with that user's concurrent promotion.
     let promote = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, &root());
-    assert!(fixture.has_conflict(promote, suspend(pia)), "whom it is about");
+    assert!(fixture.has_conflict(promote, suspend(pia)), "promoting the target user conflicts");
 }

@@ -84,7 +84,7 @@ fn administrators_change_user_and_branding_settings_and_operators_change_all() {
     assert_eq!(
         changeable_settings(&fixture, &user_token_caller(&fixture, 3, "openid")),
         [""; 0],
-        "a token lends no more than its scopes"
+        "a token grants no more than its scopes"
     );
 }
 

@@ -49,13 +49,13 @@ impl SourceFilter {
         realm: &RealmId,
         name: &str,
     ) -> Result<Option<StoredRecord<Users>>, AbortError> {
-        let found = match user::find_by_identity(read, realm, SourceLink::login_key(&self.source_id()?, name))? {
+        let stored = match user::find_by_identity(read, realm, SourceLink::login_key(&self.source_id()?, name))? {
             // A user whose account was created at sign-in.
             None => user::find_by_name(read, realm, name)?,
             provisioned => provisioned,
         };
         let has_name = |user: &StoredRecord<Users>| fold::user_name(&user.row.user_name) == fold::user_name(name);
-        Ok(found.and_then(|user| self.filter_user(user)).filter(has_name))
+        Ok(stored.and_then(|user| self.filter_user(user)).filter(has_name))
     }
 
     /// Returns the group if it belongs to the source. A group directly below one that is not the source's is returned
@@ -83,16 +83,16 @@ impl SourceFilter {
         mut after: Option<GroupId>,
         limit: usize,
     ) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
-        let mut found = Vec::new();
-        while found.len() < limit {
+        let mut users = Vec::new();
+        while users.len() < limit {
             let page = group::list(view, realm, after, GROUP_BATCH_SIZE)?;
             let Some(last) = page.last() else { break };
             after = Some(last.key.1);
             for group in page {
-                found.extend(self.filter_group(view, group)?);
+                users.extend(self.filter_group(view, group)?);
             }
         }
-        found.truncate(limit);
-        Ok(found)
+        users.truncate(limit);
+        Ok(users)
     }
 }

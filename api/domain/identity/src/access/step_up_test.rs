@@ -22,8 +22,8 @@ fn session_caller(flow: &FlowFixture) -> Caller {
 }
 
 fn token_caller(flow: &FlowFixture, scope: &str) -> Caller {
-    let all = "openid offline_access iam:self.write iam:admin.write iam:admin.read";
-    flow.patch_client("web", &ClientPatch { scope: Some(all.into()), ..ClientPatch::default() });
+    let all_scopes = "openid offline_access iam:self.write iam:admin.write iam:admin.read";
+    flow.patch_client("web", &ClientPatch { scope: Some(all_scopes.into()), ..ClientPatch::default() });
     let text =
         flow.issue_access_token(&flow.redeem(&flow.issue_code(&WEB_QUERY.replace("profile", scope))).unwrap().permit);
     let realm = flow.fixture.realm();
@@ -60,7 +60,7 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
     }
     assert_eq!(check(&flow, &weak[1], Permission::ResetFactors(ANNA)), STEP_UP);
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_3);
-    assert_eq!(check(&flow, &weak[2], Permission::ReadRealm), Ok(()), "a node of 0.3 may have left `amr` out");
+    assert_eq!(check(&flow, &weak[2], Permission::ReadRealm), Ok(()), "a node of release 0.3 may have omitted `amr`");
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_4);
 
     let mut passkey = enrol_passkey(&flow.fixture, ANNA, PasskeyAlgorithm::Es256);

@@ -29,7 +29,7 @@ const PERMISSIONS: [(&str, Permission); 39] = [
     ("Operate", Permission::Operate),
     ("Administer", Permission::Administer),
     ("Provision", Permission::Provision),
-    ("ChangePerson Ben", Permission::UpdateUser(BEN)),
+    ("ChangeUser Ben", Permission::UpdateUser(BEN)),
     ("SetEnd Ben", Permission::SetExpiry(BEN)),
     ("ChangeProfile Alice", Permission::UpdateProfile(ALICE)),
     ("ChangeProfile Ben", Permission::UpdateProfile(BEN)),
@@ -47,7 +47,7 @@ const PERMISSIONS: [(&str, Permission); 39] = [
     ("ReadRealm", Permission::ReadRealm),
     ("ReadHistory", Permission::ReadAudit),
     ("ReadClients", Permission::ReadClients),
-    ("ReadPeople", Permission::ReadUsers),
+    ("ReadUsers", Permission::ReadUsers),
     ("ReadRegistrations", Permission::ReadRegistrations),
     ("Decide any", Permission::DecideRegistration(None)),
     ("Decide ours", Permission::DecideRegistration(Some(gid(2)))),
@@ -57,7 +57,7 @@ const PERMISSIONS: [(&str, Permission); 39] = [
     ("ReadGroup theirs", Permission::ReadGroup(gid(4))),
     ("ReadGroups", Permission::ReadGroups),
     ("ReadScopes", Permission::ReadScopes),
-    ("FindPeople", Permission::SearchUsers),
+    ("SearchUsers", Permission::SearchUsers),
     ("ReadPerson Alice", Permission::ReadUser(ALICE)),
     ("ReadPerson Ben", Permission::ReadUser(BEN)),
     ("ReadAccount Alice", Permission::ReadAccount(ALICE)),
@@ -73,7 +73,7 @@ const SESSION_MATRIX: &str = "
     Operate             -             -      -       -       -      -       -
     Administer          +             -      -       -       -      -       -
     Provision           +             +      -       -       -      -       -
-    ChangePerson Ben    +             +      -       -       -      -       -
+    ChangeUser Ben      +             +      -       -       -      -       -
     SetEnd Ben          +             +      -       -       -      -       -
     ChangeProfile Alice +             +      -       -       -      +       -
     ChangeProfile Ben   +             +      -       -       -      -       +
@@ -91,7 +91,7 @@ const SESSION_MATRIX: &str = "
     ReadRealm           +             -      -       +       +      -       -
     ReadHistory         +             -      -       +       -      -       -
     ReadClients         +             -      +       +       +      -       -
-    ReadPeople          +             +      -       +       +      -       -
+    ReadUsers           +             +      -       +       +      -       -
     ReadRegistrations   +             +      -       +       +      -       -
     Decide any          +             +      -       -       -      -       -
     Decide ours         +             +      -       -       -      +       -
@@ -101,7 +101,7 @@ const SESSION_MATRIX: &str = "
     ReadGroup theirs    +             +      -       +       +      -       -
     ReadGroups          +             +      +       +       +      +       +
     ReadScopes          +             +      +       +       +      +       +
-    FindPeople          +             +      -       +       +      +       -
+    SearchUsers         +             +      -       +       +      +       -
     ReadPerson Alice    +             +      -       +       +      +       -
     ReadPerson Ben      +             +      -       +       +      +       +
     ReadAccount Alice   +             +      -       +       +      +       -
@@ -117,7 +117,7 @@ const USER_TOKEN_MATRIX: &str = "
     Operate             -             -          -      -       -       -      -       -          -
     Administer          +             -          -      -       -       -      -       -          -
     Provision           +             -          +      -       -       -      -       -          -
-    ChangePerson Ben    +             -          +      -       -       -      -       -          -
+    ChangeUser Ben      +             -          +      -       -       -      -       -          -
     SetEnd Ben          +             -          -      -       -       -      -       -          -
     ChangeProfile Alice +             -          +      -       -       -      +       -          -
     ChangeProfile Ben   +             -          +      -       -       -      -       -          +
@@ -135,7 +135,7 @@ const USER_TOKEN_MATRIX: &str = "
     ReadRealm           +             -          -      -       +       +      -       -          -
     ReadHistory         +             -          -      -       +       -      -       -          -
     ReadClients         +             -          -      +       +       +      -       -          -
-    ReadPeople          +             -          +      -       +       +      -       -          -
+    ReadUsers           +             -          +      -       +       +      -       -          -
     ReadRegistrations   +             -          +      -       +       +      -       -          -
     Decide any          +             -          +      -       -       -      -       -          -
     Decide ours         +             -          +      -       -       -      +       -          -
@@ -145,7 +145,7 @@ const USER_TOKEN_MATRIX: &str = "
     ReadGroup theirs    +             -          +      -       +       +      -       -          -
     ReadGroups          +             +          +      +       +       +      +       +          +
     ReadScopes          +             +          +      +       +       +      +       +          +
-    FindPeople          +             -          -      -       +       +      -       -          -
+    SearchUsers         +             -          -      -       +       +      -       -          -
     ReadPerson Alice    +             -          +      -       +       +      +       +          -
     ReadPerson Ben      +             -          +      -       +       +      -       -          +
     ReadAccount Alice   +             -          -      -       +       +      +       -          -
@@ -159,11 +159,11 @@ const USER_TOKEN_MATRIX: &str = "
 /// `iam:admin.write`, `iam:admin.read`, `iam:admin.clients` or no privileged scope. The last two columns are a client
 /// with only its secret and an anonymous caller.
 const SERVICE_MATRIX: &str = "
-                        operator job provisions reads maps administers watches clients nothing secret nobody
+                        operator job provisions reads maps administers watches clients nothing secret anonymous
     Operate             +        +   -          -     -    -           -       -       -       -      -
     Administer          +        +   -          -     -    +           -       -       -       -      -
     Provision           +        +   +          -     -    +           -       -       -       -      -
-    ChangePerson Ben    +        +   +          -     -    +           -       -       -       -      -
+    ChangeUser Ben      +        +   +          -     -    +           -       -       -       -      -
     SetEnd Ben          +        +   -          -     -    +           -       -       -       -      -
     ChangeProfile Alice +        +   +          -     -    +           -       -       -       -      -
     ChangeProfile Ben   +        +   +          -     -    +           -       -       -       -      -
@@ -181,7 +181,7 @@ const SERVICE_MATRIX: &str = "
     ReadRealm           +        +   -          -     -    +           +       -       -       -      -
     ReadHistory         +        +   -          -     -    +           +       -       -       -      -
     ReadClients         +        +   -          -     -    +           +       +       -       -      -
-    ReadPeople          +        +   -          +     -    +           +       -       -       -      -
+    ReadUsers           +        +   -          +     -    +           +       -       -       -      -
     ReadRegistrations   +        +   -          -     -    +           +       -       -       -      -
     Decide any          +        +   -          -     -    +           -       -       -       -      -
     Decide ours         +        +   -          -     -    +           -       -       -       -      -
@@ -191,7 +191,7 @@ const SERVICE_MATRIX: &str = "
     ReadGroup theirs    +        +   -          +     -    +           +       -       -       -      -
     ReadGroups          +        +   -          +     -    +           +       -       -       -      -
     ReadScopes          +        +   -          -     -    +           +       -       -       -      -
-    FindPeople          +        +   -          -     -    +           +       -       -       -      -
+    SearchUsers         +        +   -          -     -    +           +       -       -       -      -
     ReadPerson Alice    +        +   -          +     -    +           +       -       -       -      -
     ReadPerson Ben      +        +   -          +     -    +           +       -       -       -      -
     ReadAccount Alice   +        +   -          -     -    +           +       -       -       -      -
@@ -335,7 +335,7 @@ fn clients_have_the_permissions_of_their_scopes() {
     let mut callers = vec![("operator", Caller::operator("root", None, "r")), ("job", Caller::system())];
     callers.extend(clients.map(|(name, scopes)| (name, client_token_caller(&fixture, name, scopes))));
     callers.push(("secret", Caller::client(&id("administers"), None, "r")));
-    callers.push(("nobody", Caller::anonymous(None, "r")));
+    callers.push(("anonymous", Caller::anonymous(None, "r")));
     assert_matrix(&fixture, SERVICE_MATRIX, &callers);
 }
 
@@ -407,7 +407,7 @@ fn losing_a_permission_conflicts_with_using_it() {
         crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, by, &alice)
     };
     let withdraw = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());
-    assert!(fixture.has_conflict(withdraw, suspend(ada)), "an authority");
+    assert!(fixture.has_conflict(withdraw, suspend(ada)), "revoking the caller's authority conflicts");
     let disable = |tx: &mut Tx<'_>| client::set_active(tx, &vo(), &id("ops"), false, &root());
     assert!(fixture.has_conflict(disable, suspend(ops)), "a client");
     let dismiss = |tx: &mut Tx<'_>| crate::users::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());

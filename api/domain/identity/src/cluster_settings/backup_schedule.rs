@@ -114,11 +114,11 @@ fn parse_recipients(input: &[String]) -> Result<Vec<String>, String> {
     for (position, key) in (1..).zip(input) {
         let key: String = key.split_whitespace().collect::<String>().to_ascii_lowercase();
         if key.starts_with("age-secret-key-") {
-            return Err("public keys (age1…), but a private key was given, which only its owner may know".to_owned());
+            return Err("public keys (age1…), not private keys: keep the private key secret".to_owned());
         }
         let parsed = CheckedHrpstring::new::<Bech32>(&key).ok();
         if !parsed.is_some_and(|key| key.hrp().as_str() == "age" && key.byte_iter().len() == RECIPIENT_BYTES) {
-            return Err(format!("public keys as age-keygen prints them (age1…): number {position} is not one"));
+            return Err(format!("public keys as age-keygen prints them (age1…), but key {position} is invalid"));
         }
         if !keys.contains(&key) {
             keys.push(key);

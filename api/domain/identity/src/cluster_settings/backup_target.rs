@@ -11,7 +11,7 @@ pub(super) const MAX_TARGET_LEN: usize = 512;
 
 const EXPECTED_TARGET: &str = "the full path of a directory, such as /srv/backup, or s3://bucket/prefix";
 const EXPECTED_NO_CREDENTIALS: &str =
-    "without user, password and key: put them in a file on every node and specify that file in backup.credentials_file";
+    "free of credentials: put them in a file on every node and specify that file in backup.credentials_file";
 const EXPECTED_PATH: &str = "a full path, such as /srv/backup, without .. and at most 512 bytes long";
 const EXPECTED_MOUNTED_DIR: &str = "a directory that is mounted on every node, not the address of a network share";
 const EXPECTED_BUCKET: &str = "s3://bucket/prefix, using only letters, digits, dots, hyphens and underscores";

@@ -27,9 +27,10 @@ pub fn diff(old: &ClusterSettings, new: &ClusterSettings) -> Vec<SettingDifferen
     let (old, new) = (flatten_fields(old), flatten_fields(new));
     let removed = old.keys().filter(|name| !new.contains_key(*name));
     let value = |fields: &Map<String, Value>, name: &str| fields.get(name).cloned().unwrap_or_default();
-    let all = new.keys().chain(removed);
-    let all = all.map(|name| SettingDifference { name: name.clone(), old: value(&old, name), new: value(&new, name) });
-    all.filter(|field| field.old != field.new).collect()
+    let names = new.keys().chain(removed);
+    let fields =
+        names.map(|name| SettingDifference { name: name.clone(), old: value(&old, name), new: value(&new, name) });
+    fields.filter(|field| field.old != field.new).collect()
 }
 
 /// Returns every field that has a value, keyed by section and name.

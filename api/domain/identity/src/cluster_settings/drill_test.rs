@@ -41,7 +41,7 @@ fn drill_is_due_after_its_interval_and_sooner_after_a_failure() {
     fixture.edit(|backup| "/srv/other".clone_into(&mut backup.to)).unwrap();
     assert!(is_due(&fixture) && drill_status(&fixture).succeeded_ms.is_none());
     finish_drill(&fixture, 5 * DAY, "");
-    assert!(is_due(&fixture), "that was a drill of the old place");
+    assert!(is_due(&fixture), "the last drill was of the previous target");
 }
 
 #[test]

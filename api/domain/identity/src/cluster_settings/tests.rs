@@ -92,11 +92,14 @@ fn change_creates_a_version_with_its_author() {
 #[test]
 fn update_with_a_stale_revision_is_rejected() {
     let fixture = SettingsFixture::with_schedule();
-    let seen = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().revision;
+    let seen_revision = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().revision;
     fixture.edit(|backup| backup.keep = 8).unwrap();
-    let unset = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, Some(seen), &root());
+    let unset = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, Some(seen_revision), &root());
     assert_eq!(fixture.transact(unset), Err(SettingsError::ConcurrentChange));
-    assert_eq!(fixture.transact(|tx| roll_back(tx, 1, Some(seen), &root())), Err(SettingsError::ConcurrentChange));
+    assert_eq!(
+        fixture.transact(|tx| roll_back(tx, 1, Some(seen_revision), &root())),
+        Err(SettingsError::ConcurrentChange)
+    );
     assert_eq!(fixture.backup().keep, 8);
     // Before the first change, the revision is zero.
     let first = |tx: &mut Tx<'_>| update(tx, |_| (), Some(Revision(0)), &root());
@@ -117,7 +120,7 @@ fn settings_can_be_rolled_back_to_an_earlier_version() {
     assert_eq!((fixture.backup().keep, fixture.versions()), (7, vec![4, 3, 2, 1]));
     fixture.roll_back(4).unwrap();
     fixture.roll_back(1).unwrap();
-    assert_eq!(fixture.versions().len(), 4, "these are the same settings");
+    assert_eq!(fixture.versions().len(), 4, "rolling back to identical settings adds no version");
     for none in [0, 5, u64::MAX] {
         assert_eq!(fixture.roll_back(none), Err(SettingsError::VersionNotFound(none)));
     }
@@ -139,9 +142,9 @@ fn the_last_hundred_versions_are_kept() {
 #[test]
 fn mark_belongs_to_its_backup_target() {
     let fixture = SettingsFixture::with_schedule();
-    assert!(!fixture.save_backup_mark("/srv/other", "m1"), "no place of this schedule");
+    assert!(!fixture.save_backup_mark("/srv/other", "m1"), "the directory is not a target of this schedule");
     assert!(fixture.save_backup_mark("/srv/backup", "m1") && fixture.save_backup_mark("/srv/backup", "m1"));
-    assert!(!fixture.save_backup_mark("/srv/backup", "m2"), "it has one");
+    assert!(!fixture.save_backup_mark("/srv/backup", "m2"), "the directory already has a marker");
     assert_eq!((fixture.backup().mark.as_str(), fixture.versions()), ("m1", vec![1]));
 
     fixture.edit(|backup| backup.keep = 8).unwrap();
@@ -158,7 +161,7 @@ fn invalid_schedules_are_rejected() {
     let fixture = SettingsFixture::with_schedule();
     let table: [(ScheduleEdit, &str); 17] = [
         (|backup| backup.to.clear(), "backup.to must be the full path of a directory"),
-        (|backup| backup.to = "s3://k:s3cret@bucket/a".into(), "backup.to must be without user, password and key"),
+        (|backup| backup.to = "s3://k:s3cret@bucket/a".into(), "backup.to must be free of credentials"),
         (|backup| backup.credentials_file = "s3cret".into(), "backup.credentials_file must be a full path"),
         (|backup| backup.every_seconds = 9, "between 10 seconds and 31 days, not 9 seconds"),
         (|backup| backup.every_seconds = 32 * 86_400, "not 32 days"),
@@ -169,17 +172,17 @@ fn invalid_schedules_are_rejected() {
         (|backup| backup.log_cap_bytes = 1_000, "between 1 MiB and 1 TiB, not 1000 bytes"),
         (|backup| backup.log_cap_bytes = u64::MAX, "backup.log_cap must be"),
         (|backup| backup.drill_every_seconds = Some(9), "backup.drill_every must be between 10 seconds and 366 days"),
-        (|backup| backup.recipients = vec![ANNA.into(), "s3cret".into()], "number 2 is not one"),
-        (|backup| backup.recipients = vec![ANNA.replace("ql3", "ql4")], "number 1 is not one"),
-        (|backup| backup.recipients = vec!["age1yubikey1s3cret".into()], "number 1 is not one"),
-        (|backup| backup.recipients = vec!["AGE-SECRET-KEY-1S3CRET".into()], "a private key was given"),
+        (|backup| backup.recipients = vec![ANNA.into(), "s3cret".into()], "key 2 is invalid"),
+        (|backup| backup.recipients = vec![ANNA.replace("ql3", "ql4")], "key 1 is invalid"),
+        (|backup| backup.recipients = vec!["age1yubikey1s3cret".into()], "key 1 is invalid"),
+        (|backup| backup.recipients = vec!["AGE-SECRET-KEY-1S3CRET".into()], "not private keys"),
         (|backup| backup.recipients = (0..17).map(public_key).collect(), "at most 16 keys, not 17"),
     ];
     for (edit, reason) in table {
         let text = fixture.edit(edit).unwrap_err().to_string();
         assert!(text.contains(reason) && !text.to_lowercase().contains("s3cret"), "{text}");
     }
-    assert_eq!((fixture.versions(), fixture.events().len()), (vec![1], 1), "nothing of it is stored");
+    assert_eq!((fixture.versions(), fixture.events().len()), (vec![1], 1), "invalid settings are not stored");
 }
 
 fn public_key(number: u8) -> String {
@@ -213,8 +216,8 @@ fn settings_require_a_higher_cluster_level() {
     let first = ApplyPosition { level: ClusterLevel::FIRST, ..ApplyPosition::default() };
     fixture.0.kv().write(Batch { writes: vec![first.to_write_op()] }).unwrap();
     let new = ClusterSettings { backup: Some(BackupSchedule { to: "/a".into(), ..BackupSchedule::with_defaults() }) };
-    let done = fixture.0.run(|tx| update(tx, |settings| settings.clone_from(&new), None, &root()));
-    assert!(matches!(done, Err(StoreError::LevelTooLow("cluster settings"))), "{done:?}");
+    let result = fixture.0.run(|tx| update(tx, |settings| settings.clone_from(&new), None, &root()));
+    assert!(matches!(result, Err(StoreError::LevelTooLow("cluster settings"))), "{result:?}");
     assert_eq!(fixture.0.with_view(|view| load_current(view)).unwrap(), ClusterSettings::default());
 }
 
@@ -238,7 +241,7 @@ fn unknown_fields_of_a_newer_release_are_preserved() {
     fixture.edit(|backup| backup.keep = 8).unwrap();
     assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 8);
     fixture.transact(|tx| update(tx, |settings| settings.backup = None, None, &root())).unwrap();
-    assert!(!holds(in_schedule) && holds(part), "it went with the schedule");
+    assert!(!holds(in_schedule) && holds(part), "the field is removed together with the schedule");
     fixture.roll_back(1).unwrap();
     assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 7);
 }

@@ -169,7 +169,7 @@ mod tests {
         assert!(is_allowed(&fixture, "bert@example.org", "192.0.2.9"));
         fixture.advance_seconds(20 * 60);
         assert!(is_allowed(&fixture, "mira@example.org", "192.0.2.9"));
-        assert!(!is_allowed(&fixture, "mira@example.org", "192.0.2.9"), "one is forgiven at a time");
+        assert!(!is_allowed(&fixture, "mira@example.org", "192.0.2.9"), "the allowance recovers one email at a time");
         assert!(!fixture.state_contains(b"mira@example.org"));
     }
 

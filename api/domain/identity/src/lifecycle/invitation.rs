@@ -141,10 +141,10 @@ pub fn find_by_token(
     if read.level() < Invitations::SINCE {
         return Ok(None);
     }
-    let Some(found) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
-    let is_valid = read.now().0 < found.row.link_expires_ms
-        && restore::is_revision_retained(read, Revision(found.row.created_revision))?;
-    Ok(is_valid.then_some(found))
+    let Some(invitation) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
+    let is_valid = read.now().0 < invitation.row.link_expires_ms
+        && restore::is_revision_retained(read, Revision(invitation.row.created_revision))?;
+    Ok(is_valid.then_some(invitation))
 }
 
 /// Returns the invitation with this ID.

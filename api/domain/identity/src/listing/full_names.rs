@@ -28,10 +28,10 @@ impl GroupNameIndex {
         let by_id = groups.by_id();
         let ids = by_id.rows(0..groups.len()).map(|(id, _)| id);
         let name = |id: ResourceId| Some((resolve_full_name(groups, id, MAX_DEPTH, &mut cache)?, groups.slot(&id)?));
-        let mut all: Vec<(String, Slot)> = ids.filter_map(name).collect();
-        all.sort_unstable();
+        let mut entries: Vec<(String, Slot)> = ids.filter_map(name).collect();
+        entries.sort_unstable();
         let mut names = Self::default();
-        for (name, slot) in all {
+        for (name, slot) in entries {
             names.slots.push(slot);
             names.text.extend_from_slice(name.as_bytes());
             names.text.push(TERMINATOR);

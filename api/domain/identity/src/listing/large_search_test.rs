@@ -71,15 +71,15 @@ fn expected_page<K: Ord>(
     descending: bool,
     positions: Range<usize>,
 ) -> SearchResults {
-    let mut found: Vec<(K, ResourceId)> =
+    let mut matching: Vec<(K, ResourceId)> =
         users.iter().filter(|(id, user)| is_match(id, user)).map(|(id, user)| (key(user), *id)).collect();
-    found.sort();
+    matching.sort();
     if descending {
-        found.reverse();
+        matching.reverse();
     }
     SearchResults {
-        total: found.len(),
-        ids: found.into_iter().skip(positions.start).take(positions.len()).map(|(_, id)| id).collect(),
+        total: matching.len(),
+        ids: matching.into_iter().skip(positions.start).take(positions.len()).map(|(_, id)| id).collect(),
     }
 }
 
@@ -105,11 +105,11 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
                 let begins = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
                 let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || begins(id);
                 let expected = expected_page(users, is_match, |user| key(by, user), descending, positions.clone());
-                let found = lists.search_users(
+                let results = lists.search_users(
                     &UserSearch { text, sort_by: by, descending, summary_only: false },
                     positions.clone(),
                 );
-                prop_assert_eq!(found, expected, "{:?} {:?} {}", text, by, descending);
+                prop_assert_eq!(results, expected, "{:?} {:?} {}", text, by, descending);
             }
         }
         let some: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();

@@ -126,8 +126,8 @@ impl ResourceList {
 
     /// Iterates over the selected rows, or over all rows for `None`, in no particular order.
     pub fn rows(&self, selection: Option<&RowSelection>) -> impl Iterator<Item = (ResourceId, RowFields<'_>)> {
-        let all = selection.is_none().then(|| self.select_all());
-        let slots: Vec<Slot> = selection.or(all.as_ref()).into_iter().flat_map(RowSelection::iter).collect();
+        let all_rows = selection.is_none().then(|| self.select_all());
+        let slots: Vec<Slot> = selection.or(all_rows.as_ref()).into_iter().flat_map(RowSelection::iter).collect();
         slots.into_iter().filter_map(|slot| self.rows.get(slot))
     }
 
@@ -150,19 +150,19 @@ impl ResourceList {
         let (cached, hints) = (self.search_cache.get(name), self.rows.prioritize_hints(&filter.hints));
         let mut chunks = self.rows.candidates(&hints);
         let (mut scanned, mut count, mut done) = (0, 0, 0);
-        for (chunk, found) in self.rows.chunk_views().zip(&mut chunks) {
+        for (chunk, matched) in self.rows.chunk_views().zip(&mut chunks) {
             if let Some(cached) = cached.as_ref().and_then(|cached| cached.matches_in(done, chunk)) {
-                *found = cached;
+                *matched = cached;
             } else {
-                scanned += found.len();
-                chunk.narrow(found, &hints);
-                for at in found.iter() {
+                scanned += matched.len();
+                chunk.narrow(matched, &hints);
+                for at in matched.iter() {
                     if !chunk.row(at).is_some_and(filter.predicate) {
-                        found.set(at, false);
+                        matched.set(at, false);
                     }
                 }
             }
-            (count, done) = (count + found.len(), done + 1);
+            (count, done) = (count + matched.len(), done + 1);
             if count > limit {
                 break;
             }
@@ -187,7 +187,7 @@ impl ResourceList {
     ) -> Vec<ResourceId> {
         let hints = self.rows.prioritize_hints(&filter.hints);
         let mut candidates: Vec<Option<ChunkBitSet>> = vec![None; self.rows.chunk_views().len()];
-        let found = |slot: Slot| {
+        let matching_id = |slot: Slot| {
             let (chunk, at) = split_slot(slot);
             let rows = self.rows.chunk_view(chunk)?;
             let may_match = candidates.get_mut(chunk)?.get_or_insert_with(|| rows.candidates(&hints)).contains(at);
@@ -196,9 +196,9 @@ impl ResourceList {
         };
         let slots = order.slots(positions);
         if backward {
-            slots.rev().filter_map(found).take(count).collect()
+            slots.rev().filter_map(matching_id).take(count).collect()
         } else {
-            slots.filter_map(found).take(count).collect()
+            slots.filter_map(matching_id).take(count).collect()
         }
     }
 

@@ -71,9 +71,9 @@ impl SearchHints {
         self.buckets.truncate(MAX_CHECKED_BUCKETS);
     }
 
-    /// Keeps in `found` only the rows that contain the short text. `bytes` holds all rows, and `ends` the offset at
-    /// which each ends.
-    pub(super) fn narrow(&self, found: &mut ChunkBitSet, bytes: &[u8], ends: &[u32]) {
+    /// Keeps in `candidates` only the rows that contain the short text. `bytes` holds all rows, and `ends` the offset
+    /// at which each ends.
+    pub(super) fn narrow(&self, candidates: &mut ChunkBitSet, bytes: &[u8], ends: &[u32]) {
         let Some(short) = &self.short_text else { return };
         let (mut matching, mut from) = (ChunkBitSet::default(), 0);
         while let Some(offset) = bytes.get(from..).and_then(|rest| short.find(rest)) {
@@ -82,7 +82,7 @@ impl SearchHints {
             matching.set(at, true);
             from = *end as usize;
         }
-        found.retain(&matching);
+        candidates.retain(&matching);
     }
 }
 
@@ -163,11 +163,11 @@ impl ChunkSignature {
     /// such hints.
     pub(super) fn candidates(&self, hints: &SearchHints) -> Option<ChunkBitSet> {
         let mut sets = hints.buckets.iter().filter_map(|bucket| self.0.get(*bucket));
-        let mut found = *sets.next()?;
+        let mut intersection = *sets.next()?;
         // No early exit, so that the processor fetches all sets from memory in parallel.
         for set in sets {
-            found.retain(set);
+            intersection.retain(set);
         }
-        Some(found)
+        Some(intersection)
     }
 }

@@ -106,12 +106,13 @@ impl TextMatcher {
     }
 
     /// Returns whether the text begins in the given name and ends in the family name.
-    fn spans_names(&self, given: &[u8], family: &[u8]) -> bool {
+    fn spans_names(&self, given_name: &[u8], family_name: &[u8]) -> bool {
         let mut splits = self.folded.match_indices(' ').map(|(at, space)| {
             let (before, after) = self.folded.split_at(at);
             (before, after.strip_prefix(space).unwrap_or_default())
         });
-        splits.any(|(before, after)| given.ends_with(before.as_bytes()) && family.starts_with(after.as_bytes()))
+        splits
+            .any(|(before, after)| given_name.ends_with(before.as_bytes()) && family_name.starts_with(after.as_bytes()))
     }
 
     /// Selects the users whose names or email addresses contain the text.
@@ -125,7 +126,7 @@ impl TextMatcher {
     }
 
     /// Adds every resource whose ID begins with the text.
-    fn add_id_prefix_matches(&self, list: &ResourceList, found: &mut RowSelection) {
+    fn add_id_prefix_matches(&self, list: &ResourceList, selection: &mut RowSelection) {
         let completed = |padding: &str| {
             let rest = padding.get(self.folded.len()..)?;
             UserId::parse(&format!("{}{rest}", self.folded)).ok()
@@ -135,7 +136,7 @@ impl TextMatcher {
         if let (Some(first), Some(last)) = (first, last) {
             let order = list.by_id();
             for slot in order.slots(order.count_before(None, first.0, false)..order.count_before(None, last.0, true)) {
-                found.set(slot, true);
+                selection.set(slot, true);
             }
         }
     }
@@ -164,9 +165,9 @@ impl RealmLists {
         }
         let searched =
             if search.summary_only { SearchedFields::PrimaryEmail } else { SearchedFields::EmailsAndCertificates };
-        let mut found = text.select(&self.users, searched);
-        text.add_id_prefix_matches(&self.users, &mut found);
-        SearchResults::from_view(&order.restrict_to(&found), search.descending, positions)
+        let mut selection = text.select(&self.users, searched);
+        text.add_id_prefix_matches(&self.users, &mut selection);
+        SearchResults::from_view(&order.restrict_to(&selection), search.descending, positions)
     }
 
     /// Returns the users with this label, sorted by user name. If `value` is `None`, any value matches. Prefix, name
@@ -210,11 +211,11 @@ impl RealmLists {
     /// Returns them sorted by user name.
     #[must_use]
     pub fn search_users_excluding(&self, ids: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
-        let mut found = TextMatcher::new(text).select(&self.users, SearchedFields::Emails);
+        let mut selection = TextMatcher::new(text).select(&self.users, SearchedFields::Emails);
         for slot in ids.iter().filter_map(|id| self.users.slot(id)) {
-            found.set(slot, false);
+            selection.set(slot, false);
         }
-        self.page_by_user_name(&found, positions)
+        self.page_by_user_name(&selection, positions)
     }
 
     /// Finds groups whose full name (`a/b/c`) contains the text, ignoring case, width and Unicode normal form, or whose
@@ -222,9 +223,9 @@ impl RealmLists {
     #[must_use]
     pub fn search_groups(&self, text: &str, positions: Range<usize>) -> SearchResults {
         let text = TextMatcher::new(text);
-        let mut found = self.groups.full_names().find_containing(text.folded.as_bytes());
-        text.add_id_prefix_matches(&self.groups, &mut found);
-        self.page_by_full_name(&found, positions)
+        let mut selection = self.groups.full_names().find_containing(text.folded.as_bytes());
+        text.add_id_prefix_matches(&self.groups, &mut selection);
+        self.page_by_full_name(&selection, positions)
     }
 
     /// Returns a group's full name, or `None` if the group does not exist.
@@ -246,15 +247,15 @@ impl RealmLists {
         self.page_by_full_name(&select_by_label(&self.groups, prefix, name, value), positions)
     }
 
-    fn page_by_user_name(&self, found: &RowSelection, positions: Range<usize>) -> SearchResults {
+    fn page_by_user_name(&self, selection: &RowSelection, positions: Range<usize>) -> SearchResults {
         let order = self.users.sorted_by(ListField::UserName);
         order.map_or_else(SearchResults::default, |order| {
-            SearchResults::from_view(&order.restrict_to(found), false, positions)
+            SearchResults::from_view(&order.restrict_to(selection), false, positions)
         })
     }
 
-    fn page_by_full_name(&self, found: &RowSelection, positions: Range<usize>) -> SearchResults {
-        let slots = self.groups.full_names().slots().filter(|slot| found.contains(*slot));
+    fn page_by_full_name(&self, selection: &RowSelection, positions: Range<usize>) -> SearchResults {
+        let slots = self.groups.full_names().slots().filter(|slot| selection.contains(*slot));
         let ids: Vec<ResourceId> = slots.filter_map(|slot| self.groups.id(slot)).collect();
         SearchResults { total: ids.len(), ids: ids.into_iter().take(positions.end).skip(positions.start).collect() }
     }

@@ -18,11 +18,11 @@ fn new_label(prefix: &str, name: &str, value: &str) -> Label {
     Label { prefix: prefix.into(), name: name.into(), value: value.into() }
 }
 
-fn new_user(given: &str, family: &str, user_name: &str) -> User {
+fn new_user(given_name: &str, family_name: &str, user_name: &str) -> User {
     User {
         user_name: user_name.into(),
         status: UserStatus::Active.to_stored(),
-        name: Some(NameParts { given: given.into(), family: family.into(), ..NameParts::default() }),
+        name: Some(NameParts { given: given_name.into(), family: family_name.into(), ..NameParts::default() }),
         emails: vec![Email { value: format!("{user_name}@x.example"), ..Email::default() }],
         ..User::default()
     }
@@ -59,8 +59,8 @@ fn lists(users: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<Memory
 }
 
 /// Returns the repeated byte of each ID found.
-fn id_bytes(found: &SearchResults) -> Vec<u8> {
-    found.ids.iter().map(|id| id[0]).collect()
+fn id_bytes(results: &SearchResults) -> Vec<u8> {
+    results.ids.iter().map(|id| id[0]).collect()
 }
 
 fn three_users() -> RealmLists {
@@ -82,7 +82,7 @@ fn three_users() -> RealmLists {
 #[test]
 fn users_are_found_by_part_of_name_or_email_or_by_id_prefix() {
     let lists = three_users();
-    for (text, found) in [
+    for (text, expected) in [
         ("", vec![0x3c, 0x2b, 0x1a]),
         ("MIRA", vec![0x1a]),
         ("strasser", vec![0x1a]),
@@ -99,25 +99,25 @@ fn users_are_found_by_part_of_name_or_email_or_by_id_prefix() {
         ("strasser mira", vec![]),
     ] {
         let search = UserSearch { text, ..UserSearch::default() };
-        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), found, "{text}");
+        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), expected, "{text}");
     }
 }
 
 #[test]
 fn users_are_paged_in_the_requested_order() {
     let lists = three_users();
-    for (by, found) in [
+    for (by, expected) in [
         (SearchOrder::Name, [0x3c, 0x2b, 0x1a]),
         (SearchOrder::UserName, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Email, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Created, [0x3c, 0x2b, 0x1a]),
     ] {
         let search = UserSearch { text: "", sort_by: by, ..UserSearch::default() };
-        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), found, "{by:?}");
+        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), expected, "{by:?}");
         let page = lists.search_users(&search, 1..2);
-        assert_eq!((page.total, id_bytes(&page)), (3, vec![found[1]]), "{by:?}");
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[1]]), "{by:?}");
         let page = lists.search_users(&UserSearch { descending: true, ..search }, 2..9);
-        assert_eq!((page.total, id_bytes(&page)), (3, vec![found[0]]), "{by:?}");
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![expected[0]]), "{by:?}");
         assert_eq!(lists.search_users(&search, 3..9), SearchResults { total: 3, ids: Vec::new() });
     }
 }
@@ -142,7 +142,7 @@ fn users_are_found_by_label_authority_or_within_a_group() {
     assert_eq!(
         id_bytes(&lists.search_users_among(&ids, "anna miller", ALL)),
         NO_MATCHES,
-        "this is in a certificate alone"
+        "this text appears only in a certificate"
     );
     assert_eq!(lists.search_users_among(&ids, "", 1..2), SearchResults { total: 2, ids: vec![[0x2b; 16]] });
     assert_eq!(id_bytes(&lists.search_users_excluding(&ids, "", ALL)), [0x3c]);
@@ -177,7 +177,7 @@ fn count_covers_all_pages_for_any_filter() {
     let query = users::UserListQuery::default;
     let soon = users::UserListQuery { end_time_range: Some(40..51), sort_by: ListField::EndTime, ..query() };
     let batch = users::UserListQuery { only_ids: Some([[1; 16], [4; 16], [9; 16]].into()), ..query() };
-    for (asked, found) in [
+    for (user_query, expected) in [
         (query(), vec![2, 4, 3, 1]),
         (users::UserListQuery { active: Some(false), ..query() }, vec![4]),
         (users::UserListQuery { terms: users::UserListQuery::parse_terms("VOGT  x.example"), ..query() }, vec![2, 1]),
@@ -187,8 +187,8 @@ fn count_covers_all_pages_for_any_filter() {
         (batch.clone(), vec![4, 1]),
         (users::UserListQuery { active: Some(true), is_reverse: true, ..batch }, vec![1]),
     ] {
-        let number = found.len();
-        assert_eq!(collect_pages(&lists.users, asked.clone()), (found, number), "{asked:?}");
+        let number = expected.len();
+        assert_eq!(collect_pages(&lists.users, user_query.clone()), (expected, number), "{user_query:?}");
     }
 }
 
@@ -200,9 +200,10 @@ fn groups_are_found_by_a_part_of_their_full_name() {
     let (_, lists) = lists(&[], &groups);
     assert_eq!(lists.group_name(&[3; 16]).as_deref(), Some("Atlas/B/b"));
     assert_eq!(lists.group_name(&[9; 16]), None);
-    for (text, found) in [("", vec![1, 2, 3]), ("LAS/", vec![2, 3]), ("b/B", vec![3]), ("0202", vec![2]), ("x", vec![])]
+    for (text, expected) in
+        [("", vec![1, 2, 3]), ("LAS/", vec![2, 3]), ("b/B", vec![3]), ("0202", vec![2]), ("x", vec![])]
     {
-        assert_eq!(id_bytes(&lists.search_groups(text, ALL)), found, "{text}");
+        assert_eq!(id_bytes(&lists.search_groups(text, ALL)), expected, "{text}");
     }
     assert_eq!(lists.search_groups("", 1..2), SearchResults { total: 3, ids: vec![[2; 16]] });
     assert_eq!(id_bytes(&lists.groups_with_label("", "wlcg.optional-group", None, ALL)), [2]);

@@ -107,12 +107,12 @@ impl SortIndex {
     /// Builds the index by sorting all rows, which `by_id` supplies in order of ID.
     pub(super) fn build(by: SortFields, rows: &RowStore, by_id: &Self) -> Self {
         let prefix = |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(by, row).prefix(from));
-        let mut all: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (prefix(slot, 0), slot)).collect();
+        let mut entries: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (prefix(slot, 0), slot)).collect();
         // Sort by the first bytes of the values, then sort each run of ties by the following bytes. Many values share a
         // prefix, and comparing pairs of rows would spend most of the time fetching them from memory.
-        let mut equal = vec![(0..all.len(), 0)];
+        let mut equal = vec![(0..entries.len(), 0)];
         while let Some((range, from)) = equal.pop() {
-            let Some(part) = all.get_mut(range.clone()) else { continue };
+            let Some(part) = entries.get_mut(range.clone()) else { continue };
             if from > 0 {
                 for (bytes, slot) in part.iter_mut() {
                     *bytes = prefix(*slot, from);
@@ -121,7 +121,7 @@ impl SortIndex {
             // The sort is stable, so equal values stay in order of ID.
             part.sort_by_key(|(bytes, _)| *bytes);
             let mut start = range.start;
-            for run in part.chunk_by(|(one, _), (other, _)| one == other) {
+            for run in part.chunk_by(|(left, _), (right, _)| left == right) {
                 if run.len() > 1 && run.first().is_some_and(|(bytes, _)| has_more_bytes(*bytes)) {
                     equal.push((start..start + run.len(), from + PREFIX_BYTES));
                 }
@@ -130,7 +130,7 @@ impl SortIndex {
         }
         let mut order = Self::new(by);
         // Fill chunks to three quarters, to leave room for later inserts.
-        let parts = all.chunks(MAX_CHUNK_SLOTS / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
+        let parts = entries.chunks(MAX_CHUNK_SLOTS / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
         order.chunks = Arc::new(parts.map(|slots| order.new_chunk(rows, slots)).collect());
         order
     }

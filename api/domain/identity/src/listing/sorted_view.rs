@@ -78,8 +78,8 @@ impl<'a> SortedView<'a> {
                 Box::new(slots.get(positions.start.min(end)..end).unwrap_or_default().iter().copied())
             }
             RowSubset::Filtered(selection, _) => {
-                let all = self.order.slots(0..self.rows.len()).filter(|slot| selection.contains(*slot));
-                let page: Vec<Slot> = all.skip(positions.start).take(positions.len()).collect();
+                let selected = self.order.slots(0..self.rows.len()).filter(|slot| selection.contains(*slot));
+                let page: Vec<Slot> = selected.skip(positions.start).take(positions.len()).collect();
                 Box::new(page.into_iter())
             }
         }

@@ -76,8 +76,9 @@ fn check(store: &MemoryStore, synced: &ListCache) {
     let mut fresh = ListCache::default();
     sync_until_complete(store, &mut fresh, 1000);
     for realm in [vo(), other_realm()] {
-        let lists =
-            |all: &ListCache| store.with_view(|view| Ok(all.for_realm(ReadAccess::new(view, &realm)))).unwrap().users;
+        let lists = |list_cache: &ListCache| {
+            store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &realm)))).unwrap().users
+        };
         let (list, fresh) = (lists(synced), lists(&fresh));
         let rows = rows(&list);
         assert_eq!(rows, self::rows(&fresh));
@@ -162,13 +163,14 @@ fn row_holds_names_emails_and_times_in_comparable_form() {
     sync_until_complete(&store, &mut lists, 10);
     let lists = lists.for_realm(ReadAccess::new(&(), &vo()));
     let fields = lists.users.get(&id(1).0).unwrap();
-    let all = |field| fields.values(field).map(|value| String::from_utf8_lossy(value).into_owned()).collect::<Vec<_>>();
-    assert_eq!(all(ListField::UserName), ["strasse"]);
-    assert_eq!(all(ListField::DisplayName), Vec::<String>::new());
-    assert_eq!(all(ListField::FamilyName), [long]);
-    assert_eq!(all(ListField::GivenName), ["zoë"]);
-    assert_eq!(all(ListField::Email), ["b@x.example", "a@x.example"]);
-    assert_eq!(all(ListField::Active), ["0"]);
+    let values_of =
+        |field| fields.values(field).map(|value| String::from_utf8_lossy(value).into_owned()).collect::<Vec<_>>();
+    assert_eq!(values_of(ListField::UserName), ["strasse"]);
+    assert_eq!(values_of(ListField::DisplayName), Vec::<String>::new());
+    assert_eq!(values_of(ListField::FamilyName), [long]);
+    assert_eq!(values_of(ListField::GivenName), ["zoë"]);
+    assert_eq!(values_of(ListField::Email), ["b@x.example", "a@x.example"]);
+    assert_eq!(values_of(ListField::Active), ["0"]);
     assert_eq!(fields.first(ListField::Created), Some(&encode_timestamp(5)[..]));
     assert!(encode_timestamp(5) < encode_timestamp(1_800_000_000_000));
     assert_eq!(lists.groups.get(&[3; 16]).unwrap().first(ListField::DisplayName), Some(&b"staff"[..]));

@@ -52,9 +52,9 @@ impl RealmLists {
     #[must_use]
     pub fn descendant_groups(&self, parent: &ResourceId, positions: Range<usize>) -> SearchResults {
         let Some(name) = folded_full_name(&self.groups, parent) else { return SearchResults::default() };
-        let all = self.groups.full_names().descendants(name.as_bytes());
-        let page = all.clone().skip(positions.start).take(positions.len());
-        SearchResults { total: all.len(), ids: self.page_of_groups(page, &(0..usize::MAX)).ids }
+        let descendants = self.groups.full_names().descendants(name.as_bytes());
+        let page = descendants.clone().skip(positions.start).take(positions.len());
+        SearchResults { total: descendants.len(), ids: self.page_of_groups(page, &(0..usize::MAX)).ids }
     }
 
     /// Searches like [`search_groups`](Self::search_groups), but only among these groups and their descendants.
@@ -68,26 +68,26 @@ impl RealmLists {
         let matching = |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
         let matching = (!text.is_empty()).then(|| matching(text));
         let id = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
-        let found = in_subtrees
+        let group_ids = in_subtrees
             .into_iter()
             .filter_map(id)
             .filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));
-        let found: Vec<ResourceId> = found.collect();
+        let group_ids: Vec<ResourceId> = group_ids.collect();
         SearchResults {
-            total: found.len(),
-            ids: found.into_iter().skip(positions.start).take(positions.len()).collect(),
+            total: group_ids.len(),
+            ids: group_ids.into_iter().skip(positions.start).take(positions.len()).collect(),
         }
     }
 
     /// Counts the groups at these positions in the order of full names, and returns one page of them.
-    fn page_of_groups(&self, all: impl Iterator<Item = usize>, positions: &Range<usize>) -> SearchResults {
-        let (names, mut found) = (self.groups.full_names(), SearchResults::default());
-        for position in all {
-            if positions.contains(&found.total) {
-                found.ids.extend(names.slot(position).and_then(|slot| self.groups.id(slot)));
+    fn page_of_groups(&self, group_positions: impl Iterator<Item = usize>, positions: &Range<usize>) -> SearchResults {
+        let (names, mut results) = (self.groups.full_names(), SearchResults::default());
+        for position in group_positions {
+            if positions.contains(&results.total) {
+                results.ids.extend(names.slot(position).and_then(|slot| self.groups.id(slot)));
             }
-            found.total += 1;
+            results.total += 1;
         }
-        found
+        results
     }
 }

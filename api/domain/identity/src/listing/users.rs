@@ -147,15 +147,15 @@ impl UserListQuery {
     /// Returns the range of positions in a sort order that can hold rows of this page and the following ones.
     fn position_range(&self, order: &SortedView<'_>) -> Range<usize> {
         let at = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], false);
-        let all = match &self.end_time_range {
+        let range = match &self.end_time_range {
             Some(within) if self.sort_by == ListField::EndTime => at(within.start)..at(within.end),
             _ => 0..order.len(),
         };
         let cursor = |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, !self.is_reverse);
         match (&self.after, self.is_reverse) {
-            (Some(after), false) => cursor(after).max(all.start)..all.end,
-            (Some(after), true) => all.start..cursor(after).min(all.end),
-            (None, _) => all,
+            (Some(after), false) => cursor(after).max(range.start)..range.end,
+            (Some(after), true) => range.start..cursor(after).min(range.end),
+            (None, _) => range,
         }
     }
 
@@ -226,7 +226,7 @@ impl UserListQuery {
     }
 
     fn build_filter<'a>(&self, predicate: &'a dyn Fn(RowFields<'_>) -> bool) -> RowFilter<'a> {
-        self.terms.iter().fold(RowFilter::new(predicate), |all, term| all.with_text(term.as_bytes()))
+        self.terms.iter().fold(RowFilter::new(predicate), |row_filter, term| row_filter.with_text(term.as_bytes()))
     }
 }
 

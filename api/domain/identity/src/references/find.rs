@@ -313,13 +313,13 @@ pub fn list_blockers(
 /// # Errors
 /// When storage fails.
 pub fn list_unresolved(view: &View<'_>, realm: &RealmId) -> ReferencesResult {
-    let mut all = Vec::new();
+    let mut references = Vec::new();
     for kind in [TargetKind::Group, TargetKind::Client, TargetKind::Role, TargetKind::IdentitySource] {
-        all.extend(find_by_kind(view, realm, kind)?);
+        references.extend(find_by_kind(view, realm, kind)?);
     }
     if view.level() >= Organisations::SINCE {
         let organisations = view.scan_index::<OrganisationBySource>(realm)?.into_iter().map(|stored| stored.row);
-        all.extend(organisations.map(|row| {
+        references.extend(organisations.map(|row| {
             Reference::new(
                 ReferrerKind::Organisation,
                 &row.name,
@@ -328,7 +328,8 @@ pub fn list_unresolved(view: &View<'_>, realm: &RealmId) -> ReferencesResult {
             )
         }));
     }
-    all.into_iter()
+    references
+        .into_iter()
         .filter_map(|reference| {
             reference.is_unresolved(view, realm).map(|is_unresolved| is_unresolved.then_some(reference)).transpose()
         })

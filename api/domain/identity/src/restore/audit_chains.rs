@@ -15,7 +15,7 @@ const PAGE_SIZE: usize = 1000;
 fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(Vec<StoredEvent>, bool), AbortError> {
     let name = chain.name();
     let (from, end) = (past.audit_head(name)?.count, last.audit_head(name)?.count);
-    let mut all = Vec::new();
+    let mut events = Vec::new();
     let kept_after = last.audit_base(name)?.head.count;
     let mut next = from.max(kept_after) + 1;
     while next <= end {
@@ -23,9 +23,9 @@ fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(
         audit::fill_redacted_bodies(last, chain, &mut page)?;
         let Some(newest) = page.last() else { break };
         next = newest.number + 1;
-        all.extend(page);
+        events.extend(page);
     }
-    Ok((all, kept_after > from))
+    Ok((events, kept_after > from))
 }
 
 /// Returns the [`collect_revocations`] in the audit chains of the cluster and of each realm that exists at the restore

@@ -246,8 +246,11 @@ impl<'a> RevocationCollector<'a> {
                 is_role_deleted(past, last, realm, role)?
             }
             RevocationTarget::RoleDefinition(role) => {
-                let kept = event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-                lost_includes(past, last, realm, role)?.iter().any(|lost| kept.iter().all(|item| item != lost))
+                let remaining_includes =
+                    event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+                lost_includes(past, last, realm, role)?
+                    .iter()
+                    .any(|lost| remaining_includes.iter().all(|item| item != lost))
             }
             RevocationTarget::Invitation(id) => is_invitation_invalidated(past, last, realm, *id)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,

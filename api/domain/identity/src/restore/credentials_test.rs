@@ -47,14 +47,14 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
     last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
     set_key_state(&last, "es1", KeyState::Retired);
 
-    let all = find_revocations(&past, &last);
+    let revocations = find_revocations(&past, &last);
     assert_eq!(
-        count_by_kind(&all),
+        count_by_kind(&revocations),
         [(RevocationKind::Password, 1), (RevocationKind::ClientSecret, 1), (RevocationKind::SigningKey, 1)]
     );
     let new = begin_restore(&past, 1);
     assert!(new.is_active(&old_key_token) && has_password(&new, ANNA, "leaked"));
-    assert_eq!(repeat_all(&new, &last, &all), 3);
+    assert_eq!(repeat_all(&new, &last, &revocations), 3);
     assert!(!new.is_active(&old_key_token) && !has_password(&new, ANNA, "leaked") && has_password(&new, ANNA, "fresh"));
     let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
     assert!(login(SECRET).is_err() && login(secret.reveal()).is_ok());
@@ -78,7 +78,7 @@ fn keys_added_after_the_restore_point_keep_signing() {
         last.store.with_view(taken).unwrap()
     };
     assert_eq!((take(), take()), (true, false));
-    assert!(!new.is_active(&token), "it was issued after the point");
+    assert!(!new.is_active(&token), "the token was issued after the restore point");
     let signer = new.store.with_view(|view| new.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     assert_eq!(signer.kid().as_str(), "es3");
     assert!(new.is_active(&new.issue_token("robot")));
@@ -109,7 +109,7 @@ fn restore_does_not_make_a_client_public() {
         last.transact(|tx| client::update(tx, &realm, &id("robot"), &patch, &root())).unwrap();
     };
     change(ClientPatch { scope: Some("openid profile".into()), ..ClientPatch::default() });
-    assert!(find_revocations(&past, &last).is_empty(), "scopes are data");
+    assert!(find_revocations(&past, &last).is_empty(), "a change of scopes is not a revocation");
     change(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
     let new = begin_restore(&past, 1);
     assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
@@ -122,7 +122,7 @@ fn latest_refresh_token_keeps_working() {
     let old = flow.issue_refresh_token("web");
     let untouched = flow.issue_refresh_token("app");
     let past = fork_restore_point(&flow.fixture);
-    let held = flow.refresh("web", &old).unwrap();
+    let rotated_token = flow.refresh("web", &old).unwrap();
     flow.fixture.advance_seconds(60);
     let new = begin_restore(&past, 1);
     new.advance_seconds(60);
@@ -138,8 +138,8 @@ fn latest_refresh_token_keeps_working() {
         });
         Ok(steps.unwrap())
     });
-    assert_eq!(taken, Ok(1), "the other was not used");
-    assert!(flow.refresh("web", &held).is_ok() && flow.refresh("app", &untouched).is_ok());
+    assert_eq!(taken, Ok(1), "the unused family is not copied");
+    assert!(flow.refresh("web", &rotated_token).is_ok() && flow.refresh("app", &untouched).is_ok());
     assert!(flow.refresh("web", &old).is_err());
 }
 

@@ -152,14 +152,14 @@ impl<'a> EndDateScanner<'a> {
 /// # Errors
 /// When storage fails.
 pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[FutureEndDate]) -> Result<usize, AbortError> {
-    let mut held = 0;
+    let mut held_count = 0;
     for date in step {
-        held += usize::from(match &date.record {
+        held_count += usize::from(match &date.record {
             ExpiringRecord::Account { user, end_ms, .. } => hold_account(tx, user, *end_ms, date.extended_ms)?,
             ExpiringRecord::Membership(stored) => hold_membership(tx, stored, date.extended_ms)?,
         });
     }
-    Ok(held)
+    Ok(held_count)
 }
 
 fn hold_account(tx: &mut Tx<'_>, key: &(RealmId, UserId), end_ms: u64, extended_ms: u64) -> Result<bool, AbortError> {

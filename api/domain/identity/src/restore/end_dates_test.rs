@@ -44,9 +44,9 @@ fn setup() -> TestRealm {
 }
 
 fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
-    let all =
+    let held_dates =
         fixture.store.with_view(|view| end_dates::list_held_end_dates(view, (&vo(), Some(ANNA)), None, 10)).unwrap();
-    all.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
+    held_dates.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
 }
 
 /// Restores the state `past` after `days` days, and holds its end dates.
@@ -127,10 +127,10 @@ fn longer_audit_retention_is_kept() {
         let past = fork_restore_point(&last);
         keep(later);
         let new = begin_restore(&past, 1);
-        let kept = last.store.with_view(|last| {
+        let changed = last.store.with_view(|last| {
             Ok(new.store.run(|tx| keep_longer_retention(tx, last, &chain).map(TxDecision::Commit)).unwrap())
         });
-        assert_eq!(kept, Ok(expected != at_restore_point));
+        assert_eq!(changed, Ok(expected != at_restore_point));
         let days = new.store.with_view(|view| audit::load_verification_info(view, &chain)).unwrap().keep_days;
         assert_eq!(days, expected, "{at_restore_point:?} {later:?}");
     }

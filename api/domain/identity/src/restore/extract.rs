@@ -26,7 +26,7 @@ pub struct ExtractOmissions {
 /// # Errors
 /// When storage fails.
 pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmissions>, AbortError> {
-    let mut all = BTreeMap::new();
+    let mut by_realm = BTreeMap::new();
     for realm in realm::list(view)? {
         let mut omissions = ExtractOmissions::default();
         for table in LIFECYCLES {
@@ -38,9 +38,9 @@ pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmis
                 omissions.user.extend((action == OnExtract::OmittedForUsers).then(|| table.name()));
             }
         }
-        all.insert(realm.key.to_string(), omissions);
+        by_realm.insert(realm.key.to_string(), omissions);
     }
-    Ok(all)
+    Ok(by_realm)
 }
 
 /// A change after the restore point that narrowed one user's access, in records that an extract writes.
@@ -63,12 +63,12 @@ pub struct LaterRestriction {
 /// # Errors
 /// When storage fails.
 pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, AbortError> {
-    let mut all = Vec::new();
+    let mut changes = Vec::new();
     for revocation in plan.revocations.iter() {
-        all.extend(describe_revocation(past, revocation, true)?);
+        changes.extend(describe_revocation(past, revocation, true)?);
     }
     for revocation in plan.revocations.left_out() {
-        all.extend(describe_revocation(past, revocation, false)?);
+        changes.extend(describe_revocation(past, revocation, false)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
     let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).collect();
@@ -79,7 +79,7 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
             ExtractScope::User | ExtractScope::AppliedToUser => vec![None],
             ExtractScope::Memberships(groups) => groups.iter().map(|group| Some(group.to_string())).collect(),
         };
-        all.extend(groups.into_iter().map(|group| LaterRestriction {
+        changes.extend(groups.into_iter().map(|group| LaterRestriction {
             realm: restriction.realm.clone(),
             user: user.to_string(),
             group,
@@ -87,7 +87,7 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
             repeated: restriction.extract_scope == ExtractScope::AppliedToUser,
         }));
     }
-    Ok(all)
+    Ok(changes)
 }
 
 /// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.

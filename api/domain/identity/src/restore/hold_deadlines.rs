@@ -1,5 +1,5 @@
 //! Holds deadlines that must not take effect because the restore has lost related changes, such as an extension or the
-//! answers to an access review.
+//! decisions in an access review.
 
 use raft_store_core::{AbortError, Read as _, Table as _, View};
 
@@ -181,11 +181,15 @@ fn report_expiry(states: &StateComparison<'_>, date: &FutureEndDate) -> Result<O
 }
 
 fn plan_reviews(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
-    let all = states.restore_point.scan::<AccessReviews>(&(), None, usize::MAX)?.into_iter();
-    let pending = all.filter(|review| review.row.closed_ms == 0 && review.row.revokes_unanswered);
-    let held: Vec<_> =
+    let reviews = states.restore_point.scan::<AccessReviews>(&(), None, usize::MAX)?.into_iter();
+    let pending = reviews.filter(|review| review.row.closed_ms == 0 && review.row.revokes_unanswered);
+    let held_reviews: Vec<_> =
         pending.map(|review| (review.key, AccessReview { restored: true, approved: false, ..review.row })).collect();
-    Ok(HoldPlan { count: held.len(), steps: put_steps::<AccessReviews>(&held), restrictions: Vec::new() })
+    Ok(HoldPlan {
+        count: held_reviews.len(),
+        steps: put_steps::<AccessReviews>(&held_reviews),
+        restrictions: Vec::new(),
+    })
 }
 
 fn plan_registrations(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {

@@ -42,24 +42,28 @@ fn only_tokens_issued_up_to_the_restore_point_stay_valid() {
 #[test]
 fn each_of_several_restores_invalidates_the_tokens_it_lost() {
     let first = setup();
-    let one = first.issue_token("robot");
+    let first_token = first.issue_token("robot");
     let at_restore_point = fork_restore_point(&first);
     advance_revision(&first);
     let lost_in_first = first.issue_token("robot");
     let second = begin_restore(&at_restore_point, 1);
-    let two = second.issue_token("robot");
+    let second_token = second.issue_token("robot");
     let at_the_second_point = fork_restore_point(&second);
     advance_revision(&second);
     let lost_of_second = second.issue_token("robot");
 
     let third = begin_restore(&at_the_second_point, 2);
-    for (token, counts) in [(&one, true), (&two, true), (&lost_in_first, false), (&lost_of_second, false)] {
-        assert_eq!(third.is_active(token), counts);
+    for (token, expected_active) in
+        [(&first_token, true), (&second_token, true), (&lost_in_first, false), (&lost_of_second, false)]
+    {
+        assert_eq!(third.is_active(token), expected_active);
     }
     // A restore to a point before the first restore loses the entire second incarnation.
     let again = begin_restore(&at_restore_point, 2);
-    for (token, counts) in [(&one, true), (&two, false), (&lost_in_first, false), (&lost_of_second, false)] {
-        assert_eq!(again.is_active(token), counts);
+    for (token, expected_active) in
+        [(&first_token, true), (&second_token, false), (&lost_in_first, false), (&lost_of_second, false)]
+    {
+        assert_eq!(again.is_active(token), expected_active);
     }
 }
 
@@ -71,13 +75,19 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
     let superseded = [1, 2].map(|incarnation| begin_restore(&past, incarnation).issue_token("robot"));
     let new = TestRealm { store: past.store.fork(Revision(START)), keys: KeyCache::new() };
     new.commit(|tx| begin_incarnation(tx, &RestoreInfo { tag: tag(2), ..restore_params(&past, 1) }).unwrap());
-    let own = new.issue_token("robot");
-    assert!(new.is_active(&original) && new.is_active(&own) && !superseded.iter().any(|token| new.is_active(token)));
+    let new_token = new.issue_token("robot");
+    assert!(
+        new.is_active(&original) && new.is_active(&new_token) && !superseded.iter().any(|token| new.is_active(token))
+    );
 
     let record = new.store.with_view(|view| view.get::<PastIncarnations>(&0)).unwrap().unwrap().row;
-    assert_eq!(lost_revision_range(0, &record), [past.revision().0 + 1, START - 1], "the revocation list");
+    assert_eq!(
+        lost_revision_range(0, &record),
+        [past.revision().0 + 1, START - 1],
+        "the revocation list covers the lost revisions"
+    );
     let restored_again = begin_restore(&fork_restore_point(&new), 2);
-    assert!(restored_again.is_active(&own) && !restored_again.is_active(&superseded[0]));
+    assert!(restored_again.is_active(&new_token) && !restored_again.is_active(&superseded[0]));
 }
 
 #[test]
@@ -154,11 +164,11 @@ fn sessions_end_unless_kept_and_refresh_tokens_stay_valid() {
 
     let new = begin_restore(&at_restore_point, 1);
     assert_eq!((session(&new).unwrap_err(), listed(&new)), (InvalidSessionError::ClusterRestored, 0));
-    let kept = begin_restore_with(
+    let with_sessions = begin_restore_with(
         &at_restore_point,
         &RestoreInfo { keeps_sessions: true, ..restore_params(&at_restore_point, 1) },
     );
-    assert!(session(&kept).is_ok() && listed(&kept) == 1);
+    assert!(session(&with_sessions).is_ok() && listed(&with_sessions) == 1);
 
     flow.fixture = new;
     assert!(flow.refresh("web", &refresh).is_ok());

@@ -110,7 +110,7 @@ fn check_users(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError
             let (realm_id, id) = &user.key;
             check_realm_exists(view, realm_id, report, || format!("user {id}"))?;
             for name in UserByName::keys(&user.key, &user.row) {
-                if view.find::<UserByName>(&name)?.is_none_or(|named| named.key != user.key) {
+                if view.find::<UserByName>(&name)?.is_none_or(|by_name| by_name.key != user.key) {
                     report.add_error(|| format!("user {id} of realm {realm_id} cannot be found by name"));
                 }
             }

@@ -27,9 +27,12 @@ fn setup() -> TestRealm {
 
 #[test]
 fn all_records_are_counted_and_consistent() {
-    let found = setup().store.with_view(build_inventory).unwrap();
-    assert_eq!([found.realms, found.people, found.groups, found.memberships, found.clients], [1; 5]);
-    assert!(found.faults.is_empty(), "{:?}", found.faults);
+    let inventory = setup().store.with_view(build_inventory).unwrap();
+    assert_eq!(
+        [inventory.realms, inventory.people, inventory.groups, inventory.memberships, inventory.clients],
+        [1; 5]
+    );
+    assert!(inventory.faults.is_empty(), "{:?}", inventory.faults);
 }
 
 #[test]
@@ -58,7 +61,9 @@ fn dangling_references_are_reported() {
     });
     let errors = fixture.store.with_view(build_inventory).unwrap().faults;
     assert_eq!(errors.len(), 3, "{errors:?}");
-    for (error, named) in errors.iter().zip([vo().to_string(), missing_user.to_string(), missing_group.to_string()]) {
-        assert!(error.contains(&named), "{error}");
+    for (error, expected_id) in
+        errors.iter().zip([vo().to_string(), missing_user.to_string(), missing_group.to_string()])
+    {
+        assert!(error.contains(&expected_id), "{error}");
     }
 }

@@ -59,24 +59,24 @@ fn add_client_losses(
     past: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
-    found: &mut Vec<LostAccess>,
+    losses: &mut Vec<LostAccess>,
 ) -> Result<(), AbortError> {
     let point = Some(past.revision());
     for_each_record::<Clients>(past, realm, |StoredRecord { key, row: before, .. }| {
         let lost = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
         let Some(now) = last.get::<Clients>(&key)? else {
-            found.push(lost(RevocationKind::ClientDeletion));
+            losses.push(lost(RevocationKind::ClientDeletion));
             return Ok(());
         };
         if before.active && !now.row.active {
-            found.push(lost(RevocationKind::ClientSuspension));
+            losses.push(lost(RevocationKind::ClientSuspension));
         }
         if credentials(&before) != credentials(&now.row) {
-            found.push(lost(RevocationKind::ClientSecret));
+            losses.push(lost(RevocationKind::ClientSecret));
         }
         let was_resumed = now.row.active && now.row.status_changed_revision > before.status_changed_revision;
         if (before.active && was_resumed) || last.marker::<ClientNotBefore>(&key)? > point {
-            found.push(lost(RevocationKind::ClientTokens));
+            losses.push(lost(RevocationKind::ClientTokens));
         }
         Ok(())
     })
@@ -85,39 +85,39 @@ fn add_client_losses(
 /// Returns all access that a realm's users and clients have lost.
 pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<LostAccess>, AbortError> {
     let point = Some(past.revision());
-    let mut found = find_definition_and_owner_losses(past, last, realm)?;
+    let mut losses = find_definition_and_owner_losses(past, last, realm)?;
     if last.marker::<RealmNotBefore>(realm)? > point {
-        found.push(lost_access(RevocationKind::RealmTokens, RevocationTarget::Realm));
+        losses.push(lost_access(RevocationKind::RealmTokens, RevocationTarget::Realm));
     }
     for_each_record::<Users>(past, realm, |StoredRecord { key, row: before, .. }| {
         let lost = |kind| lost_access(kind, RevocationTarget::User(key.1));
         let Some(now) = last.get::<Users>(&key)? else {
             // An erased user is not restored at all.
             if !erasure::is_erased(last, realm, key.1)? {
-                found.push(lost(RevocationKind::Deletion));
+                losses.push(lost(RevocationKind::Deletion));
             }
             return Ok(());
         };
-        user_loss_kinds(&before, &now.row)?.into_iter().for_each(|kind| found.push(lost(kind)));
+        user_loss_kinds(&before, &now.row)?.into_iter().for_each(|kind| losses.push(lost(kind)));
         if now.row.end_time_ms > 0 && (before.end_time_ms == 0 || now.row.end_time_ms < before.end_time_ms) {
-            found.push(LostAccess { end_ms: now.row.end_time_ms, ..lost(RevocationKind::EndTime) });
+            losses.push(LostAccess { end_ms: now.row.end_time_ms, ..lost(RevocationKind::EndTime) });
         }
         let password = past.get::<Passwords>(&key)?.map(|stored| stored.row);
         if password.is_some() && password != last.get::<Passwords>(&key)?.map(|stored| stored.row) {
-            found.push(lost(RevocationKind::Password));
+            losses.push(lost(RevocationKind::Password));
         }
         if !factor::get(past, realm, key.1)?.has_same_credentials(&factor::get(last, realm, key.1)?) {
-            found.push(lost(RevocationKind::Factors));
+            losses.push(lost(RevocationKind::Factors));
         }
         if last.marker::<UserNotBefore>(&key)? > point {
-            found.push(lost(RevocationKind::UserTokens));
+            losses.push(lost(RevocationKind::UserTokens));
         }
         Ok(())
     })?;
-    add_client_losses(past, last, realm, &mut found)?;
+    add_client_losses(past, last, realm, &mut losses)?;
     for_each_record::<Consents>(past, realm, |StoredRecord { key, .. }| {
         if last.get::<Consents>(&key)?.is_none() || last.marker::<ConsentNotBefore>(&key)? > point {
-            found.push(lost_access(RevocationKind::Consent, RevocationTarget::Consent(Box::new((key.1, key.2)))));
+            losses.push(lost_access(RevocationKind::Consent, RevocationTarget::Consent(Box::new((key.1, key.2)))));
         }
         Ok(())
     })?;
@@ -125,11 +125,11 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         // Tokens issued after the restore point are revoked anyway.
         if past.get::<RevokedTokens>(&key)?.is_none() && Jti::parse(&key.1).is_ok_and(|jti| Some(jti.revision) <= point)
         {
-            found.push(lost_access(RevocationKind::AccessToken, RevocationTarget::Token(key.1)));
+            losses.push(lost_access(RevocationKind::AccessToken, RevocationTarget::Token(key.1)));
         }
         Ok(())
     })?;
-    let mut groups_with_roles = add_app_role_losses(past, last, realm, &mut found)?;
+    let mut groups_with_roles = add_app_role_losses(past, last, realm, &mut losses)?;
     for_each_record::<RoleGrants>(past, realm, |StoredRecord { key: (realm, holder, role), row: before, .. }| {
         let kind = match holder {
             RoleHolder::User(_) => RevocationKind::Role,
@@ -142,35 +142,35 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         let is_earlier = |end: u64| end != 0 && (before.ends_ms == 0 || end < before.ends_ms);
         if now.is_none_or(is_earlier) {
             let end_ms = now.unwrap_or_default();
-            found.push(LostAccess { end_ms, ..lost_access(kind, RevocationTarget::Role(Box::new((holder, role)))) });
+            losses.push(LostAccess { end_ms, ..lost_access(kind, RevocationTarget::Role(Box::new((holder, role)))) });
         }
         Ok(())
     })?;
     for group in groups_with_roles {
-        found.extend(find_membership_losses(past, last, realm, group)?);
+        losses.extend(find_membership_losses(past, last, realm, group)?);
     }
     for_each_record::<GroupManagers>(past, realm, |StoredRecord { key, .. }| {
         let exists =
             last.get::<Groups>(&(key.0.clone(), key.1))?.is_some() && user::get(last, &key.0, key.2)?.is_some();
         if exists && last.get::<GroupManagers>(&key)?.is_none() {
-            found.push(lost_access(RevocationKind::Manager, RevocationTarget::Manager(Box::new((key.1, key.2)))));
+            losses.push(lost_access(RevocationKind::Manager, RevocationTarget::Manager(Box::new((key.1, key.2)))));
         }
         Ok(())
     })?;
     for_each_record::<RefreshFamilies>(past, realm, |StoredRecord { key, .. }| {
         if last.get::<RefreshFamilies>(&key)?.is_none() {
-            found.push(lost_access(RevocationKind::Grant, RevocationTarget::Grant(key.1)));
+            losses.push(lost_access(RevocationKind::Grant, RevocationTarget::Grant(key.1)));
         }
         Ok(())
     })?;
     for_each_record::<RevokedGrants>(last, realm, |StoredRecord { key, revision, .. }| {
         // If the refresh token still exists, only the earlier access tokens were revoked.
         if Some(revision) > point && last.get::<RefreshFamilies>(&key)?.is_none() {
-            found.push(lost_access(RevocationKind::Grant, RevocationTarget::Grant(key.1)));
+            losses.push(lost_access(RevocationKind::Grant, RevocationTarget::Grant(key.1)));
         }
         Ok(())
     })?;
-    Ok(found)
+    Ok(losses)
 }
 
 /// Returns the application roles that were deleted or now include fewer roles, and the owners who were removed, for
@@ -180,7 +180,7 @@ fn find_definition_and_owner_losses(
     last: &View<'_>,
     realm: &RealmId,
 ) -> Result<Vec<LostAccess>, AbortError> {
-    let mut found = Vec::new();
+    let mut losses = Vec::new();
     for_each_record::<RoleCatalogues>(past, realm, |StoredRecord { key: (_, application), row, .. }| {
         if let Ok(id) = ClientId::parse(&application)
             && client::get(last, realm, &id)?.is_none()
@@ -189,12 +189,12 @@ fn find_definition_and_owner_losses(
         }
         for role in row.roles.keys().map(|name| RoleName::from_stored(&application, name)) {
             if is_role_deleted(past, last, realm, &role)? {
-                found.push(lost_access(
+                losses.push(lost_access(
                     RevocationKind::AppRoleDeletion,
                     RevocationTarget::RoleDefinition(Box::new(role)),
                 ));
             } else if !lost_includes(past, last, realm, &role)?.is_empty() {
-                found.push(lost_access(
+                losses.push(lost_access(
                     RevocationKind::AppRoleIncludes,
                     RevocationTarget::RoleDefinition(Box::new(role)),
                 ));
@@ -205,11 +205,11 @@ fn find_definition_and_owner_losses(
     for_each_record::<ClientOwners>(past, realm, |StoredRecord { key, .. }| {
         let exists = client::get(last, realm, &key.1)?.is_some() && user::get(last, realm, key.2)?.is_some();
         if exists && last.get::<ClientOwners>(&key)?.is_none() {
-            found.push(lost_access(RevocationKind::ClientOwner, RevocationTarget::Owner(Box::new((key.2, key.1)))));
+            losses.push(lost_access(RevocationKind::ClientOwner, RevocationTarget::Owner(Box::new((key.2, key.1)))));
         }
         Ok(())
     })?;
-    Ok(found)
+    Ok(losses)
 }
 
 /// Returns whether the link of an invitation that exists at the restore point was revoked, used or replaced. An expired
@@ -232,13 +232,13 @@ pub(super) fn find_invalidated_invitations(
     last: &View<'_>,
     realm: &RealmId,
 ) -> Result<Vec<LostAccess>, AbortError> {
-    let mut found = Vec::new();
+    let mut losses = Vec::new();
     for StoredRecord { key: (_, id), .. } in invitation::list(past, realm)? {
         if is_invitation_invalidated(past, last, realm, id)? {
-            found.push(lost_access(RevocationKind::Invitation, RevocationTarget::Invitation(id)));
+            losses.push(lost_access(RevocationKind::Invitation, RevocationTarget::Invitation(id)));
         }
     }
-    Ok(found)
+    Ok(losses)
 }
 
 /// Adds the application roles that were revoked or expire earlier. Returns the groups that have an application role.
@@ -246,7 +246,7 @@ fn add_app_role_losses(
     past: &View<'_>,
     last: &View<'_>,
     realm: &RealmId,
-    found: &mut Vec<LostAccess>,
+    losses: &mut Vec<LostAccess>,
 ) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = BTreeSet::new();
     for_each_record::<RoleAssignments>(past, realm, |StoredRecord { key, row: before, .. }| {
@@ -259,7 +259,7 @@ fn add_app_role_losses(
         };
         let now = last.get::<RoleAssignments>(&key)?.map(|now| now.row.ends_ms);
         if now.is_none_or(|end| end != 0 && (before.ends_ms == 0 || end < before.ends_ms)) {
-            found.push(LostAccess {
+            losses.push(LostAccess {
                 end_ms: now.unwrap_or_default(),
                 ..lost_access(kind, RevocationTarget::AppRole(Box::new((key.1, key.2))))
             });
@@ -278,17 +278,17 @@ fn find_membership_losses(
     group: GroupId,
 ) -> Result<Vec<LostAccess>, AbortError> {
     let at = (realm.clone(), group);
-    let mut found = Vec::new();
+    let mut losses = Vec::new();
     if last.get::<Groups>(&at)?.is_none() {
-        return Ok(found);
+        return Ok(losses);
     }
     for StoredRecord { key, row, .. } in past.all::<MembersOfGroup>(&at)? {
         let is_unexpired = row.ends_ms == 0 || row.ends_ms > last.now().0;
         if is_unexpired && last.get::<Memberships>(&key)?.is_none() && user::get(last, realm, key.1)?.is_some() {
-            found.push(lost_access(RevocationKind::Member, RevocationTarget::Member(Box::new((key.1, vec![group])))));
+            losses.push(lost_access(RevocationKind::Member, RevocationTarget::Member(Box::new((key.1, vec![group])))));
         }
     }
-    Ok(found)
+    Ok(losses)
 }
 
 fn user_loss_kinds(before: &User, now: &User) -> Result<Vec<RevocationKind>, AbortError> {

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, StoredRecord, Table, View};
 
-/// The number of rows read at once. It is small in tests, so that they also read several pages.
+/// The number of rows read per page. It is small in tests, so that they also read several pages.
 const PAGE_SIZE: usize = if cfg!(test) { 50 } else { 1_000 };
 
 pub(super) struct PagedScan<T: Table> {

@@ -266,7 +266,7 @@ fn a_removed_owner_and_the_link_of_a_used_or_resent_invitation_do_not_return() {
     assert!(get::<ClientOwners>(&new, &owner).is_none());
     assert_eq!([used, resent, open].map(|key| get::<Invitations>(&new, &key).is_some()), [false, false, true]);
     let again = restore(&past, &new, find_revocations(&past, &new));
-    assert!(get::<ClientOwners>(&again, &owner).is_none(), "a later restore of the same state knows it too");
+    assert!(get::<ClientOwners>(&again, &owner).is_none(), "a later restore of the same state also removes the owner");
 }
 
 #[test]
@@ -315,9 +315,9 @@ fn restrictions_by_users_and_jobs_are_listed() {
         ["acceptable use policy: changed"]
     );
     let anna = get::<Users>(&setup_with_anna(), &(vo(), ANNA)).unwrap();
-    let asked =
+    let aup_restrictions =
         restrictions_for_change::<Users>(&(vo(), ANNA), &User { aup_signed_ms: START.0, ..anna.clone() }, Some(&anna));
-    assert_eq!(asked, ["asked to sign the acceptable use policy again"]);
+    assert_eq!(aup_restrictions, ["asked to sign the acceptable use policy again"]);
 }
 
 #[test]
@@ -371,8 +371,10 @@ fn reverted_backup_target_is_listed() {
     let last = setup();
     let set = |to: &str| {
         let schedule = BackupSchedule { to: to.into(), ..BackupSchedule::with_defaults() };
-        last.transact(|tx| cluster_settings::update(tx, |all| all.backup = Some(schedule.clone()), None, &root()))
-            .unwrap();
+        last.transact(|tx| {
+            cluster_settings::update(tx, |settings| settings.backup = Some(schedule.clone()), None, &root())
+        })
+        .unwrap();
     };
     set("/srv/old");
     let past = fork_restore_point(&last);

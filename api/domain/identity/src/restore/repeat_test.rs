@@ -38,16 +38,16 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
     }
     last.revoke("robot", &token);
 
-    let mut all = find_revocations(&past, &last);
-    assert_eq!(count_by_kind(&all), [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 512)]);
-    let text = summarise_revocations(&all).to_string();
+    let mut revocations = find_revocations(&past, &last);
+    assert_eq!(count_by_kind(&revocations), [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 512)]);
+    let text = summarise_revocations(&revocations).to_string();
     assert_eq!(
         text,
         "       1  access tokens revoked: operator root (1)\n     512  users suspended: operator Sync (512)\n"
     );
-    assert_eq!(all.without_author("  operator  SYNC "), Ok(512));
+    assert_eq!(revocations.without_author("  operator  SYNC "), Ok(512));
     let new = begin_restore(&past, 1);
-    assert_eq!(repeat_all(&new, &last, &all), 1);
+    assert_eq!(repeat_all(&new, &last, &revocations), 1);
     assert!((1..=USERS).all(|number| is_active(&new, user_id(number))) && !new.is_active(&token));
 
     let with_all = begin_restore(&past, 1);
@@ -196,20 +196,24 @@ fn each_revocation_is_found_and_repeated() {
             };
             fixture.transact(link).unwrap();
         }
-        let held = last.issue_refresh_token("web");
-        let last = Fixture { flow: last, refresh_token: held.clone() };
+        let issued_token = last.issue_refresh_token("web");
+        let last = Fixture { flow: last, refresh_token: issued_token.clone() };
         let past = fork_restore_point(&last.flow.fixture);
         action(&last);
-        let all = find_revocations(&past, &last.flow.fixture);
-        assert_eq!(count_by_kind(&all), [(*kind, 1)]);
-        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: held };
+        let revocations = find_revocations(&past, &last.flow.fixture);
+        assert_eq!(count_by_kind(&revocations), [(*kind, 1)]);
+        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
         new.flow.fixture = begin_restore(&past, 1);
-        assert!(!holds(&new), "{kind:?}: it holds before");
-        assert_eq!(repeat_all(&new.flow.fixture, &last.flow.fixture, &all), 1, "{kind:?}");
+        assert!(!holds(&new), "{kind:?}: the revocation is not in effect before it is repeated");
+        assert_eq!(repeat_all(&new.flow.fixture, &last.flow.fixture, &revocations), 1, "{kind:?}");
         assert!(holds(&new), "{kind:?}");
         // A restore of the old state, with the new incarnation as the last known state, finds the revocation again.
         let again = find_revocations(&past, &new.flow.fixture);
-        assert_eq!((count_by_kind(&again), &again[0].author), (count_by_kind(&all), &all[0].author), "{kind:?}");
+        assert_eq!(
+            (count_by_kind(&again), &again[0].author),
+            (count_by_kind(&revocations), &revocations[0].author),
+            "{kind:?}"
+        );
     }
 }
 
@@ -220,10 +224,14 @@ fn undone_revocation_is_repeated_only_if_the_undo_is_left_out() {
     let past = fork_restore_point(&last);
     set_active(&last, ANNA, false);
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, true, &sync_operator())).unwrap();
-    let mut all = find_revocations(&past, &last);
-    assert_eq!(count_by_kind(&all), [(RevocationKind::UserTokens, 1)], "only the revocation of her tokens remains");
-    assert_eq!(all.without_author("sync"), Ok(0));
-    assert_eq!(count_by_kind(&all), [(RevocationKind::Suspension, 1)]);
+    let mut revocations = find_revocations(&past, &last);
+    assert_eq!(
+        count_by_kind(&revocations),
+        [(RevocationKind::UserTokens, 1)],
+        "only the revocation of her tokens remains"
+    );
+    assert_eq!(revocations.without_author("sync"), Ok(0));
+    assert_eq!(count_by_kind(&revocations), [(RevocationKind::Suspension, 1)]);
 }
 
 #[test]
@@ -242,9 +250,9 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
         flow.fixture
             .transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root()))
             .unwrap();
-        let (held, past) = (flow.issue_refresh_token("web"), fork_restore_point(&flow.fixture));
+        let (issued_token, past) = (flow.issue_refresh_token("web"), fork_restore_point(&flow.fixture));
         action(&flow.fixture);
-        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: held };
+        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
         new.flow.fixture = begin_restore(&past, 1);
         assert!(!new.client_lost_access(), "{case}");
         repeat_all(&new.flow.fixture, &flow.fixture, &find_revocations(&past, &flow.fixture));
@@ -300,15 +308,15 @@ fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
     let past = fork_restore_point(&last);
     grant(None);
     for (leaves_out, expected) in [(false, 0), (true, end.0)] {
-        let mut all = find_revocations(&past, &last);
+        let mut revocations = find_revocations(&past, &last);
         if leaves_out {
-            all.without_author("sync").unwrap();
+            revocations.without_author("sync").unwrap();
         }
-        let new = super::testing::restore(&past, &last, all);
-        let given = new
+        let new = super::testing::restore(&past, &last, revocations);
+        let role_grant = new
             .store
             .with_view(|view| view.get::<admin_role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
-        assert_eq!(given.unwrap().unwrap().row.ends_ms, expected);
+        assert_eq!(role_grant.unwrap().unwrap().row.ends_ms, expected);
     }
 }
 
@@ -339,21 +347,21 @@ fn author_names_are_matched_leniently() {
         last.transact(|tx| user::set_status(tx, &vo(), user, false, &caller)).unwrap();
     }
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("new"), &sync_operator())).unwrap();
-    let mut all = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&past, &last);
     for (name, error) in [
         (
-            " nobody",
-            "no author named \"nobody\" changed anything after the restore point; the authors are: operator Ops, operator Sync, operator ops",
+            " unknown",
+            "no author named \"unknown\" changed anything after the restore point; the authors are: operator Ops, operator Sync, operator ops",
         ),
         ("OPS", "\"OPS\" matches several authors; specify one of these in full: operator Ops, operator ops"),
     ] {
-        assert_eq!(all.without_author(name).unwrap_err().to_string(), error);
+        assert_eq!(revocations.without_author(name).unwrap_err().to_string(), error);
     }
-    assert_eq!(all.len(), 3);
-    assert_eq!(all.without_author("operator ops"), Ok(1));
-    assert_eq!(all.without_author("\u{a0}OPS "), Ok(1));
-    assert_eq!(all.without_author("OPERATOR  sync"), Ok(1));
-    assert!(all.without_author("sync").is_err() && all.is_empty());
+    assert_eq!(revocations.len(), 3);
+    assert_eq!(revocations.without_author("operator ops"), Ok(1));
+    assert_eq!(revocations.without_author("\u{a0}OPS "), Ok(1));
+    assert_eq!(revocations.without_author("OPERATOR  sync"), Ok(1));
+    assert!(revocations.without_author("sync").is_err() && revocations.is_empty());
 }
 
 #[test]
@@ -374,9 +382,9 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
         last.store.run(|tx| audit::erase_event(tx, &chain, number, &root())).unwrap();
     }
 
-    let mut all = find_revocations(&past, &last);
+    let mut revocations = find_revocations(&past, &last);
     assert_eq!(
-        count_by_kind(&all),
+        count_by_kind(&revocations),
         [
             (RevocationKind::AccessToken, 1),
             (RevocationKind::Suspension, 1),
@@ -384,9 +392,9 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
             (RevocationKind::UserTokens, 1)
         ]
     );
-    assert_eq!(all.without_author("sync"), Ok(1), "Ben's password; the author of Anna's suspension is unknown");
+    assert_eq!(revocations.without_author("sync"), Ok(1), "Ben's password; the author of Anna's suspension is unknown");
     let new = begin_restore(&past, 1);
-    assert_eq!(repeat_all(&new, &last, &all), 3);
+    assert_eq!(repeat_all(&new, &last, &revocations), 3);
     assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.is_active(&token));
 }
 

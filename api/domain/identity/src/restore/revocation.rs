@@ -57,7 +57,7 @@ impl RevocationTarget {
     /// Parses the object of an audit event of this kind.
     pub(super) fn parse(kind: RevocationKind, object: &str, changes: &Value) -> Option<Self> {
         let user = || UserId::parse(object).ok();
-        let named = || UserId::parse(changes.get("user")?.as_str()?).ok();
+        let changed_user = || UserId::parse(changes.get("user")?.as_str()?).ok();
         Some(match kind {
             RevocationKind::AccessToken => Self::Token(object.to_owned()),
             RevocationKind::Grant => Self::Grant(GrantId(BASE64_URL_SAFE_NO_PAD.decode(object).ok()?.try_into().ok()?)),
@@ -97,9 +97,9 @@ impl RevocationTarget {
             RevocationKind::Member => {
                 let group = |id: &Value| GroupId::parse(id.as_str()?).ok();
                 let left = changes.get("left")?.as_array()?.iter().map(group).collect::<Option<_>>()?;
-                Self::Member(Box::new((named()?, left)))
+                Self::Member(Box::new((changed_user()?, left)))
             }
-            RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, named()?))),
+            RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, changed_user()?))),
             RevocationKind::AppRoleDeletion | RevocationKind::AppRoleIncludes => {
                 Self::RoleDefinition(Box::new(RoleName::parse(object).ok()?))
             }
@@ -238,21 +238,23 @@ pub enum AuthorLookupError {
 const MAX_LISTED_AUTHORS: usize = 20;
 
 fn format_authors(authors: &[Arc<str>]) -> String {
-    let named = authors.iter().take(MAX_LISTED_AUTHORS).map(AsRef::as_ref).collect::<Vec<&str>>().join(", ");
+    let listed = authors.iter().take(MAX_LISTED_AUTHORS).map(AsRef::as_ref).collect::<Vec<&str>>().join(", ");
     match authors.len().saturating_sub(MAX_LISTED_AUTHORS) {
         0 if authors.is_empty() => "nobody".to_owned(),
-        0 => named,
-        more => format!("{named}, and {more} more"),
+        0 => listed,
+        more => format!("{listed}, and {more} more"),
     }
 }
 
 impl Revocations {
     /// Marks the revocations that are still in effect, and sorts them by target.
-    fn mark_in_effect(all: &mut [Revocation]) {
-        all.sort_unstable_by(|revocation, other| {
+    fn mark_in_effect(revocations: &mut [Revocation]) {
+        revocations.sort_unstable_by(|revocation, other| {
             revocation.grouping_key().cmp(&other.grouping_key()).then(other.position.cmp(&revocation.position))
         });
-        for latest_first in all.chunk_by_mut(|revocation, other| revocation.grouping_key() == other.grouping_key()) {
+        for latest_first in
+            revocations.chunk_by_mut(|revocation, other| revocation.grouping_key() == other.grouping_key())
+        {
             let (mut reinstated, mut later_end, mut authors) = (false, 0, BTreeSet::new());
             for revocation in latest_first {
                 let lifted = reinstated || revocation.end_ms < later_end;
@@ -266,23 +268,23 @@ impl Revocations {
     }
 
     /// Determines which of these revocations are still in effect.
-    pub(super) fn from_events(mut all: Vec<Revocation>) -> Self {
-        all.retain(|revocation| !revocation.implied);
-        Self::mark_in_effect(&mut all);
+    pub(super) fn from_events(mut revocations: Vec<Revocation>) -> Self {
+        revocations.retain(|revocation| !revocation.implied);
+        Self::mark_in_effect(&mut revocations);
         let is_repeated = |same: &[Revocation]| {
             same.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some())
         };
-        let undone = all
+        let undone = revocations
             .chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key())
             .filter(|same| !is_repeated(same));
         let implied: Vec<Revocation> = undone.flatten().filter_map(Revocation::token_revocation).collect();
         if !implied.is_empty() {
-            all.extend(implied);
-            Self::mark_in_effect(&mut all);
+            revocations.extend(implied);
+            Self::mark_in_effect(&mut revocations);
         }
-        all.sort_unstable_by_key(|revocation| (!revocation.in_effect, revocation.position));
-        let in_effect_count = all.partition_point(|revocation| revocation.in_effect);
-        Self { all, in_effect_count, ..Self::default() }
+        revocations.sort_unstable_by_key(|revocation| (!revocation.in_effect, revocation.position));
+        let in_effect_count = revocations.partition_point(|revocation| revocation.in_effect);
+        Self { all: revocations, in_effect_count, ..Self::default() }
     }
 
     /// Returns the revocations that are not repeated because of [`Self::without_author`].
@@ -307,10 +309,10 @@ impl Revocations {
         let before = self.in_effect_count;
         let mut left_out = std::mem::take(&mut self.left_out);
         left_out.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
-        let mut all = std::mem::take(&mut self.all);
-        self.distrusted.add_author(&author, &all, &self.password_resets);
-        all.retain(|revocation| revocation.author != author);
-        let remaining = Self::from_events(all);
+        let mut revocations = std::mem::take(&mut self.all);
+        self.distrusted.add_author(&author, &revocations, &self.password_resets);
+        revocations.retain(|revocation| revocation.author != author);
+        let remaining = Self::from_events(revocations);
         (self.all, self.in_effect_count) = (remaining.all, remaining.in_effect_count);
         let repeated: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
         left_out.retain(|revocation| !repeated.contains(&revocation.grouping_key()));

@@ -344,7 +344,8 @@ pub(super) fn classify_event<'a>(
     event_name: &str,
     changes: &'a Value,
 ) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
-    let effect = EVENTS.iter().find(|(known, _)| *known == event_name).map_or(Harmless, |(_, effect)| *effect);
+    let effect =
+        EVENTS.iter().find(|(known_name, _)| *known_name == event_name).map_or(Harmless, |(_, effect)| *effect);
     let repeated = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
     let (kinds, repeated, reinstates) = match effect {
         Revokes(kinds) => (kinds, None, false),
@@ -396,11 +397,11 @@ mod tests {
             collect_recording_sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join(domain_crate), &records, &mut code);
         }
         let literal = Regex::new(r#""([a-z_]+\.[a-z_]+|refused)""#).unwrap();
-        let found: BTreeSet<&str> = literal.captures_iter(&code).map(|found| found.get(1).unwrap().as_str()).collect();
-        let found: BTreeSet<&str> = found.into_iter().filter(|name| !NON_EVENT_LITERALS.contains(name)).collect();
-        let known: BTreeSet<&str> = EVENTS.iter().map(|(name, _)| *name).collect();
-        assert_eq!(found, known, "an event is missing in EVENTS, or is not written any more");
-        assert_eq!(known.len(), EVENTS.len());
+        let in_code: BTreeSet<&str> = literal.captures_iter(&code).map(|hit| hit.get(1).unwrap().as_str()).collect();
+        let in_code: BTreeSet<&str> = in_code.into_iter().filter(|name| !NON_EVENT_LITERALS.contains(name)).collect();
+        let declared: BTreeSet<&str> = EVENTS.iter().map(|(name, _)| *name).collect();
+        assert_eq!(in_code, declared, "an event is missing from EVENTS, or is no longer written");
+        assert_eq!(declared.len(), EVENTS.len());
     }
 
     #[test]

@@ -35,7 +35,7 @@ fn scrub_scope_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
 }
 
 pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, number: u64) -> Result<User, AbortError> {
-    let kept = User {
+    let scrubbed = User {
         status: old.status,
         end_time_ms: old.end_time_ms,
         administrator: old.administrator,
@@ -49,7 +49,7 @@ pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, num
     };
     // A deleted user's record has no name.
     if old.status()? == UserStatus::Deleting {
-        return Ok(kept);
+        return Ok(scrubbed);
     }
     let login = format!("{SCRUBBED_USER_NAME_PREFIX}{number}");
     let email = |old: &Email| Email {
@@ -63,7 +63,7 @@ pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, num
         emails: old.primary_email().map(email).into_iter().collect(),
         name: Some(NameParts { given: "Person".to_owned(), family: number.to_string(), ..NameParts::default() }),
         user_name: login,
-        ..kept
+        ..scrubbed
     })
 }
 

@@ -80,8 +80,8 @@ pub fn audit_scrub(tx: &mut Tx<'_>, backup: &str, counts: ScrubCounts) -> Result
 pub fn list_password_batches(view: &View<'_>) -> Result<Vec<Vec<(RealmId, UserId)>>, AbortError> {
     let (mut steps, mut users) = (Vec::new(), PagedScan::<Users>::new());
     while let Some(page) = users.next_page(view)? {
-        let named = page.into_iter().filter(|stored| stored.row.status != UserStatus::Deleting.to_stored());
-        let keys: Vec<_> = named.map(|stored| stored.key).collect();
+        let live_users = page.into_iter().filter(|stored| stored.row.status != UserStatus::Deleting.to_stored());
+        let keys: Vec<_> = live_users.map(|stored| stored.key).collect();
         steps.extend(keys.chunks(BATCH_SIZE).map(<[_]>::to_vec));
     }
     Ok(steps)

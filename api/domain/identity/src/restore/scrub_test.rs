@@ -196,11 +196,11 @@ fn copy_has_every_table_that_its_summary_does_not_list_as_missing() {
     let has = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: KeyKind, id: u16| {
         keys.iter().any(|(_, key, _)| KeyKind::from_key(key) == Some(kind) && layout::parse_id(key) == Some(id))
     };
-    let all: Vec<_> = dump.iter().filter(|(space, ..)| *space == Keyspace::State).collect();
-    for table in tables::LIFECYCLES.iter().filter(|table| has(&all, KeyKind::Row, table.id().0)) {
+    let state_entries: Vec<_> = dump.iter().filter(|(space, ..)| *space == Keyspace::State).collect();
+    for table in tables::LIFECYCLES.iter().filter(|table| has(&state_entries, KeyKind::Row, table.id().0)) {
         let is_named = summary.omitted.iter().chain(&summary.renewed).any(|name| *name == table.name());
         assert_eq!(has(&copied, KeyKind::Row, table.id().0), !is_named, "{}", table.name());
-        for index in table.indexes().iter().filter(|index| has(&all, KeyKind::Index, index.0)) {
+        for index in table.indexes().iter().filter(|index| has(&state_entries, KeyKind::Index, index.0)) {
             assert_eq!(has(&copied, KeyKind::Index, index.0), !is_named, "{index:?}");
         }
     }
@@ -222,7 +222,7 @@ fn extract_reports_the_tables_that_it_omits() {
         assert!(omissions.user.contains(&name) && omissions.group.contains(&name), "{omissions:?}");
     }
     assert!(omissions.group.contains(&"organisations") && !omissions.user.contains(&"organisations"));
-    assert!(!omissions.group.contains(&"second factors"), "the realm has none");
+    assert!(!omissions.group.contains(&"second factors"), "the realm has no second factors");
 }
 
 /// Scrubs the fixture's state and returns the counts of rewritten records.
@@ -259,7 +259,7 @@ fn copied_records_contain_no_personal_data() {
             })
             .count()
     };
-    assert_eq!((rows(tables::VOS), rows(tables::VO_SIGNERS)), (1, 0), "a VO goes along, but not what signs for it");
+    assert_eq!((rows(tables::VOS), rows(tables::VO_SIGNERS)), (1, 0), "the VO is kept, but not its signers");
     for needle in [SECRET_MARKER.as_bytes(), address.as_ref(), b"argon2"] {
         let telling = left.iter().find(|(_, key, value)| holds(key, needle) || holds(value, needle));
         assert!(telling.is_none(), "{telling:?}");

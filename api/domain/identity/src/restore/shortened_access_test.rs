@@ -55,15 +55,15 @@ fn shortened_role_stays_shortened() {
     let anna = RoleHolder::User(ANNA);
     let set = |fixture: &TestRealm, term: RoleTerm| {
         let ends_ms = if let Until(days) = term { Some(at(days)) } else { None };
-        let done = fixture.transact(|tx| match term {
+        let result = fixture.transact(|tx| match term {
             RoleTerm::None => admin_role::revoke(tx, &vo(), Role::Auditor, anna, &root()),
             _ => admin_role::grant(tx, &vo(), Role::Auditor, anna, ends_ms, &root()),
         });
-        done.unwrap();
+        result.unwrap();
     };
     let ends = |fixture: &TestRealm| -> Vec<u64> {
-        let held = fixture.store.with_view(|view| admin_role::effective_grants(view, &vo(), ANNA)).unwrap();
-        held.iter().map(|held| held.ends_ms).collect()
+        let grants = fixture.store.with_view(|view| admin_role::effective_grants(view, &vo(), ANNA)).unwrap();
+        grants.iter().map(|grant| grant.ends_ms).collect()
     };
     let count = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     for (at_restore_point, later, expected) in [
@@ -111,9 +111,9 @@ fn revoked_application_role_stays_revoked() {
     let has = |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    let given =
+    let result =
         last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
-    given.unwrap().unwrap();
+    result.unwrap().unwrap();
     let past = fork_restore_point(&last);
     let withdrawn = last.store.run(|tx| {
         let changes = serde_json::json!({ "role": "staff" });
@@ -164,20 +164,24 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
 
         let expected = [(RevocationKind::Member, has_role && !returns), (RevocationKind::Manager, !returns)];
         let expected: Vec<_> = expected.into_iter().filter_map(|(kind, is)| is.then_some((kind, 1))).collect();
-        let all = find_revocations(&past, &last);
-        assert_eq!(count_by_kind(&all), expected);
+        let revocations = find_revocations(&past, &last);
+        assert_eq!(count_by_kind(&revocations), expected);
         let new = begin_restore(&past, 1);
-        assert_eq!(repeat_all(&new, &last, &all), expected.len());
-        let held = new.store.with_view(|view| {
+        assert_eq!(repeat_all(&new, &last, &revocations), expected.len());
+        let access = new.store.with_view(|view| {
             let is_in = !group::list_memberships(view, &vo(), ANNA)?.is_empty();
             Ok((is_in, !group::list_managed_by(view, &vo(), ANNA)?.is_empty()))
         });
-        assert_eq!(held.unwrap(), (returns || !has_role, returns));
-        assert_eq!(count_by_kind(&find_revocations(&past, &new)), expected, "a later restore knows it, too");
+        assert_eq!(access.unwrap(), (returns || !has_role, returns));
+        assert_eq!(
+            count_by_kind(&find_revocations(&past, &new)),
+            expected,
+            "a later restore finds the same revocations"
+        );
         for number in before + 1..=count(&last) {
             last.store.run(|tx| audit::erase_event(tx, &chain(), number, &root())).unwrap();
         }
-        assert_eq!(count_by_kind(&find_revocations(&past, &last)), expected, "by comparison");
+        assert_eq!(count_by_kind(&find_revocations(&past, &last)), expected, "a comparison finds the same revocations");
     }
 }
 
@@ -195,9 +199,9 @@ fn repeated_end_date_applies_whether_dates_are_held_before_or_after() {
     for holds_first in [true, false] {
         let new = begin_restore(&past, 1);
         let hold = || new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
-        let held = if holds_first { hold() } else { 0 };
+        let held_count = if holds_first { hold() } else { 0 };
         assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
-        let held = if holds_first { held } else { hold() };
-        assert_eq!((held, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), at(10)));
+        let held_count = if holds_first { held_count } else { hold() };
+        assert_eq!((held_count, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), at(10)));
     }
 }

@@ -114,14 +114,14 @@ fn revoked_user(revocation: &Revocation) -> Option<UserId> {
 }
 
 /// Returns the users whose tokens were revoked after the restore point by anything other than the revocations in
-/// `found`.
+/// `revocations`.
 pub(super) fn find_unexplained_revocations(
     (past, last): (&View<'_>, &View<'_>),
     realm: &RealmId,
-    found: &[Revocation],
+    revocations: &[Revocation],
 ) -> Result<Vec<UserId>, AbortError> {
     let explained: BTreeSet<UserId> =
-        found.iter().filter(|revocation| *revocation.realm == *realm.as_str()).filter_map(revoked_user).collect();
+        revocations.iter().filter(|revocation| *revocation.realm == *realm.as_str()).filter_map(revoked_user).collect();
     let mut users = Vec::new();
     for key @ (_, user) in &last.list_markers::<UserNotBefore>(realm, usize::MAX)? {
         if !explained.contains(user)

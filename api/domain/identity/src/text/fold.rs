@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn names_that_differ_only_in_case_or_width_are_equal() {
-        for (one, other) in [
+        for (left, right) in [
             ("Admin", "admin"),
             ("ａｄｍｉｎ", "ADMIN"),
             ("Straße", "STRASSE"),
@@ -61,10 +61,10 @@ mod tests {
             ("K", "k"),
             ("\u{ab70}", "\u{13a0}"),
         ] {
-            assert_eq!(fold(one), fold(other), "{one} {other}");
+            assert_eq!(fold(left), fold(right), "{left} {right}");
         }
-        for (one, other) in [("o", "ö"), ("ı", "i"), ("l", "1"), ("o", "о"), ("rn", "m")] {
-            assert_ne!(fold(one), fold(other), "{one} {other}");
+        for (left, right) in [("o", "ö"), ("ı", "i"), ("l", "1"), ("o", "о"), ("rn", "m")] {
+            assert_ne!(fold(left), fold(right), "{left} {right}");
         }
     }
 

@@ -52,7 +52,7 @@ pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
         Filter::And(filters) | Filter::Or(filters) => {
             filters.iter().map(referenced_member_ids).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
         }
-        Filter::Not(one) => referenced_member_ids(one),
+        Filter::Not(inner) => referenced_member_ids(inner),
         Filter::Compare(
             FilterTerm { slot: Some(slot), sub_attribute: Some(sub) },
             CompareOp::Eq | CompareOp::Ne,

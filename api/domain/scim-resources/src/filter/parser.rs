@@ -64,15 +64,15 @@ impl FilterParser {
     }
 
     fn consume(&mut self, expected: &Token) -> bool {
-        let found = self.peek() == Some(expected);
-        self.position += usize::from(found);
-        found
+        let is_match = self.peek() == Some(expected);
+        self.position += usize::from(is_match);
+        is_match
     }
 
     fn consume_keyword(&mut self, expected: &str) -> bool {
-        let found = matches!(self.peek(), Some(Token::Word(word)) if word.eq_ignore_ascii_case(expected));
-        self.position += usize::from(found);
-        found
+        let is_match = matches!(self.peek(), Some(Token::Word(word)) if word.eq_ignore_ascii_case(expected));
+        self.position += usize::from(is_match);
+        is_match
     }
 
     fn syntax_error(&self) -> FilterError {

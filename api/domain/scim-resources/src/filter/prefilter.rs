@@ -67,8 +67,8 @@ impl Prefilter {
                     is_exact,
                 })
             }
-            Filter::Not(one) => {
-                let prefilter = Self::from_filter(one).filter(|prefilter| prefilter.is_exact)?;
+            Filter::Not(negated) => {
+                let prefilter = Self::from_filter(negated).filter(|prefilter| prefilter.is_exact)?;
                 exact(Condition::Not(Box::new(prefilter.condition)))
             }
             Filter::Compare(FilterTerm { slot: Some(slot), sub_attribute: sub }, op, operand) => {
@@ -153,7 +153,7 @@ impl Condition {
         match self {
             Self::All(operands) => operands.iter().all(|item| item.matches(fields)),
             Self::Any(operands) => operands.iter().any(|item| item.matches(fields)),
-            Self::Not(one) => !one.matches(fields),
+            Self::Not(inner) => !inner.matches(fields),
             Self::Compare(field, op, operand) => fields.values(*field).any(|value| bytes_match(value, *op, operand)),
             Self::Present(field) => fields.first(*field).is_some(),
         }

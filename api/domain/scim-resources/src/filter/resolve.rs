@@ -78,9 +78,9 @@ impl Filter {
     #[must_use]
     pub fn to_implied_value(&self) -> Option<Map<String, Value>> {
         match self {
-            Self::And(all) => {
+            Self::And(operands) => {
                 let mut out = Map::new();
-                for item in all {
+                for item in operands {
                     for (name, value) in item.to_implied_value()? {
                         if out.insert(name, value).is_some() {
                             return None;
@@ -100,7 +100,7 @@ impl Filter {
     #[must_use]
     pub fn uses_sub_attribute(&self, name: &str) -> bool {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().any(|item| item.uses_sub_attribute(name)),
+            Self::And(operands) | Self::Or(operands) => operands.iter().any(|item| item.uses_sub_attribute(name)),
             Self::Not(element) | Self::ValuePath(_, element) => element.uses_sub_attribute(name),
             Self::Compare(term, ..) | Self::Present(term) => term.sub_attribute.is_some_and(|sub| sub.name == name),
             Self::Never => false,
@@ -110,7 +110,7 @@ impl Filter {
     /// Appends every attribute that the filter refers to.
     pub(crate) fn collect_slots(&self, out: &mut Vec<AttributeSlot>) {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().for_each(|item| item.collect_slots(out)),
+            Self::And(operands) | Self::Or(operands) => operands.iter().for_each(|item| item.collect_slots(out)),
             Self::Not(element) => element.collect_slots(out),
             Self::Compare(term, ..) | Self::Present(term) => out.extend(term.slot),
             Self::ValuePath(slot, _) => out.push(*slot),
@@ -127,10 +127,12 @@ struct FilterResolver<'a> {
 
 impl FilterResolver<'_> {
     fn resolve_filter(&self, syntax: &FilterExpr) -> Result<Filter, FilterError> {
-        let all = |all: &[FilterExpr]| all.iter().map(|item| self.resolve_filter(item)).collect::<Result<Vec<_>, _>>();
+        let resolve_all = |operands: &[FilterExpr]| {
+            operands.iter().map(|item| self.resolve_filter(item)).collect::<Result<Vec<_>, _>>()
+        };
         Ok(match syntax {
-            FilterExpr::And(parts) => Filter::And(all(parts)?),
-            FilterExpr::Or(parts) => Filter::Or(all(parts)?),
+            FilterExpr::And(parts) => Filter::And(resolve_all(parts)?),
+            FilterExpr::Or(parts) => Filter::Or(resolve_all(parts)?),
             FilterExpr::Not(element) => Filter::Not(Box::new(self.resolve_filter(element)?)),
             FilterExpr::Present(path) => self.resolve_term(path)?.map_or(Filter::Never, Filter::Present),
             FilterExpr::Compare(path, op, value) => match self.resolve_term(path)? {

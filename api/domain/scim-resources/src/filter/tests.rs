@@ -144,7 +144,7 @@ fn the_deepest_filter_needs_little_stack() {
 
 #[test]
 fn index_is_used_where_one_applies() {
-    let found = |filter: &str| index_lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
+    let lookups = |filter: &str| index_lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
     let name = || IndexLookup::UserName("alice".into());
     for (filter, expected) in [
         (r#"userName eq "Alice""#, Some(vec![name()])),
@@ -158,7 +158,7 @@ fn index_is_used_where_one_applies() {
         (r#"not (userName eq "alice")"#, None),
         (r#"userName co "alice""#, None),
     ] {
-        assert_eq!(found(filter), expected, "{filter}");
+        assert_eq!(lookups(filter), expected, "{filter}");
     }
     let members = Filter::resolve(&parse(r#"members[value eq "u"]"#).unwrap(), &GROUPS).unwrap();
     assert_eq!(index_lookups(&members), Some(vec![IndexLookup::WithMember("u".into())]));

@@ -39,7 +39,7 @@ impl ResolvedQuery {
 /// The plan for one resource type: the prefilter (`None` matches everything) and the sort field (`None` sorts by ID).
 type TypePlan = (Option<Prefilter>, Option<ListField>);
 
-/// A plan for answering a list request from the in-memory lists.
+/// A plan for serving a list request from the in-memory lists.
 pub(super) enum ListPlan {
     /// The resources whose values lie in a range, sorted by those values.
     KeyRange(KeyRange),
@@ -205,8 +205,8 @@ fn page_by_field(
         let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
         reversed(before.clamp(matched.start, matched.end) - matched.start)
     });
-    let (one, other) = (reversed(positions.start), reversed(positions.end));
-    let rows = order.rows(matched.start + one.min(other)..matched.start + one.max(other));
+    let (first_bound, second_bound) = (reversed(positions.start), reversed(positions.end));
+    let rows = order.rows(matched.start + first_bound.min(second_bound)..matched.start + first_bound.max(second_bound));
     let text = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
     let mut entries: Vec<ListEntry> =
         rows.map(|(id, row)| ListEntry { sort_key: text(row), type_index: 0, id }).collect();

@@ -122,7 +122,7 @@ impl ListQuery {
                 }
                 ("attributes", value) => raw.projection.included = parse_string_list(value).ok_or_else(invalid)?,
                 ("excludedattributes", value) => {
-                    raw.projection.excluded = parse_string_list(value).ok_or_else(invalid)?
+                    raw.projection.excluded = parse_string_list(value).ok_or_else(invalid)?;
                 }
                 ("filter" | "sortby" | "sortorder" | "cursor" | "startindex" | "count", _) => return Err(invalid()),
                 _ => return Err(QueryError::UnknownMember),

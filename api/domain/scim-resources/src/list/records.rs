@@ -99,14 +99,14 @@ impl RecordReader<'_> {
         let mut seen_ids = BTreeSet::new();
         let mut out = Vec::new();
         for lookup in lookups {
-            let found = if self.is_group() { self.find_groups(lookup)? } else { self.find_users(lookup)? };
-            out.extend(found.into_iter().filter(|record| seen_ids.insert(record.id())));
+            let records = if self.is_group() { self.find_groups(lookup)? } else { self.find_users(lookup)? };
+            out.extend(records.into_iter().filter(|record| seen_ids.insert(record.id())));
         }
         Ok(out)
     }
 
     fn find_users(&self, lookup: &IndexLookup) -> Result<Vec<ResourceRecord>, AbortError> {
-        let found = match lookup {
+        let matched_users = match lookup {
             IndexLookup::Id(text) => match UserId::parse(text) {
                 Ok(id) => self.access.user(id)?.into_iter().collect(),
                 Err(_) => Vec::new(),
@@ -127,11 +127,11 @@ impl RecordReader<'_> {
             },
             IndexLookup::WithMember(_) => Vec::new(),
         };
-        Ok(found.into_iter().map(Box::new).map(ResourceRecord::User).collect())
+        Ok(matched_users.into_iter().map(Box::new).map(ResourceRecord::User).collect())
     }
 
     fn find_groups(&self, lookup: &IndexLookup) -> Result<Vec<ResourceRecord>, AbortError> {
-        let found = match lookup {
+        let matched_groups = match lookup {
             IndexLookup::Id(text) => match GroupId::parse(text) {
                 Ok(id) => self.access.group(id)?.into_iter().collect(),
                 Err(_) => Vec::new(),
@@ -149,6 +149,6 @@ impl RecordReader<'_> {
             },
             IndexLookup::UserName(_) | IndexLookup::Email(_) | IndexLookup::InGroup(_) => Vec::new(),
         };
-        Ok(found.into_iter().map(Box::new).map(ResourceRecord::Group).collect())
+        Ok(matched_groups.into_iter().map(Box::new).map(ResourceRecord::Group).collect())
     }
 }

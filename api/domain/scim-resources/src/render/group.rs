@@ -58,11 +58,11 @@ impl Renderer<'_> {
         let users = match &self.related_data.members {
             MemberSelection::Omit => return Ok(Ok(Vec::new())),
             MemberSelection::Only(users) => {
-                let mut found = Vec::new();
+                let mut selected_members = Vec::new();
                 for user in users {
-                    found.extend(self.access.membership(*user, id)?.map(|member| member.key.1));
+                    selected_members.extend(self.access.membership(*user, id)?.map(|member| member.key.1));
                 }
-                found
+                selected_members
             }
             MemberSelection::IfFew | MemberSelection::All => {
                 let limit = self.related_data.members.limit();

@@ -6,57 +6,58 @@ use super::Schema;
 use super::attribute::Attribute;
 use crate::limits::MAX_COUNT;
 
-const SUPPORTED: [Attribute; 1] = [Attribute::boolean("supported", "Whether it is offered").read_only().required()];
+const SUPPORTED: [Attribute; 1] =
+    [Attribute::boolean("supported", "Whether this feature is supported").read_only().required()];
 
 const BULK: [Attribute; 3] = [
-    Attribute::boolean("supported", "Whether it is offered").read_only().required(),
-    Attribute::integer("maxOperations", "Operations in one request").read_only().required(),
-    Attribute::integer("maxPayloadSize", "Bytes of one request").read_only().required(),
+    Attribute::boolean("supported", "Whether this feature is supported").read_only().required(),
+    Attribute::integer("maxOperations", "Maximum operations per bulk request").read_only().required(),
+    Attribute::integer("maxPayloadSize", "Maximum size of a bulk request, in bytes").read_only().required(),
 ];
 
 const FILTER: [Attribute; 2] = [
-    Attribute::boolean("supported", "Whether it is offered").read_only().required(),
-    Attribute::integer("maxResults", "Resources in one answer").read_only().required(),
+    Attribute::boolean("supported", "Whether this feature is supported").read_only().required(),
+    Attribute::integer("maxResults", "Maximum resources per response").read_only().required(),
 ];
 
 const PAGINATION: [Attribute; 5] = [
-    Attribute::boolean("cursor", "Whether pages are had by cursor").read_only().required(),
-    Attribute::boolean("index", "Whether pages are had by startIndex").read_only().required(),
-    Attribute::string("defaultPaginationMethod", "Which it is, where nothing is said")
+    Attribute::boolean("cursor", "Whether clients can page with a cursor").read_only().required(),
+    Attribute::boolean("index", "Whether clients can page with startIndex").read_only().required(),
+    Attribute::string("defaultPaginationMethod", "Pagination method used if the request specifies none")
         .read_only()
         .with_canonical_values(&["cursor", "index"]),
-    Attribute::integer("defaultPageSize", "Resources in a page, where nothing is said").read_only(),
-    Attribute::integer("maxPageSize", "Resources in a page at most").read_only(),
+    Attribute::integer("defaultPageSize", "Page size used if the request omits count").read_only(),
+    Attribute::integer("maxPageSize", "Largest allowed page size").read_only(),
 ];
 
 const SCHEMES: [Attribute; 5] = [
-    Attribute::string("type", "Its kind").read_only().required().with_canonical_values(&[
+    Attribute::string("type", "Scheme type").read_only().required().with_canonical_values(&[
         "oauth",
         "oauth2",
         "oauthbearertoken",
         "httpbasic",
         "httpdigest",
     ]),
-    Attribute::string("name", "Its name").read_only().required(),
-    Attribute::string("description", "For people").read_only().required(),
-    Attribute::reference("specUri", &["external"], "Where it is specified").read_only(),
-    Attribute::reference("documentationUri", &["external"], "Where it is explained").read_only(),
+    Attribute::string("name", "Scheme name").read_only().required(),
+    Attribute::string("description", "Human-readable summary of the scheme").read_only().required(),
+    Attribute::reference("specUri", &["external"], "Link to the scheme's specification").read_only(),
+    Attribute::reference("documentationUri", &["external"], "Link to the scheme's documentation").read_only(),
 ];
 
 /// The schema of the service provider configuration.
 pub static SERVICE_PROVIDER_CONFIG: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:ServiceProviderConfig",
     name: "ServiceProviderConfig",
-    description: "What the provider offers",
+    description: "SCIM features and limits of this server",
     attributes: &[
-        Attribute::complex("patch", &SUPPORTED, "PATCH").read_only().required(),
-        Attribute::complex("bulk", &BULK, "Bulk requests").read_only().required(),
-        Attribute::complex("filter", &FILTER, "Filters").read_only().required(),
-        Attribute::complex("changePassword", &SUPPORTED, "Setting passwords").read_only().required(),
-        Attribute::complex("sort", &SUPPORTED, "Sorting").read_only().required(),
-        Attribute::complex("etag", &SUPPORTED, "Entity tags").read_only().required(),
-        Attribute::complex("pagination", &PAGINATION, "Pages (RFC 9865)").read_only(),
-        Attribute::complex("authenticationSchemes", &SCHEMES, "How callers say who they are")
+        Attribute::complex("patch", &SUPPORTED, "Support for PATCH requests").read_only().required(),
+        Attribute::complex("bulk", &BULK, "Support and limits for bulk requests").read_only().required(),
+        Attribute::complex("filter", &FILTER, "Support and limits for filters").read_only().required(),
+        Attribute::complex("changePassword", &SUPPORTED, "Support for password changes").read_only().required(),
+        Attribute::complex("sort", &SUPPORTED, "Support for sorting").read_only().required(),
+        Attribute::complex("etag", &SUPPORTED, "Support for ETags").read_only().required(),
+        Attribute::complex("pagination", &PAGINATION, "Pagination methods and page sizes (RFC 9865)").read_only(),
+        Attribute::complex("authenticationSchemes", &SCHEMES, "Methods that clients can use to authenticate")
             .multi_valued()
             .read_only()
             .required(),
@@ -84,7 +85,7 @@ pub fn service_provider_config(base: &str) -> Value {
         "authenticationSchemes": [{
             "type": "oauthbearertoken",
             "name": "OAuth Bearer Token",
-            "description": "An access token of this realm with scim:read or scim:write, in the Authorization header",
+            "description": "An access token from this realm with scim:read or scim:write, in the Authorization header",
             "specUri": "https://www.rfc-editor.org/info/rfc6750",
         }],
         "meta": {

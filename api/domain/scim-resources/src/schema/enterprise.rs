@@ -4,23 +4,22 @@ use super::Schema;
 use super::attribute::Attribute;
 
 const MANAGER: [Attribute; 3] = [
-    Attribute::string("value", "The manager's id: a person's here, or one that the provisioning client knows")
-        .case_exact(),
-    Attribute::reference("$ref", &["User"], "The manager's URI; made of the id, where that is like those made here"),
-    Attribute::string("displayName", "The manager's name, as the provisioning client gives it"),
+    Attribute::string("value", "The manager's ID, either in this realm or in the provisioning client").case_exact(),
+    Attribute::reference("$ref", &["User"], "The manager's URI, derived from the ID if that has Woad's ID format"),
+    Attribute::string("displayName", "The manager's name, as supplied by the provisioning client"),
 ];
 
 /// The schema of the enterprise user extension.
 pub static ENTERPRISE_USER: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User",
     name: "EnterpriseUser",
-    description: "What an organisation knows of its people",
+    description: "Employment details of a user",
     attributes: &[
-        Attribute::string("employeeNumber", "Their number in the organisation"),
-        Attribute::string("costCenter", "The name of the cost centre"),
-        Attribute::string("organization", "The name of the organisation"),
-        Attribute::string("division", "The name of the division"),
-        Attribute::string("department", "The name of the department"),
-        Attribute::complex("manager", &MANAGER, "Their manager"),
+        Attribute::string("employeeNumber", "The user's employee number"),
+        Attribute::string("costCenter", "The user's cost centre"),
+        Attribute::string("organization", "The user's organisation"),
+        Attribute::string("division", "The user's division"),
+        Attribute::string("department", "The user's department"),
+        Attribute::complex("manager", &MANAGER, "The manager that the user reports to"),
     ],
 };

@@ -5,57 +5,63 @@ use super::attribute::Attribute;
 use super::user::LABELS;
 
 const MEMBERS: [Attribute; 4] = [
-    Attribute::string("value", "The user's id").required().immutable().case_exact(),
-    Attribute::reference("$ref", &["User"], "The user's URI; made of the id").immutable(),
-    Attribute::string("type", "Always User: a subgroup names its parent").immutable().with_canonical_values(&["User"]),
-    Attribute::string("display", "The user's display name, else the user name").read_only().returned_on_request(),
+    Attribute::string("value", "The member's user ID").required().immutable().case_exact(),
+    Attribute::reference("$ref", &["User"], "The member's URI, derived from the ID").immutable(),
+    Attribute::string("type", "Always User; subgroups are linked through parentGroup")
+        .immutable()
+        .with_canonical_values(&["User"]),
+    Attribute::string("display", "The member's display name, or the user name if there is none")
+        .read_only()
+        .returned_on_request(),
 ];
 
 /// The core `Group` schema.
 pub static GROUP: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:Group",
     name: "Group",
-    description: "A group of people",
+    description: "A group of users",
     attributes: &[
         Attribute::string(
             "displayName",
-            "The name among the groups of the same parent, unique there in any case, width and normal form; \
-             at most 255 characters, without /",
+            "The group's name: at most 255 characters, without /. Must be unique under the same parent, ignoring \
+             case, character width and Unicode normalisation",
         )
         .required(),
         Attribute::complex(
             "members",
             &MEMBERS,
-            "The people in the group. Up to 1000 are returned by default; those of a larger group are returned, up to \
-             10000, when the attribute is asked for by name, and are else found as Users by groups.value with a \
-             cursor. A request may add or remove at most 100",
+            "The users in the group. Returned by default for groups of up to 1000 members, and on explicit request \
+             for up to 10000. For larger groups, list Users with a filter on groups.value and a cursor. A request \
+             can add or remove at most 100 members",
         )
         .multi_valued(),
     ],
 };
 
 const PARENT: [Attribute; 3] = [
-    Attribute::string("value", "The parent's id").required().case_exact(),
-    Attribute::reference("$ref", &["Group"], "The parent's URI; made of the id"),
-    Attribute::string("display", "The parent's full name").read_only().returned_on_request(),
+    Attribute::string("value", "The parent group's ID").required().case_exact(),
+    Attribute::reference("$ref", &["Group"], "The parent group's URI, derived from the ID"),
+    Attribute::string("display", "The parent group's full name").read_only().returned_on_request(),
 ];
 
 /// INDIGO IAM's group extension.
 pub static INDIGO_GROUP: Schema = Schema {
     id: "urn:indigo-dc:scim:schemas:IndigoGroup",
     name: "IndigoGroup",
-    description: "What INDIGO IAM adds to a group",
+    description: "Group attributes defined by INDIGO IAM",
     attributes: &[
-        Attribute::string("description", "For people"),
+        Attribute::string("description", "Free-text description of the group"),
         Attribute::complex(
             "parentGroup",
             &PARENT,
-            "The group above; kept if a replacement does not say. Members of a group are members of those above it: a \
-             group of more than 20 is not moved",
+            "The parent group; unchanged if a PUT request omits it. Members of a group are also members of its \
+             ancestors. A group with more than 20 members cannot be moved",
         ),
-        Attribute::string("fullName", "The names of the groups above and its own, joined by /")
+        Attribute::string("fullName", "The group's path: its ancestors' names and its own, separated by /")
             .read_only()
             .returned_on_request(),
-        Attribute::complex("labels", &LABELS, "Its labels; changed elsewhere").multi_valued().read_only(),
+        Attribute::complex("labels", &LABELS, "The group's labels; managed through other APIs")
+            .multi_valued()
+            .read_only(),
     ],
 };

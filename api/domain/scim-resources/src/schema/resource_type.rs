@@ -7,21 +7,21 @@ use super::{ENTERPRISE_USER, GROUP, INDIGO_GROUP, INDIGO_USER, Schema, USER};
 
 /// The attributes common to all resources (RFC 7643 §3). They belong to no schema.
 static COMMON_ATTRIBUTES: [Attribute; 4] = [
-    Attribute::reference("schemas", &["uri"], "The schemas of the resource")
+    Attribute::reference("schemas", &["uri"], "URNs of the schemas that the resource uses")
         .multi_valued()
         .required()
         .always_returned(),
-    Attribute::string("id", "Its id, made here").read_only().case_exact().always_returned().unique(),
-    Attribute::string("externalId", "The provisioning client's own id of it").case_exact(),
-    Attribute::complex("meta", &META, "Of the resource itself").read_only(),
+    Attribute::string("id", "Resource ID, assigned by the server").read_only().case_exact().always_returned().unique(),
+    Attribute::string("externalId", "The resource's ID in the provisioning client").case_exact(),
+    Attribute::complex("meta", &META, "Metadata maintained by the server").read_only(),
 ];
 
 const META: [Attribute; 5] = [
-    Attribute::string("resourceType", "Its type").read_only().case_exact(),
-    Attribute::date_time("created", "When it was made").read_only(),
-    Attribute::date_time("lastModified", "When it was changed last").read_only(),
-    Attribute::reference("location", &["uri"], "Its URI").read_only(),
-    Attribute::string("version", "Its entity tag").read_only().case_exact(),
+    Attribute::string("resourceType", "The resource's type, such as User").read_only().case_exact(),
+    Attribute::date_time("created", "Creation time").read_only(),
+    Attribute::date_time("lastModified", "Time of the last change").read_only(),
+    Attribute::reference("location", &["uri"], "The resource's URI").read_only(),
+    Attribute::string("version", "The resource's ETag").read_only().case_exact(),
 ];
 
 /// A SCIM resource type.
@@ -43,7 +43,7 @@ pub struct ResourceType {
 pub static USERS: ResourceType = ResourceType {
     name: "User",
     endpoint: "/Users",
-    description: "People",
+    description: "User accounts",
     core: &USER,
     extensions: &[&ENTERPRISE_USER, &INDIGO_USER],
 };
@@ -52,7 +52,7 @@ pub static USERS: ResourceType = ResourceType {
 pub static GROUPS: ResourceType = ResourceType {
     name: "Group",
     endpoint: "/Groups",
-    description: "Groups of people",
+    description: "Groups of users",
     core: &GROUP,
     extensions: &[&INDIGO_GROUP],
 };
@@ -101,21 +101,23 @@ impl ResourceType {
 
 const EXTENSIONS: [Attribute; 2] = [
     Attribute::reference("schema", &["uri"], "The extension's URN").read_only().required(),
-    Attribute::boolean("required", "Whether every resource has it").read_only().required(),
+    Attribute::boolean("required", "Whether every resource must have the extension").read_only().required(),
 ];
 
 /// The schema of resource types.
 pub static RESOURCE_TYPE: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:ResourceType",
     name: "ResourceType",
-    description: "A type of resource",
+    description: "A type of resource that this server provides",
     attributes: &[
-        Attribute::string("name", "Its name").read_only().required().case_exact(),
-        Attribute::string("description", "For people").read_only(),
-        Attribute::reference("endpoint", &["uri"], "Where its resources are, below the base URL")
+        Attribute::string("name", "Name of the resource type").read_only().required().case_exact(),
+        Attribute::string("description", "Human-readable summary of the resource type").read_only(),
+        Attribute::reference("endpoint", &["uri"], "Path of the resources, relative to the base URL")
             .read_only()
             .required(),
-        Attribute::reference("schema", &["uri"], "The URN of its schema").read_only().required(),
-        Attribute::complex("schemaExtensions", &EXTENSIONS, "What is added to it").multi_valued().read_only(),
+        Attribute::reference("schema", &["uri"], "URN of the core schema").read_only().required(),
+        Attribute::complex("schemaExtensions", &EXTENSIONS, "Schemas that extend the core schema")
+            .multi_valued()
+            .read_only(),
     ],
 };

@@ -57,10 +57,10 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestriction
     let cursor =
         |text| parse_cursor(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"));
     let after = call.query_param("after").map(cursor).transpose()?;
-    let found = call.read(|view| Ok(restore::list_reverted(view, after.as_ref(), count, &call.caller)?)).await?;
-    let last = found.last().filter(|_| found.len() == count).map(|(stored, _)| &stored.key);
+    let records = call.read(|view| Ok(restore::list_reverted(view, after.as_ref(), count, &call.caller)?)).await?;
+    let last = records.last().filter(|_| records.len() == count).map(|(stored, _)| &stored.key);
     let next = last.map(|(realm, incarnation, number)| format!("{realm}/{incarnation}/{number}"));
-    let views = found.into_iter().map(|(stored, user_name)| RevertedRestrictionView {
+    let views = records.into_iter().map(|(stored, user_name)| RevertedRestrictionView {
         realm: Some(stored.key.0).filter(|realm| !realm.is_empty()),
         user: stored.row.user().map(|id| id.to_string()),
         user_name,

@@ -157,8 +157,8 @@ fn find_unreachable_certificate_logins(
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
     let status = call.node.control.status();
     // A node that cannot read its state still reports the rest of the status.
-    let held = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
-    let held_end_dates = held.unwrap_or_default();
+    let held_count = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
+    let held_end_dates = held_count.unwrap_or_default();
     let reverted = call.read_at(Freshness::Local, |view| Ok(restore::count_reverted(view, MAX_COUNTED)?)).await;
     let without_certificates =
         call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;

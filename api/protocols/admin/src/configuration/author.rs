@@ -85,8 +85,8 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
     }
     let step = |view: &View<'_>| {
         let access = access::authorize_read(view, &context.realm, &context.caller, Permission::ReadAudit)?;
-        let found = access.audit_events(&AuditFilter { before, limit: EVENTS_PER_STEP, ..AuditFilter::default() })?;
-        for event in &found.events {
+        let page = access.audit_events(&AuditFilter { before, limit: EVENTS_PER_STEP, ..AuditFilter::default() })?;
+        for event in &page.events {
             let Ok(body) = serde_json::from_slice::<AuditEventBody<'_>>(&event.body) else { continue };
             let renamed = find_renamed_group(access, &body)?;
             for lookup in lookups.iter_mut().filter(|lookup| lookup.last_change.is_none()) {
@@ -97,7 +97,7 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
                 }
             }
         }
-        (before, scanned) = (found.next, scanned + EVENTS_PER_STEP as u64);
+        (before, scanned) = (page.next, scanned + EVENTS_PER_STEP as u64);
         is_complete =
             before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && scanned < MAX_EVENTS)

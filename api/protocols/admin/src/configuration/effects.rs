@@ -51,7 +51,7 @@ fn describe_deletion(
             Some(ReferenceTarget::Client(step.name.clone()))
         }
         ConfigSection::ApplicationPolicies => {
-            return Ok(vec!["every decision of this client becomes a denial".to_owned()]);
+            return Ok(vec!["every authorization decision for this client becomes a denial".to_owned()]);
         }
         ConfigSection::Roles => {
             let role = role::parse_name(&step.name)?;
@@ -202,11 +202,11 @@ pub(super) fn describe(
         _ if step.section == ConfigSection::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, context)?)),
         (PlanAction::Delete, Some(old)) => describe_deletion(tx.unguarded(), context, step, old),
         (PlanAction::Update, _) => {
-            let all = step
+            let descriptions = step
                 .changes
                 .iter()
                 .filter_map(|change| describe_change(tx.unguarded(), context, step.section, change).transpose());
-            let mut effects = all.collect::<ConfigResult<Vec<_>>>()?;
+            let mut effects = descriptions.collect::<ConfigResult<Vec<_>>>()?;
             effects.dedup();
             Ok(effects)
         }

@@ -67,19 +67,19 @@ fn diff_fields(section: ConfigSection, old: Option<&ItemFields>, new: Option<&It
                 None => removed.push((entry.clone(), Value::Null)),
             }
         }
-        let all = removed.into_iter().chain(added.into_iter().map(|entry| (Value::Null, entry)));
-        return all.map(|(from, to)| FieldDifference { field: LIST.to_owned(), from, to }).collect();
+        let differences = removed.into_iter().chain(added.into_iter().map(|entry| (Value::Null, entry)));
+        return differences.map(|(from, to)| FieldDifference { field: LIST.to_owned(), from, to }).collect();
     }
     let names: BTreeSet<&String> = old.into_iter().chain(new).flat_map(ItemFields::keys).collect();
     let value = |fields: Option<&ItemFields>, name: &str| {
         fields.and_then(|fields| fields.get(name)).cloned().unwrap_or_default()
     };
-    let all = names.into_iter().map(|name| FieldDifference {
+    let differences = names.into_iter().map(|name| FieldDifference {
         field: name.clone(),
         from: value(old, name),
         to: value(new, name),
     });
-    all.filter(|difference| difference.from != difference.to).collect()
+    differences.filter(|difference| difference.from != difference.to).collect()
 }
 
 /// Returns whether a step would revert a change made after the last apply.
@@ -181,7 +181,7 @@ pub(super) async fn attribute_authors(
     };
     let mut steps: Vec<_> =
         steps.iter_mut().filter(|(step, _)| needs_author(step) && step.action != PlanAction::Compare).collect();
-    let mut all: Vec<_> = steps
+    let mut lookups: Vec<_> = steps
         .iter()
         .map(|(step, object)| AuthorLookup {
             section: step.section,
@@ -191,9 +191,9 @@ pub(super) async fn attribute_authors(
         })
         .collect();
     let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.by_hand)).unwrap_or_default();
-    let is_complete = author::find(context, &mut all, since).await?;
+    let is_complete = author::find(context, &mut lookups, since).await?;
     for ((step, _), AuthorLookup { last_change: found, .. }) in
-        steps.iter_mut().map(|difference| &mut **difference).zip(all)
+        steps.iter_mut().map(|difference| &mut **difference).zip(lookups)
     {
         let is_unknown = !is_complete && step.action != PlanAction::Create;
         step.by_hand |= !step.applied

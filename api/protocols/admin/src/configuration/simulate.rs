@@ -140,13 +140,13 @@ fn run(
     deadline: Instant,
 ) -> ConfigResult<Vec<(PlanStep, String)>> {
     let mut sandbox = Sandbox::new(view);
-    let mut all: Vec<_> = items
+    let mut entries: Vec<_> = items
         .iter()
         .zip(prepared)
         .map(|(desired, prepared)| SimulatedItem { desired, prepared, step: None, item_after_step: None })
         .collect();
     for deletes in [false, true] {
-        let mut pending: Vec<_> = all.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
+        let mut pending: Vec<_> = entries.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
         loop {
             let count = pending.len();
             for item in &mut pending {
@@ -162,7 +162,7 @@ fn run(
     let last = sandbox.view()?;
     let groups = items.iter().filter(|item| item.section == ConfigSection::Groups && item.fields.is_some());
     let listed = groups.map(|group| group.name.as_str()).collect();
-    for item in &mut all {
+    for item in &mut entries {
         check_deadline(deadline)?;
         if item.desired.section == ConfigSection::Groups && item.rejection().is_none() {
             item.verify_group([view, &last], context, &listed)?;
@@ -178,7 +178,7 @@ fn run(
             step.by_hand = applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
         }
     }
-    Ok(all.into_iter().filter_map(|item| item.step).collect())
+    Ok(entries.into_iter().filter_map(|item| item.step).collect())
 }
 
 pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
@@ -228,7 +228,7 @@ mod tests {
         assert_eq!(run_until(Instant::now()).unwrap_err().status(), SIMULATION_TIMEOUT_STATUS);
         assert!(
             SIMULATION_TIMEOUT + author::MAX_SEARCH_DURATION < RESPONSE_TIMEOUT,
-            "the connection would be closed first"
+            "the simulation must finish before the response times out"
         );
     }
 }

@@ -74,12 +74,12 @@ pub(crate) struct GroupMemberPage {
 pub(crate) async fn list_members(call: AdminCall<EmptyBody, GroupPath>) -> Result<Json<GroupMemberPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
-        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     let page = read_group(&call, &call.path, |access, group| {
-        let found = access.members(group.key.1, after, count)?;
-        let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
-        let mut members = Vec::with_capacity(found.len());
-        for member in &found {
+        let memberships = access.members(group.key.1, after, count)?;
+        let next = memberships.last().filter(|_| memberships.len() == count).map(|last| last.key.1.to_string());
+        let mut members = Vec::with_capacity(memberships.len());
+        for member in &memberships {
             let user = access.user(member.key.1)?;
             members.push(GroupMemberView::new(member, user.as_ref().map(|user| &user.row)));
         }

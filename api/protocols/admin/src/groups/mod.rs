@@ -142,7 +142,7 @@ impl GroupDetailsView {
         let id = stored.key.1;
         let mut subgroups: Vec<String> = access.subgroups(Some(id))?.into_iter().map(|group| group.row.name).collect();
         subgroups.sort();
-        let found = access.members(id, None, MAX_COUNTED_MEMBERS)?;
+        let memberships = access.members(id, None, MAX_COUNTED_MEMBERS)?;
         let names = |ids: &[UserId]| -> Result<Vec<String>, AbortError> {
             let mut names = Vec::with_capacity(ids.len());
             for id in ids {
@@ -151,12 +151,12 @@ impl GroupDetailsView {
             Ok(names)
         };
         let managers: Vec<UserId> = access.managers(id)?.iter().map(|manager| manager.key.2).collect();
-        let sample: Vec<UserId> = found.iter().take(MAX_NAMED_MEMBERS).map(|member| member.key.1).collect();
+        let sample: Vec<UserId> = memberships.iter().take(MAX_NAMED_MEMBERS).map(|member| member.key.1).collect();
         Ok(Self {
             group: GroupView::from_stored(access, stored)?,
             subgroups,
             managers: names(&managers)?,
-            member_count: found.len(),
+            member_count: memberships.len(),
             members: names(&sample)?,
         })
     }
@@ -312,15 +312,18 @@ pub(crate) struct GroupPage {
 /// Handles `GET /v1/realms/{realm}/groups`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<GroupPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after =
-        call.query_param("after").map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?;
+    let after = call
+        .query_param("after")
+        .map(GroupId::parse)
+        .transpose()
+        .map_err(|_| bad_request("after must be a group ID"))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
-        let found = access.groups(after, count)?;
-        let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
+        let records = access.groups(after, count)?;
+        let next = records.last().filter(|_| records.len() == count).map(|last| last.key.1.to_string());
         Ok(GroupPage {
-            groups: found.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?,
+            groups: records.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?,
             next,
         })
     });
@@ -348,9 +351,9 @@ fn build_tree(
     above: Option<GroupId>,
     remaining: &mut usize,
 ) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
-    let mut found = access.subgroups(above)?;
-    found.sort_by(|left, right| left.row.name.cmp(&right.row.name));
-    *remaining = remaining.checked_sub(found.len()).ok_or_else(|| {
+    let mut subgroups = access.subgroups(above)?;
+    subgroups.sort_by(|left, right| left.row.name.cmp(&right.row.name));
+    *remaining = remaining.checked_sub(subgroups.len()).ok_or_else(|| {
         Problem::new(
             http::StatusCode::CONFLICT,
             format!("More than {MAX_TREE} groups: specify a parent group to list its subtree"),
@@ -361,7 +364,7 @@ fn build_tree(
         let id = group.key.1;
         Ok(GroupTreeNode { id: id.to_string(), leaf: group.row.name, groups: build_tree(access, Some(id), remaining)? })
     };
-    found.into_iter().map(to_node).collect()
+    subgroups.into_iter().map(to_node).collect()
 }
 
 /// Handles `GET /v1/realms/{realm}/group-tree`.

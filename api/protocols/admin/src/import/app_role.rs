@@ -65,8 +65,9 @@ impl Importer<'_, '_, '_> {
         holder_keys: HolderKeys<'_>,
     ) -> Result<ImportedRecord, ImportError> {
         self.load_imported(&format!("role:{role}"))?;
-        let holder =
-            self.resolve_holder(holder_keys)?.ok_or_else(|| reject("it specifies neither a user nor a group"))?;
+        let holder = self
+            .resolve_holder(holder_keys)?
+            .ok_or_else(|| reject("the role assignment specifies neither a user nor a group"))?;
         if self.has_app_role(role, holder_keys)? {
             return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }

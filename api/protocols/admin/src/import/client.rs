@@ -10,8 +10,9 @@ use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha2
 
 fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, ImportError> {
     Ok(import::ImportedClient {
-        id: ClientId::parse(&imported.id)
-            .map_err(|_| reject("a client ID must be at most 256 visible ASCII characters, and is not replaced"))?,
+        id: ClientId::parse(&imported.id).map_err(|_| {
+            reject("the client ID must be at most 256 visible ASCII characters; an invalid ID is not replaced")
+        })?,
         fields: imported.fields.clone(),
         secret: match (&imported.secret, &imported.secret_digest) {
             (Some(secret), _) => ImportedSecret::Plain(secret.0.clone()),

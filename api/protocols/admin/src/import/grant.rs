@@ -12,7 +12,7 @@ fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
     ScopeList::parse(&grant.scope)
         .ok()
         .filter(|scopes| !scopes.is_empty())
-        .ok_or_else(|| reject("it has no valid list of scopes"))
+        .ok_or_else(|| reject("the list of scopes is empty or invalid"))
 }
 
 impl Importer<'_, '_, '_> {

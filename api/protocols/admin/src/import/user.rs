@@ -48,10 +48,10 @@ impl PreparedPassword {
             },
             (None, None) => return Ok(Self::default()),
         };
-        if let Some(known) = &imported.known_password {
-            let verified = call.node.services.passwords.verify(hash.clone(), known.0.clone()).await;
+        if let Some(default_password) = &imported.known_password {
+            let verified = call.node.services.passwords.verify(hash.clone(), default_password.0.clone()).await;
             if verified.map_err(UnavailableError::from)?.matches {
-                return without_password(&"it is still the publicly known default password");
+                return without_password(&"the user still has the publicly known default password");
             }
         }
         Ok(Self { hash: Some(hash), note: None })
@@ -71,13 +71,13 @@ fn find_field_error(name: &str, value: Value) -> Option<String> {
 /// prevent the import of an account.
 fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
     let full_patch = users::fields::build_patch(fields);
-    let (Err(_), Ok(Value::Object(mut all))) = (full_patch.validate(), serde_json::to_value(fields)) else {
+    let (Err(_), Ok(Value::Object(mut field_values))) = (full_patch.validate(), serde_json::to_value(fields)) else {
         return full_patch;
     };
     let mut is_valid = |name: &str, value: Value| {
         find_field_error(name, value).map(|reason| notes.push(format!("left out: {reason}"))).is_none()
     };
-    all.retain(|name, value| match value {
+    field_values.retain(|name, value| match value {
         _ if name == "user_name" => true,
         Value::Array(entries) => {
             // Validate each entry together with the earlier ones, because two entries may conflict.
@@ -91,7 +91,7 @@ fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatc
         }
         value => is_valid(name, value.clone()),
     });
-    serde_json::from_value(all.into()).map_or(full_patch, |fields| users::fields::build_patch(&fields))
+    serde_json::from_value(field_values.into()).map_or(full_patch, |fields| users::fields::build_patch(&fields))
 }
 
 /// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
@@ -161,25 +161,25 @@ impl Importer<'_, '_, '_> {
     /// Finds the existing account that belongs to this user.
     fn find_existing_user(&self, imported: &ImportedUser) -> Result<Option<UserId>, ImportError> {
         let access = self.call.authorize_read(self.tx, &self.realm.key)?;
-        let mut found = Vec::new();
+        let mut matches = Vec::new();
         match imported.same_as.as_deref().map(UserRef::parse_lenient) {
-            Some(UserRef::Id(id)) => found.extend(access.user(id)?),
-            Some(UserRef::Name(name)) => found.extend(access.user_by_name(&name)?),
+            Some(UserRef::Id(id)) => matches.extend(access.user(id)?),
+            Some(UserRef::Name(name)) => matches.extend(access.user_by_name(&name)?),
             None => {}
         }
         for certificate in
             imported.same_as_holder_of.iter().filter_map(|item| linked_identities::parse_certificate(item).ok())
         {
-            found.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
+            matches.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
-        if found.iter().map(|item| item.key.1).collect::<BTreeSet<_>>().len() > 1 {
-            let names: BTreeSet<_> = found.iter().map(|item| item.row.user_name.as_str()).collect();
+        if matches.iter().map(|item| item.key.1).collect::<BTreeSet<_>>().len() > 1 {
+            let names: BTreeSet<_> = matches.iter().map(|item| item.row.user_name.as_str()).collect();
             return Err(reject(format!(
                 "several existing accounts have this user's certificates: {}",
                 Vec::from_iter(names).join(", ")
             )));
         }
-        let Some(existing) = found.pop() else { return Ok(None) };
+        let Some(existing) = matches.pop() else { return Ok(None) };
         let has_expired = imported.fields.end_time_ms.is_some_and(|end| end <= raft_store_core::Read::now(self.tx).0);
         if (imported.fields.active == Some(false) || has_expired) && existing.row.status()? == user::UserStatus::Active
         {

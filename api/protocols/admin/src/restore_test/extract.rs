@@ -35,8 +35,8 @@ async fn removal_undone_by_an_excluded_author_is_listed() {
     last.run("DELETE /groups/name:staff/members/name:ann").await;
     last.uid = 7;
     last.run("PUT /groups/name:staff/members/name:ann").await;
-    let found = membership_warnings(&past, &last, Some("local:7")).await;
-    assert_eq!(found, ["staff: a left-out author may have undone: removed from staff"]);
+    let warnings = membership_warnings(&past, &last, Some("local:7")).await;
+    assert_eq!(warnings, ["staff: a left-out author may have undone: removed from staff"]);
 }
 
 #[tokio::test]
@@ -46,9 +46,9 @@ async fn a_removal_before_a_deletion_concerns_only_that_group_and_its_subgroups(
     past.run("PUT /groups/name:staff%2Fnight/members/name:ann").await;
     let last = past.fork(None).await;
     last.run("DELETE /groups/name:staff/members/name:ann\nDELETE /users/name:ann").await;
-    let found = membership_warnings(&past, &last, None).await;
+    let warnings = membership_warnings(&past, &last, None).await;
     let expected = ["staff/night", "staff"].map(|group| format!("{group}: before the deletion: removed from staff"));
-    assert_eq!(found, expected);
+    assert_eq!(warnings, expected);
 }
 
 #[tokio::test]
@@ -58,8 +58,11 @@ async fn the_identities_that_a_deleted_user_loses_are_listed_only_as_applied() {
     for relink in [String::new(), format!("POST /users/name:ann/linked {identity}\n")] {
         let last = past.fork(None).await;
         last.run(&format!("POST /users/name:ann/linked/remove {identity}\n{relink}DELETE /users/name:ann")).await;
-        let found = later_restrictions(&past, &last, None);
-        assert!(found.iter().any(|entry| entry.change.starts_with("returns without certificates")), "{found:?}");
-        assert!(found.iter().all(|entry| entry.repeated), "{found:?}");
+        let restrictions = later_restrictions(&past, &last, None);
+        assert!(
+            restrictions.iter().any(|entry| entry.change.starts_with("returns without certificates")),
+            "{restrictions:?}"
+        );
+        assert!(restrictions.iter().all(|entry| entry.repeated), "{restrictions:?}");
     }
 }

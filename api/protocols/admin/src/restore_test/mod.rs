@@ -223,9 +223,9 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
     let past = setup_restore_point().await;
     for change in parse_cases() {
         let last = past.fork(None).await;
-        assert!(last.has_access(&change).await, "no access before {change:?}");
+        assert!(last.has_access(&change).await, "expected access before {change:?}");
         last.run(change.request).await;
-        assert!(!last.has_access(&change).await, "still access after {change:?}");
+        assert!(!last.has_access(&change).await, "expected no access after {change:?}");
         let events = last.request("GET /audit/search?count=3").await.text;
         assert!(events.contains(&format!("\"{}\"", change.event)), "{change:?}: {events}");
 
@@ -238,7 +238,7 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
 
 #[tokio::test]
 async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
-    let (past, all) = (setup_restore_point().await, parse_cases());
+    let (past, cases) = (setup_restore_point().await, parse_cases());
     // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
     // which is a valid sequence too.
     for (stride, length, has_events) in
@@ -246,7 +246,7 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
     {
         let last = past.fork(None).await;
         let sequence: Vec<&RestrictionCase> =
-            (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
+            (0..cases.len().min(length)).map(|index| &cases[index * stride % cases.len()]).collect();
         for change in &sequence {
             last.request(change.request).await;
         }
@@ -313,7 +313,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
             let text = new.request("GET /reports/access?user=ann").await.text;
             ["auditor", "staff", "reader"].map(|role| text.contains(&format!("\"{role}\"")))
         };
-        assert_eq!(access().await, [true, true, false], "only what was extended outlasts its end");
+        assert_eq!(access().await, [true, true, false], "only extended grants outlast their original end date");
         let first = new.request("GET /held-end-dates?count=1").await.json();
         let second =
             new.request(&format!("GET /held-end-dates?after={}", first["next"].as_str().unwrap())).await.json();
@@ -357,10 +357,14 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     };
     new.store.set_now(raft_store_core::Timestamp(END + 1));
     assert_eq!([ends("ann").await, ends("bob").await], [(false, Some(END)), (true, Some(LATER))]);
-    let held = new.request("GET /held-end-dates").await.json();
-    let held: Vec<_> =
-        held["held"].as_array().unwrap().iter().map(|item| json!([item["user_name"], item["extended_ms"]])).collect();
-    assert_eq!(held, [json!(["bob", LATER]), json!(["bob", LATER])]);
+    let held_dates = new.request("GET /held-end-dates").await.json();
+    let held_dates: Vec<_> = held_dates["held"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|item| json!([item["user_name"], item["extended_ms"]]))
+        .collect();
+    assert_eq!(held_dates, [json!(["bob", LATER]), json!(["bob", LATER])]);
     new.run("POST /held-end-dates/apply").await;
     assert_eq!(ends("bob").await, (false, Some(END)));
 }

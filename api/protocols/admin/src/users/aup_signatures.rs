@@ -70,7 +70,7 @@ pub(crate) struct AupSignaturePage {
 pub(crate) async fn list(call: AdminCall) -> Result<Json<AupSignaturePage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
-        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     let include_signed = match call.query_param("unsigned") {
         None | Some("false") => true,
         Some("true") => false,

@@ -44,7 +44,7 @@ pub(crate) async fn create(call: AdminCall<CreateUsersRequest>) -> Result<Json<C
     }
     if users.iter().any(|user| user.password.is_some()) {
         return Err(bad_request(
-            "a user with a password can't be created in a batch: hashing takes longer than a transaction may",
+            "a user with a password cannot be created in a batch: hashing is too slow for a transaction",
         ));
     }
     let (realm_id, realm) = read_realm(&call).await?;

@@ -86,12 +86,12 @@ impl UserCreationPlan {
                 Some(super::password::hash_password(call, secret).await?)
             }
         };
-        let held = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
+        let authority_flags = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
         Ok(Self {
             new_user: NewUser { id, fields, provenance },
-            authorities: held
+            authorities: authority_flags
                 .into_iter()
-                .filter(|(_, held)| *held == Some(true))
+                .filter(|(_, flag)| *flag == Some(true))
                 .map(|(authority, _)| authority)
                 .collect(),
             end_time_ms: body.end_time_ms,

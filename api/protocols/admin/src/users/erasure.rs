@@ -143,12 +143,12 @@ pub(crate) async fn readmit(call: AdminCall<ReadmitUserRequest>) -> Result<Json<
 /// Handles `GET /v1/realms/{realm}/users/{user}/data`.
 pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Value>, Problem> {
     let user_ref = UserRef::parse(&call.path.user)?;
-    let found = call.read(|view| {
+    let result = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let id = user_ref.load(call.authorize_read(view, &realm)?)?.key.1;
         Ok((realm, id))
     });
-    let (realm, id) = found.await?;
+    let (realm, id) = result.await?;
     let store = &call.node.services.store;
     export_user_data(store, &call.request, (&realm, id), &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

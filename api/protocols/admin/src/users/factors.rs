@@ -41,8 +41,8 @@ pub(crate) struct ListFactorsResponse {
 
 /// Handles `GET /v1/realms/{realm}/users/{user}/factors`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListFactorsResponse>, Problem> {
-    let all = read_user(&call, &call.path, |access, user| access.factors(user.key.1)).await?;
-    let app = all.app.iter().map(|app| FactorView {
+    let user_factors = read_user(&call, &call.path, |access, user| access.factors(user.key.1)).await?;
+    let app = user_factors.app.iter().map(|app| FactorView {
         kind: "app",
         name: String::new(),
         signs_in_alone: false,
@@ -50,7 +50,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
         created_ms: app.created_ms,
         used_ms: Some(app.used_ms),
     });
-    let passkeys = all.passkeys.iter().map(|passkey| FactorView {
+    let passkeys = user_factors.passkeys.iter().map(|passkey| FactorView {
         kind: "passkey",
         name: passkey.label.clone(),
         signs_in_alone: passkey.signs_in_alone,
@@ -58,7 +58,10 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
         created_ms: passkey.created_ms,
         used_ms: Some(passkey.used_ms).filter(|at| *at != 0),
     });
-    Ok(Json(ListFactorsResponse { factors: app.chain(passkeys).collect(), recovery_codes: all.recovery_codes.len() }))
+    Ok(Json(ListFactorsResponse {
+        factors: app.chain(passkeys).collect(),
+        recovery_codes: user_factors.recovery_codes.len(),
+    }))
 }
 
 /// Handles `DELETE /v1/realms/{realm}/users/{user}/factors`.

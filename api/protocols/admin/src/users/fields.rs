@@ -57,7 +57,7 @@ pub(super) fn find_create_only_field(fields: &UserFields) -> Option<&'static str
         ("ssh_keys", fields.ssh_keys.is_some()),
         ("linked", fields.linked.is_some()),
     ];
-    create_only.into_iter().find(|(_, given)| *given).map(|(name, _)| name)
+    create_only.into_iter().find(|(_, is_set)| *is_set).map(|(name, _)| name)
 }
 
 fn to_api_parts<P: RecordPart>(records: &[P::Record]) -> Vec<JsonObject<P>> {

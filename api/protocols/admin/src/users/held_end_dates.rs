@@ -88,10 +88,10 @@ struct HeldEndDateView {
 }
 
 impl HeldEndDateView {
-    fn new(access: ReadAccess<'_, View<'_>>, held: &StoredRecord<HeldEndDates>) -> Result<Self, AbortError> {
-        let (_, user, group) = held.key;
+    fn new(access: ReadAccess<'_, View<'_>>, record: &StoredRecord<HeldEndDates>) -> Result<Self, AbortError> {
+        let (_, user, group) = record.key;
         let group = Some(group).filter(|group| *group != ROOT);
-        let status = access.held_end_date_status(held)?;
+        let status = access.held_end_date_status(record)?;
         Ok(Self {
             user: user.to_string(),
             user_name: access.user(user)?.map(|user| user.row.user_name),
@@ -99,15 +99,15 @@ impl HeldEndDateView {
             group_name: group.map(|group| access.full_name(group)).transpose()?.flatten(),
             role: None,
             extended_ms: status.current_end_ms.filter(|end| *end != 0),
-            end_ms: held.row.end_ms,
-            held_ms: held.row.held_ms,
+            end_ms: record.row.end_ms,
+            held_ms: record.row.held_ms,
             superseded: status.is_superseded,
         })
     }
 
-    fn from_role(access: ReadAccess<'_, View<'_>>, held: &StoredRecord<HeldRoleEnds>) -> Result<Self, AbortError> {
-        let status = access.held_role_expiry_status(held)?;
-        let (user, group) = match held.key.1 {
+    fn from_role(access: ReadAccess<'_, View<'_>>, record: &StoredRecord<HeldRoleEnds>) -> Result<Self, AbortError> {
+        let status = access.held_role_expiry_status(record)?;
+        let (user, group) = match record.key.1 {
             RoleHolder::User(user) => (Some(user), None),
             RoleHolder::Group(group) => (None, Some(group)),
         };
@@ -116,10 +116,10 @@ impl HeldEndDateView {
             user_name: user.map(|user| access.user(user)).transpose()?.flatten().map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| access.full_name(group)).transpose()?.flatten(),
-            role: Some(held.key.2.to_string()),
+            role: Some(record.key.2.to_string()),
             extended_ms: status.current_end_ms.filter(|end| *end != 0),
-            end_ms: held.row.end_ms,
-            held_ms: held.row.held_ms,
+            end_ms: record.row.end_ms,
+            held_ms: record.row.held_ms,
             superseded: status.is_superseded,
         })
     }
@@ -182,11 +182,12 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDa
             Some(HeldEndDateCursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
         };
         let roles = access.held_role_expiries(user_filter, after_role, count - dates.len())?;
-        let dates =
-            dates.iter().map(|held| Ok((HeldEndDateKey::Date(held.key.clone()), HeldEndDateView::new(access, held)?)));
+        let dates = dates
+            .iter()
+            .map(|record| Ok((HeldEndDateKey::Date(record.key.clone()), HeldEndDateView::new(access, record)?)));
         let roles = roles
             .iter()
-            .map(|held| Ok((HeldEndDateKey::Role(held.key.clone()), HeldEndDateView::from_role(access, held)?)));
+            .map(|record| Ok((HeldEndDateKey::Role(record.key.clone()), HeldEndDateView::from_role(access, record)?)));
         let entries = dates.chain(roles).collect::<Result<Vec<_>, AbortError>>()?;
         let next = entries.last().filter(|_| entries.len() == count).map(|(key, _)| key.to_cursor());
         Ok((entries, next))
@@ -196,8 +197,8 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDa
 
 /// Handles `GET /v1/realms/{realm}/held-end-dates`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<HeldEndDatePage>, Problem> {
-    let (held, next) = load_page(&call).await?;
-    Ok(Json(HeldEndDatePage { held: held.into_iter().map(|(_, view)| view).collect(), next }))
+    let (entries, next) = load_page(&call).await?;
+    Ok(Json(HeldEndDatePage { held: entries.into_iter().map(|(_, view)| view).collect(), next }))
 }
 
 /// Handles `POST /v1/realms/{realm}/held-end-dates/apply`.
@@ -223,10 +224,10 @@ async fn resolve_page(
     call: &ClusterCall,
     action: impl Fn(&mut Tx<'_>, &HeldEndDateKey, &Caller) -> Result<bool, OperationError> + Send + Sync,
 ) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
-    let (held, next) = load_page(call).await?;
+    let (entries, next) = load_page(call).await?;
     let mut summary =
         ResolveHeldEndDatesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
-    for (key, view) in held {
+    for (key, view) in entries {
         let result = call.transact(|tx| match action(tx, &key, &call.caller) {
             Ok(applied) => Ok(Ok(applied)),
             Err(OperationError::Rejected(reason)) => Ok(Err(reason.to_string())),

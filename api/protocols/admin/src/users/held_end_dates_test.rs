@@ -37,9 +37,9 @@ async fn held_dates_are_listed_in_pages_and_counted() {
     let mut path = format!("{HELD}?count=2");
     loop {
         let page = node.get(&path).await.json();
-        for held in page["held"].as_array().unwrap() {
-            assert_eq!((&held["end_ms"], held.get("group")), (&json!(END), None));
-            names.push(held["user_name"].as_str().unwrap().to_owned());
+        for entry in page["held"].as_array().unwrap() {
+            assert_eq!((&entry["end_ms"], entry.get("group")), (&json!(END), None));
+            names.push(entry["user_name"].as_str().unwrap().to_owned());
         }
         let Some(next) = page.get("next") else { break };
         path = format!("{HELD}?count=2&after={}", next.as_str().unwrap());
@@ -49,7 +49,7 @@ async fn held_dates_are_listed_in_pages_and_counted() {
     for bad in ["after=x", "count=0", "count=101", "usr=a"] {
         assert_eq!(node.get(&format!("{HELD}?{bad}")).await.status, 400, "{bad}");
     }
-    assert_eq!(node.get(&format!("{HELD}?user=nobody")).await.problem(), (404, "no-such-user".to_owned()));
+    assert_eq!(node.get(&format!("{HELD}?user=unknown")).await.problem(), (404, "no-such-user".to_owned()));
     assert_eq!(node.get("/v1/realms/none/held-end-dates").await.problem(), (404, "no-such-realm".to_owned()));
 }
 

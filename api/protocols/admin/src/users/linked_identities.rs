@@ -142,9 +142,9 @@ pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> R
 
 /// Handles `POST /v1/realms/{realm}/users/{user}/certificates/remove`.
 pub(crate) async fn remove_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
-    let known = parse_certificate(&call.body)?;
+    let certificate = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::remove_certificate(tx, &realm.key, id, &known.identity, &call.caller).into_result()?)
+        Ok(user::remove_certificate(tx, &realm.key, id, &certificate.identity, &call.caller).into_result()?)
     });
     changed.await
 }
@@ -179,9 +179,9 @@ pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Jso
 
 /// Handles `POST /v1/realms/{realm}/users/{user}/linked/remove`.
 pub(crate) async fn unlink(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
-    let known = to_linked_identity(&call.body);
+    let identity = to_linked_identity(&call.body);
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
-        Ok(user::unlink_identity(tx, &realm.key, id, &known, &call.caller).into_result()?)
+        Ok(user::unlink_identity(tx, &realm.key, id, &identity, &call.caller).into_result()?)
     });
     changed.await
 }

@@ -34,7 +34,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<UserPage>, Problem> {
     match (call.query_param("name"), call.query_param("email")) {
         (Some(_), Some(_)) => Err(bad_request("Specify only one of name and email")),
         (Some(_), None) | (None, Some(_)) if is_ordered => {
-            Err(bad_request("name and email can't be combined with search, status, authority, sort or reverse"))
+            Err(bad_request("name and email cannot be combined with search, status, authority, sort or reverse"))
         }
         _ if is_ordered => list_ordered(&call).await,
         (name, email) => list_by_id(&call, name, email).await,
@@ -45,17 +45,17 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<UserPage>, Problem> {
 async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>) -> Result<UserPage, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
-        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
-        let (found, is_complete) = match (name, email) {
+        let (records, is_complete) = match (name, email) {
             (Some(name), _) => (access.user_by_name(name)?.into_iter().collect(), true),
             (_, Some(email)) => (access.users_by_email(email)?, true),
             (None, None) => (access.users(after, count)?, false),
         };
-        let next = found.last().filter(|_| !is_complete && found.len() == count).map(|last| last.key.1.to_string());
-        Ok(UserPage { users: found.iter().map(UserView::from_stored).collect::<Result<_, _>>()?, next, total: None })
+        let next = records.last().filter(|_| !is_complete && records.len() == count).map(|last| last.key.1.to_string());
+        Ok(UserPage { users: records.iter().map(UserView::from_stored).collect::<Result<_, _>>()?, next, total: None })
     })
     .await
 }
@@ -78,7 +78,7 @@ async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
 
 /// Parses the search, filter, sort and paging parameters.
 fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
-    let invalid_value = |name: &str, all: String| bad_request(format!("{name} must be one of {all}"));
+    let invalid_value = |name: &str, allowed: String| bad_request(format!("{name} must be one of {allowed}"));
     let sort_field = match call.query_param("sort").map(UserOrder::from_name) {
         Some(None) => return Err(invalid_value("sort", UserOrder::names())),
         order => match order.flatten().unwrap_or_default() {
@@ -121,10 +121,10 @@ fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
     })
 }
 
-fn build_page<R: Read>(found: UserListPage, access: ReadAccess<'_, R>) -> Result<UserPage, AbortError> {
-    let mut users = Vec::with_capacity(found.ids.len());
-    for id in found.ids {
+fn build_page<R: Read>(page: UserListPage, access: ReadAccess<'_, R>) -> Result<UserPage, AbortError> {
+    let mut users = Vec::with_capacity(page.ids.len());
+    for id in page.ids {
         users.extend(access.user(UserId(id))?.as_ref().map(UserView::from_stored).transpose()?);
     }
-    Ok(UserPage { users, next: found.next, total: found.total })
+    Ok(UserPage { users, next: page.next, total: page.total })
 }

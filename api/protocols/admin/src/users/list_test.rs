@@ -57,7 +57,7 @@ async fn users_are_sorted_searched_and_paginated() {
         ("status=suspended", &["bob"]),
         ("search=ZO%C3%8B+adams", &["Zoe"]),
         ("search=example.org&status=active&reverse=true", &["Zoe", "carol", "alice"]),
-        ("search=nobody", &[]),
+        ("search=unknown", &[]),
     ] {
         assert_eq!(collect_all_pages(&node, query).await, expected, "{query}");
     }
@@ -121,7 +121,7 @@ async fn invalid_list_query_is_rejected() {
         ("authority=root", "authority must be one of administrator, reader"),
         ("reverse=perhaps", "reverse must be true or false"),
         ("sort=created&after=bob", "after must be the value of next in an earlier page"),
-        ("sort=created&email=a@example.org", "can't be combined with search"),
+        ("sort=created&email=a@example.org", "cannot be combined with search"),
     ] {
         let response = node.get(&format!("/v1/realms/vo/users?{query}")).await;
         assert!(response.status == 400 && response.text.contains(message), "{query}: {}", response.text);

@@ -70,11 +70,11 @@ impl UserRef {
 
     /// Returns the user, or a 404 problem.
     pub(crate) fn load(&self, access: ReadAccess<'_, impl Read>) -> Result<StoredRecord<Users>, HandlerError<Problem>> {
-        let found = match self {
+        let user = match self {
             Self::Id(id) => access.user(*id)?,
             Self::Name(name) => access.user_by_name(name)?,
         };
-        Ok(found.ok_or_else(user_not_found)?)
+        Ok(user.ok_or_else(user_not_found)?)
     }
 }
 
@@ -140,7 +140,7 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Us
 /// Handles `PATCH /v1/realms/{realm}/users/{user}`.
 pub(crate) async fn update(call: AdminCall<UserFields, UserPath>) -> Result<Json<UserView>, Problem> {
     if let Some(field) = fields::find_create_only_field(&call.body) {
-        return Err(bad_request(format!("{field} can't be changed here: it has its own operation, or is immutable")));
+        return Err(bad_request(format!("{field} cannot be changed here: it has its own operation, or is immutable")));
     }
     let (patch, if_revision) = (fields::build_patch(&call.body), call.if_match()?);
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {

@@ -38,7 +38,7 @@ pub(crate) struct ListSessionsResponse {
 /// Handles `GET /v1/realms/{realm}/users/{user}/sessions`.
 pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListSessionsResponse>, Problem> {
     let sessions = read_user(&call, &call.path, |access, user| {
-        let all = access.sessions(user.key.1)?.into_iter().map(|session| SessionView {
+        let views = access.sessions(user.key.1)?.into_iter().map(|session| SessionView {
             id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
             last_seen_ms: session.row.last_seen_ms,
@@ -47,7 +47,7 @@ pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Li
             device: user_agent::display_name(&session.row.user_agent),
             user_agent: session.row.user_agent,
         });
-        Ok(all.collect())
+        Ok(views.collect())
     });
     Ok(Json(ListSessionsResponse { sessions: sessions.await? }))
 }

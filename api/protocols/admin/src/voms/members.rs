@@ -23,7 +23,7 @@ const MAX_PAGE: usize = 1_000;
 const MAX_MOVED: usize = 500;
 
 fn parse_cursor(call: &ClusterCall) -> Result<Option<UserId>, Problem> {
-    call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))
+    call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))
 }
 
 /// A member of a VO.

@@ -79,9 +79,10 @@ impl VoView {
         match group {
             None => warnings
                 .push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
-            Some(found) if found != name => {
-                warnings
-                    .push(format!("this VO has no members, because its group is called {found}: rename it to {name}"));
+            Some(group_name) if group_name != name => {
+                warnings.push(format!(
+                    "this VO has no members, because its group is called {group_name}: rename it to {name}"
+                ));
             }
             Some(_) => {}
         }

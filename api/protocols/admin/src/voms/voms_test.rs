@@ -52,7 +52,11 @@ async fn new_vo_starts_with_a_certificate_request() {
     let created = created.json();
     assert!(created["certificate_request"].as_str().unwrap().starts_with("-----BEGIN CERTIFICATE REQUEST-----"));
     assert_eq!((&created["settings"]["short_fqans"], &created["signer"]), (&json!(true), &Value::Null));
-    assert_eq!(created["warnings"].as_array().unwrap().len(), 2, "no group and no certificate: {created}");
+    assert_eq!(
+        created["warnings"].as_array().unwrap().len(),
+        2,
+        "expected warnings about the group and the certificate: {created}"
+    );
     let again = node.call("POST", VOS, &headers, &vo.to_string()).await;
     assert_eq!(again.headers["idempotency-replayed"], "true");
     assert_eq!(again.json()["certificate_request"], created["certificate_request"]);
@@ -93,7 +97,7 @@ async fn invalid_requests_are_rejected_with_a_reason() {
         vo.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         vo
     };
-    for (body, status, kind, words) in [
+    for (body, status, kind, message) in [
         (new("test.vo", 1), 409, "exists", "with this name"),
         (new("other", 15000), 409, "port-taken", "each needs its own"),
         (new("Other", 1), 400, "invalid-vo", "lower-case"),
@@ -111,7 +115,7 @@ async fn invalid_requests_are_rejected_with_a_reason() {
     ] {
         let rejection = post(&node, VOS, body.clone()).await;
         assert_eq!(rejection.problem(), (status, kind.to_owned()), "{body}");
-        assert!(rejection.text.contains(words) && !rejection.text.contains("MII"), "{}", rejection.text);
+        assert!(rejection.text.contains(message) && !rejection.text.contains("MII"), "{}", rejection.text);
     }
     assert_eq!(node.get(VOS).await.json()["vos"].as_array().unwrap().len(), 1);
     let foreign = post(&node, &format!("{VOS}/test.vo/certificate"), json!({"certificate": CA_CERTIFICATE})).await;

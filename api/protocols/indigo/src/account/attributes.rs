@@ -14,8 +14,9 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/account/{id}/attributes";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List an account's attributes"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List an account's attributes"), list)
         .with(&Operation::put(PATH, "Set an account attribute"), set)
         .with(&Operation::delete(PATH, "Remove an account attribute").query(&["name"]), remove)
 }
@@ -29,22 +30,22 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<AttributeObject>>, I
 async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let attribute = call.body(Permission::Administer).await?.validate();
     let id = parse_account_id(&call.path.id)?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let (realm, by) = (call.load_realm(tx)?, Provenance::Administrator);
         user::set_attribute(tx, &realm, id, &attribute.clone()?, by, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let (id, attribute) = (parse_account_id(&call.path.id)?, SetAttributeRequest::parse_params(&call));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;
         user::remove_attribute(tx, &realm, id, &attribute.clone()?.name, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

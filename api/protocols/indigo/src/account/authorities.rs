@@ -21,9 +21,10 @@ const MAX_AUTHORITY_CHARS: usize = 128;
 
 const PATH: &str = "/iam/account/{id}/authorities";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let requested = |operation: Operation| operation.query(&["authority"]);
-    all.with(&Operation::get(PATH, "List an account's authorities"), list)
+    table
+        .with(&Operation::get(PATH, "List an account's authorities"), list)
         .with(&requested(Operation::post(PATH, "Grant an authority to an account")), add)
         .with(&requested(Operation::delete(PATH, "Revoke an authority from an account")), remove)
 }
@@ -75,7 +76,7 @@ fn parse_role(call: &AuthenticatedCall) -> Result<(Option<Role>, &str), IamError
 async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> Result<EmptyResponse<200>, IamError> {
     let id = parse_account_id(&path.id)?;
     let requested = parse_role(call);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let user = load_user(call, tx, Permission::Administer, id)?;
         let (role, text) = requested.clone()?;
         let already_granted = || {
@@ -94,7 +95,7 @@ async fn set_authority(call: &AuthenticatedCall, path: &IdPath, grant: bool) -> 
             other => DomainError::from(other).into(),
         })?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn add(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {

@@ -1,4 +1,4 @@
-//! `PUT /iam/account/{id}/endTime`.
+//! Sets an account's end time: `PUT /iam/account/{id}/endTime`.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -28,10 +28,10 @@ pub(super) async fn set(call: IamCall<SetEndTimeRequest, IdPath>) -> Result<Empt
     let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::SetExpiry(*id));
     let end = call.body(permission).await?.end_time.0;
     let id = id?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         load_user(&call, tx, permission, id)?;
         user::set_end_time(tx, call.realm_id(), id, end, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }

@@ -22,11 +22,12 @@ const DEFAULT_LABEL_PAGE_SIZE: i64 = 100;
 
 type UserListResult = Result<ScimResponse<Json<ListResponse<UserObject>>>, IamError>;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let find = |path, summary, query| Operation::get(path, summary).query(query).scim();
     let label = &["name", "value", "count", "startIndex"];
     let authority = &["authority", "count", "startIndex"];
-    all.with(&find("/iam/account/find/bylabel", "Find users by label", label), find_by_label)
+    table
+        .with(&find("/iam/account/find/bylabel", "Find users by label", label), find_by_label)
         .with(&find("/iam/account/find/byemail", "Find a user by email address", &["email"]), find_by_email)
         .with(&find("/iam/account/find/byusername", "Find a user by user name", &["username"]), find_by_user_name)
         .with(
@@ -47,15 +48,15 @@ async fn find_exact(
     call: &AuthenticatedCall,
     mut find: impl FnMut(ReadAccess<'_, View<'_>>) -> Result<Vec<StoredRecord<Users>>, AbortError> + Send,
 ) -> UserListResult {
-    let found = call.read(|view| {
+    let users = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadRealm)?;
         let renderer = ObjectRenderer::new(access, &call.realm.row);
         Ok(find(access)?.iter().map(|user| renderer.render_user(user)).collect::<Result<Vec<_>, _>>()?)
     });
-    let mut found = found.await?;
-    Ok(ScimResponse(Json(match found.len() {
-        0 | 1 => ListResponse::from_single(found.pop()),
-        total => PageRange::all(total).to_response(total, found).with_scim_schema(),
+    let mut users = users.await?;
+    Ok(ScimResponse(Json(match users.len() {
+        0 | 1 => ListResponse::from_single(users.pop()),
+        total => PageRange::all(total).to_response(total, users).with_scim_schema(),
     })))
 }
 
@@ -90,10 +91,10 @@ async fn find_page(
     page: PageRange,
     find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
 ) -> UserListResult {
-    let found = call.find_page(Permission::ReadRealm, page, find, |access, renderer, id| {
+    let response = call.find_page(Permission::ReadRealm, page, find, |access, renderer, id| {
         access.user(UserId(id))?.map(|user| renderer.render_user(&user)).transpose()
     });
-    found.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
+    response.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
 }
 
 async fn find_by_label(call: IamCall) -> UserListResult {
@@ -116,7 +117,7 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
             Ok(lists.search_users_among(&managers, "", page.range()))
         }
         _ => Err(IamError::bad_request(format!(
-            "{INVALID_REQUEST}: authority is none of admin, reader, user and gm:<group>"
+            "{INVALID_REQUEST}: authority must be admin, reader, user or gm:<group>"
         ))
         .into()),
     })

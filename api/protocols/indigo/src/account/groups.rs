@@ -21,8 +21,9 @@ const PATH: &str = "/iam/account/{id}/groups";
 const ITEM_PATH: &str = "/iam/account/{id}/groups/{group}";
 const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/iam/account/me/groups", "List your own groups").query(PAGE_PARAMS), list_own)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get("/iam/account/me/groups", "List your own groups").query(PAGE_PARAMS), list_own)
         .with(&Operation::get(PATH, "List a user's groups").query(PAGE_PARAMS), list)
         .with(&Operation::post(ITEM_PATH, "Add a user to a group and its parent groups"), add_member)
         .with(&Operation::delete(ITEM_PATH, "Remove a user from a group and its subgroups"), remove_member)
@@ -109,23 +110,23 @@ pub(super) fn not_found_to_bad_request(error: IamError) -> IamError {
 
 async fn add_member(call: IamCall<(), AccountGroupPath>) -> Result<EmptyResponse<201>, IamError> {
     let ids = parse_ids(&call.path);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let (user, group) = require_user_and_group(&call, tx, &ids)?;
         group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller)
             .into_result()?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn remove_member(call: IamCall<(), AccountGroupPath>) -> Result<(), IamError> {
     let ids = parse_ids(&call.path);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let (user, group) = require_user_and_group(&call, tx, &ids)?;
         group::remove_member(tx, call.realm_id(), user, group, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 /// Returns the user and the group, if both exist. Callers who may not manage the group do not learn whether they exist.

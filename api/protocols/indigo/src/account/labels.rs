@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/labels`.
+//! Lists, sets and removes an account's labels: `/iam/account/{id}/labels`.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,8 +14,9 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/account/{id}/labels";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List an account's labels"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List an account's labels"), list)
         .with(&Operation::put(PATH, "Set an account label"), set)
         .with(&Operation::delete(PATH, "Remove an account label").query(&["prefix", "name"]), remove)
 }
@@ -29,22 +30,22 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<LabelView>>, IamErro
 async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let label = call.body(Permission::Administer).await?.validate();
     let id = parse_account_id(&call.path.id)?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;
         user::set_label(tx, &realm, id, &label.clone()?, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let (id, label) = (parse_account_id(&call.path.id)?, SetLabelRequest::parse_params(&call));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let (realm, label) = (call.load_realm(tx)?, label.clone()?);
         user::remove_label(tx, &realm, id, &label.prefix, &label.name, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

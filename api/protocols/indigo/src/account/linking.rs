@@ -10,9 +10,9 @@ use crate::operation::{IamCall, Operation, OperationTable};
 
 const QUERY_PARAMS: &[&str] = &["certificateSubject", "certificateIssuer"];
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let unlink = Operation::delete("/iam/account-linking/X509", "Unlink your own certificate");
-    all.with(&unlink.query(QUERY_PARAMS), unlink_certificate)
+    table.with(&unlink.query(QUERY_PARAMS), unlink_certificate)
 }
 
 /// Unlinks the certificate or, without an issuer, all certificates with that subject. Unlinking a certificate that the
@@ -21,7 +21,7 @@ async fn unlink_certificate(call: IamCall) -> Result<(), IamError> {
     let id = call.require_user()?;
     let subject = call.required_param("certificateSubject")?;
     let issuer = call.param("certificateIssuer").filter(|issuer| !issuer.is_empty());
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let user = load_user(&call, tx, Permission::ManageLinks(id), id)?;
         let identity_for = |issuer: &str| {
             CertificateIdentity::from_names(subject, issuer).map_err(|error| IamError::bad_request(error.to_string()))
@@ -43,5 +43,5 @@ async fn unlink_certificate(call: IamCall) -> Result<(), IamError> {
         }
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

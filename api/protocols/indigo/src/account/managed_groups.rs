@@ -16,8 +16,9 @@ use crate::path::{AccountGroupPath, IdPath};
 const PATH: &str = "/iam/account/{id}/managed-groups";
 const ITEM_PATH: &str = "/iam/account/{id}/managed-groups/{group}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List the groups that a user does and does not manage"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List the groups that a user does and does not manage"), list)
         .with(&Operation::post(ITEM_PATH, "Make a user a group manager"), add)
         .with(&Operation::delete(ITEM_PATH, "Remove a user as group manager"), remove)
 }
@@ -50,13 +51,13 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
     let result = call.read_listings(permission, |access, lists| {
         let user = access.user(id)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{id}'")))?;
         let managed = access.managed_groups(id)?;
-        let all = lists.search_groups("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
+        let summaries = lists.search_groups("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
             let summarize =
                 |name| GroupSummary { name, id: GroupId(group).to_string(), description: None, parent: None };
             lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), summarize(name)))
         });
-        let (managed, others): (Vec<_>, Vec<_>) = all.partition(|(is_managed, _)| *is_managed);
-        let groups = |all: Vec<(bool, GroupSummary)>| all.into_iter().map(|(_, group)| group).collect();
+        let (managed, others): (Vec<_>, Vec<_>) = summaries.partition(|(is_managed, _)| *is_managed);
+        let groups = |summaries: Vec<(bool, GroupSummary)>| summaries.into_iter().map(|(_, group)| group).collect();
         Ok(ManagedGroups {
             id: id.to_string(),
             username: user.row.user_name.clone(),
@@ -69,7 +70,7 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
 
 async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: bool) -> Result<(), IamError> {
     let user = parse_account_id(&path.account).map_err(not_found_to_bad_request);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
         let user: UserId = user.clone()?;
         let user_id =
@@ -88,7 +89,7 @@ async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: b
             other => DomainError::from(other).into(),
         })?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 async fn add(call: IamCall<(), AccountGroupPath>) -> Result<EmptyResponse<201>, IamError> {

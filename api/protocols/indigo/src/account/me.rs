@@ -1,4 +1,4 @@
-//! `/iam/me/…`.
+//! Lists the calling user's authorities: `GET /iam/me/authorities`.
 
 use axum::Json;
 use woad_http::IamError;

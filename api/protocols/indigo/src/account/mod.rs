@@ -21,11 +21,11 @@ use woad_identity::users::user::Users;
 use crate::labels_and_attributes::account_not_found;
 use crate::operation::{AuthenticatedCall, Operation, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [authorities::add_operations, attributes::add_operations, labels::add_operations, groups::add_operations]
         .into_iter()
         .chain([managed_groups::add_operations, search::add_operations, find::add_operations, linking::add_operations])
-        .fold(all, |all, add| add(all))
+        .fold(table, |table, add| add(table))
         .with(&Operation::get("/iam/me/authorities", "List your own authorities"), me::list_authorities)
         .with(&Operation::put("/iam/account/{id}/endTime", "Set an account's end time"), end_time::set)
 }

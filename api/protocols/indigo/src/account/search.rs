@@ -9,10 +9,10 @@ use woad_identity::listing::{SearchOrder, UserSearch};
 use crate::objects::UserObject;
 use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange};
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let search =
         Operation::get("/iam/account/search", "Search users by name, user name, email address, ID or certificate");
-    all.with(&search.query(&["filter", "sortBy", "sortDirection", "count", "startIndex"]), search_users)
+    table.with(&search.query(&["filter", "sortBy", "sortDirection", "count", "startIndex"]), search_users)
 }
 
 async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError> {
@@ -24,7 +24,7 @@ async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, I
         _ => SearchOrder::Name,
     };
     let (text, descending) = (call.param("filter").unwrap_or_default(), parameter("sortDirection") == "desc");
-    let found = call.find_page(
+    let response = call.find_page(
         Permission::SearchUsers,
         page,
         |access, lists| {
@@ -35,5 +35,5 @@ async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, I
         },
         |access, renderer, id| access.user(UserId(id))?.map(|user| renderer.render_user_summary(&user)).transpose(),
     );
-    found.await.map(Json)
+    response.await.map(Json)
 }

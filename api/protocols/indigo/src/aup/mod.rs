@@ -17,8 +17,9 @@ const AUP_PATH: &str = "/iam/aup";
 const OWN_SIGNATURE_PATH: &str = "/iam/aup/signature";
 const SIGNATURE_PATH: &str = "/iam/aup/signature/{id}";
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with_public(&Operation::get(AUP_PATH, "Get the AUP"), policy::show)
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with_public(&Operation::get(AUP_PATH, "Get the AUP"), policy::show)
         .with(&Operation::post(AUP_PATH, "Create the AUP, if the realm has none"), policy::create)
         .with(&Operation::patch(AUP_PATH, "Update the AUP, keeping existing signatures"), policy::update)
         .with(&Operation::delete(AUP_PATH, "Delete the AUP"), policy::remove)

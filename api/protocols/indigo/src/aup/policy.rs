@@ -12,13 +12,13 @@ use crate::operation::{EmptyResponse, IamCall};
 
 pub(super) async fn show(services: Services, call: PublicCall) -> Result<Json<AupView>, IamError> {
     let (request, realm) = (call.context.store_request(), &call.realm);
-    let found = services.store.view(&request, Freshness::Linearizable, |view| aup::get(view, &realm.key)).await?;
-    Ok(Json(AupView::new(&realm.row, found.value.ok_or_else(aup_not_defined)?)))
+    let response = services.store.view(&request, Freshness::Linearizable, |view| aup::get(view, &realm.key)).await?;
+    Ok(Json(AupView::new(&realm.row, response.value.ok_or_else(aup_not_defined)?)))
 }
 
 /// Updates the existing AUP or, if `new` is true, creates it.
 async fn save<B>(call: &IamCall<B>, patch: &AupPatch, new: bool) -> Result<AcceptableUsePolicy, IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         match (aup::get(tx, call.realm_id())?, new) {
             (Some(_), true) => return Err(IamError::conflict("AUP already exists").into()),
@@ -27,7 +27,7 @@ async fn save<B>(call: &IamCall<B>, patch: &AupPatch, new: bool) -> Result<Accep
         }
         Ok(aup::set(tx, call.realm_id(), patch, &call.caller)?.into_inner().map_err(map_aup_error)?)
     });
-    Ok(done.await?.value)
+    Ok(result.await?.value)
 }
 
 pub(super) async fn create(call: IamCall<SetAupRequest>) -> Result<EmptyResponse<201>, IamError> {
@@ -55,7 +55,7 @@ pub(super) async fn touch(call: IamCall) -> Result<Json<AupView>, IamError> {
 }
 
 pub(super) async fn remove(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
-    let done =
+    let result =
         call.transact(|tx| Ok(aup::remove(tx, call.realm_id(), &call.caller)?.into_inner().map_err(map_aup_error)?));
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }

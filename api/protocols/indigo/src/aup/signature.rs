@@ -82,12 +82,12 @@ pub(super) async fn show(call: IamCall<(), IdPath>) -> Result<Json<SignatureView
 
 pub(super) async fn sign(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
     let id = call.require_user()?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         Ok(aup::sign(tx, call.realm_id(), id, None, &call.caller)?
             .into_inner()
             .map_err(|error| map_signature_error(error, id))?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 pub(super) async fn sign_on_behalf(
@@ -95,7 +95,7 @@ pub(super) async fn sign_on_behalf(
 ) -> Result<CreatedResponse<SignatureView>, IamError> {
     let at = if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
     let id = parse_account_id(&call.path);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let (id, at) = (id.clone()?, at.signature_time.0);
         match load_signature(&call, tx, Permission::Administer, id) {
@@ -109,17 +109,17 @@ pub(super) async fn sign_on_behalf(
             .map_err(|error| map_signature_error(error, id))?;
         load_signature(&call, tx, Permission::Administer, id)
     });
-    Ok(CreatedResponse(done.await?.value))
+    Ok(CreatedResponse(result.await?.value))
 }
 
 pub(super) async fn request_signature(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {
     let (id, random) = (parse_account_id(&call.path), call.services.random()?);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let (realm, id) = (call.load_realm(tx)?, id.clone()?);
         let requested = woad_enrolment::aup::request_signature(tx, &realm, id, random, &call.caller)?;
         requested.into_inner().map_err(|error| map_signature_error(error, id))?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }

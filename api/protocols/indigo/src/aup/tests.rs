@@ -30,18 +30,21 @@ async fn aup_is_created_updated_touched_and_deleted() {
     assert_eq!(fixture.send_change("POST", AUP, new_aup()).await.0, 201);
     let again = json!({ "error": "AUP already exists" });
     assert_eq!(fixture.send_change("POST", AUP, json!({})).await, (409, again));
-    let (status, shown) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
+    let (status, fetched) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
     assert_eq!(status, 200);
-    assert_eq!((&shown["url"], &shown["aupRemindersInDays"]), (&json!("https://example.org/aup"), &json!("30,15,1")));
-    assert_eq!((&shown["description"], &shown["creationTime"]), (&Value::Null, &shown["lastUpdateTime"]));
+    assert_eq!(
+        (&fetched["url"], &fetched["aupRemindersInDays"]),
+        (&json!("https://example.org/aup"), &json!("30,15,1"))
+    );
+    assert_eq!((&fetched["description"], &fetched["creationTime"]), (&Value::Null, &fetched["lastUpdateTime"]));
 
     fixture.advance_time(std::time::Duration::from_secs(60));
     let change = json!({ "url": "https://example.org/new", "signatureValidityInDays": 0, "aupRemindersInDays": "" });
     let (status, changed) = fixture.send_change("PATCH", AUP, change).await;
     assert_eq!((status, &changed["url"]), (200, &json!("https://example.org/new")));
-    assert_eq!(changed["lastUpdateTime"], shown["lastUpdateTime"], "no user has to sign again");
+    assert_eq!(changed["lastUpdateTime"], fetched["lastUpdateTime"], "no user has to sign again");
     let (status, touched) = fixture.send_change("POST", "/iam/aup/touch", Value::Null).await;
-    assert_eq!((status, touched["lastUpdateTime"] == shown["lastUpdateTime"]), (200, false));
+    assert_eq!((status, touched["lastUpdateTime"] == fetched["lastUpdateTime"]), (200, false));
     assert_eq!(fixture.send_change("DELETE", AUP, Value::Null).await.0, 204);
     assert_eq!(get_json(&fixture, TestCaller::Anonymous, AUP).await, undefined);
 }
@@ -52,11 +55,11 @@ async fn aup_on_builtin_page_keeps_no_external_url() {
     let fixture = Fixture::new();
     let text = AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() };
     fixture.run_operation(|tx| aup::set(tx, &vo(), &text, &Caller::system()));
-    let (_, shown) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
-    assert_eq!((&shown["url"], &shown["text"]), (&json!("https://iam.example.org/rules"), &json!("Be kind.")));
-    assert_eq!(fixture.send_change("PATCH", AUP, shown.clone()).await, (200, shown));
-    let kept = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
-    assert_eq!(kept.document.url, "");
+    let (_, fetched) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
+    assert_eq!((&fetched["url"], &fetched["text"]), (&json!("https://iam.example.org/rules"), &json!("Be kind.")));
+    assert_eq!(fixture.send_change("PATCH", AUP, fetched.clone()).await, (200, fetched));
+    let stored = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
+    assert_eq!(stored.document.url, "");
 }
 
 #[tokio::test]
@@ -90,18 +93,18 @@ async fn invalid_aup_is_rejected_with_indigo_iam_messages() {
 async fn users_sign_and_administrators_sign_on_their_behalf() {
     let fixture = Fixture::new();
     let signature_path = |id: UserId| format!("/iam/aup/signature/{id}");
-    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), Value::Null).await.0, 404, "there are no rules");
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), Value::Null).await.0, 404, "the realm has no AUP");
     fixture.send_change("POST", AUP, new_aup()).await;
-    let own = "/iam/aup/signature";
+    let own_path = "/iam/aup/signature";
     let none = json!({ "error": "AUP signature not found for user 'mira'" });
-    assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own).await, (404, none));
+    assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own_path).await, (404, none));
     // The dashboard sends a time, which is ignored.
     let body = r#"{"signatureTime":"2020-01-01T00:00:00Z"}"#;
     assert_eq!(
-        fixture.send(TestCaller::UserToken(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status,
+        fixture.send(TestCaller::UserToken(MIRA, "openid iam:self.write"), "POST", own_path, &[], body).await.status,
         201
     );
-    let (status, signature) = get_json(&fixture, TestCaller::Session(MIRA), own).await;
+    let (status, signature) = get_json(&fixture, TestCaller::Session(MIRA), own_path).await;
     assert_eq!(status, 200);
     assert_eq!(
         signature["account"],
@@ -114,7 +117,7 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     assert_eq!((status, &signed["signatureTime"]), (201, &json!("2026-08-24T09:42:22.463Z")));
     let revision = fixture.revision();
     assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), past).await, (201, signed));
-    assert_eq!(fixture.revision(), revision, "an importer says it every night");
+    assert_eq!(fixture.revision(), revision, "recording the same signature again writes nothing");
     let later = json!({ "signatureTime": "2030-01-01T00:00:00Z" });
     assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), later).await.0, 400);
     let unknown_user = UserId([9; 16]);

@@ -33,8 +33,8 @@ struct NonBlankList(Vec<String>);
 
 impl<'de> Deserialize<'de> for NonBlankList {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let all: Vec<Option<String>> = deserialize_or_default(deserializer)?;
-        Ok(Self(all.into_iter().flatten().filter(|entry| !entry.trim().is_empty()).collect()))
+        let entries: Vec<Option<String>> = deserialize_or_default(deserializer)?;
+        Ok(Self(entries.into_iter().flatten().filter(|entry| !entry.trim().is_empty()).collect()))
     }
 }
 

@@ -15,8 +15,9 @@ use crate::operation::{
 
 const PATH: &str = "/iam/api/clients";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List clients").query(&["count", "startIndex", "drOnly"]), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List clients").query(&["count", "startIndex", "drOnly"]), list)
         .with(&Operation::post(PATH, "Create a client, and return its secret once"), create)
         .with(&Operation::get("/api/clients", "List clients in the legacy format"), list_legacy)
 }
@@ -34,18 +35,17 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
     let body = call.body(Permission::ManageClients).await?;
     let id = match body.client_id.trim() {
         "" => Ok(ClientId::from_random(call.services.random()?)),
-        id => {
-            ClientId::parse(id).map_err(|_| IamError::bad_request("client_id: visible ASCII, at most 256 characters"))
-        }
+        id => ClientId::parse(id)
+            .map_err(|_| IamError::bad_request("client_id must be visible ASCII, at most 256 characters")),
     };
     let secret = match body.client_secret.as_str() {
         "" => Ok(ClientSecret::from_random(&call.services.random()?)),
         text => ClientSecret::from_existing(text).ok_or_else(|| {
-            let requirement = format!("client_secret: {MIN_SECRET_CHARS} to 512 characters of printable ASCII");
-            IamError::bad_request(format!("{requirement}; without one the client gets a random one"))
+            let requirement = format!("client_secret must be {MIN_SECRET_CHARS} to 512 printable ASCII characters");
+            IamError::bad_request(format!("{requirement}; omit it to generate a random secret"))
         }),
     };
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageClients)?;
         let (realm, id, secret) = (call.load_realm(tx)?, id.clone()?, secret.clone()?);
         let fields = body.clone().into_create_patch(&realm.row);
@@ -59,5 +59,5 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
         let view = ClientView::from_client(&realm.row, &id, &created.client)?;
         Ok(if created.uses_secret { view.with_secret(&secret) } else { view })
     });
-    done.await.map(|done| CreatedResponse(done.value))
+    result.await.map(|result| CreatedResponse(result.value))
 }

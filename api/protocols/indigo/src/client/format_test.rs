@@ -111,7 +111,7 @@ async fn saving_an_unchanged_client_changes_nothing_including_the_secret() {
             partial[name] = Value::Null;
         }
         assert_eq!(fixture.send_change("PUT", &path, partial).await, (200, read));
-        assert_eq!(fixture.revision(), before, "nothing is written");
+        assert_eq!(fixture.revision(), before, "an update without changes writes nothing");
     }
 
     let created = fixture.create_client_via_api(dashboard_client()).await;
@@ -143,22 +143,22 @@ async fn put_replaces_the_client() {
     );
     assert_eq!((changed.get("redirect_uris"), &changed["grant_types"]), (None, &json!(["client_credentials"])));
     let (status, rejection) = fixture.send_change("PUT", &path, json!({ "grant_types": ["authorization_code"] })).await;
-    let error = json!({ "error": "Invalid redirect_uris: at least one for this grant" });
+    let error = json!({ "error": "Invalid redirect_uris: at least one is required for the authorization_code and implicit grants" });
     assert_eq!((status, rejection), (400, error));
 }
 
 #[tokio::test]
 async fn new_client_may_specify_its_id_and_secret() {
     let fixture = Fixture::new();
-    let named = |id: &str, secret: &str| json!({ "client_id": id, "client_secret": secret, "client_name": "Old", "grant_types": ["client_credentials"] });
+    let client_body = |id: &str, secret: &str| json!({ "client_id": id, "client_secret": secret, "client_name": "Old", "grant_types": ["client_credentials"] });
     let secret = "a secret of 128 random bits";
-    assert_eq!(fixture.create_client_via_api(named("old", secret)).await["client_secret"], secret);
+    assert_eq!(fixture.create_client_via_api(client_body("old", secret)).await["client_secret"], secret);
     assert!(fixture.is_valid_secret("old", secret));
-    let taken = fixture.send_change("POST", "/iam/api/clients", named("old", secret)).await;
+    let taken = fixture.send_change("POST", "/iam/api/clients", client_body("old", secret)).await;
     assert_eq!(taken, (400, json!({ "error": "Client id not available" })));
-    assert_eq!(fixture.send_change("POST", "/iam/api/clients", named("new", "secret")).await.0, 400);
+    assert_eq!(fixture.send_change("POST", "/iam/api/clients", client_body("new", "secret")).await.0, 400);
     let broken = fixture.send(TestCaller::ClientToken("openid"), "POST", "/iam/api/clients", &[], "{").await;
-    assert_eq!(broken.status, 403, "who may not, learns nothing of the body");
+    assert_eq!(broken.status, 403, "permissions are checked before the body is parsed");
 }
 
 #[tokio::test]
@@ -211,7 +211,7 @@ async fn clients_can_be_searched() {
     let ids = |page: &Value| -> Vec<String> {
         page["Resources"].as_array().unwrap().iter().map(|item| as_text(&item["client_id"]).to_owned()).collect()
     };
-    for (query, found) in [
+    for (query, expected_ids) in [
         ("search=ANOTHER", vec!["a-one", "b-two", "c-three"]),
         ("search=ANOTHER&sortDirection=DESC&count=2", vec!["c-three", "b-two"]),
         ("search=ANOTHER&count=2&startIndex=3", vec!["c-three"]),
@@ -220,7 +220,7 @@ async fn clients_can_be_searched() {
         ("search=rp.example&searchType=redirectUri", vec!["robot"]),
         ("search=&drOnly=true", vec![program.as_str()]),
     ] {
-        assert_eq!(ids(&fixture.get(&format!("/iam/api/search/clients?{query}")).await), found, "{query}");
+        assert_eq!(ids(&fixture.get(&format!("/iam/api/search/clients?{query}")).await), expected_ids, "{query}");
     }
     assert_eq!(ids(&fixture.get("/iam/api/clients?drOnly=true").await), [program.as_str()]);
     let by_name = fixture.get("/iam/api/search/clients?sortProperties=clientName&search=o").await;

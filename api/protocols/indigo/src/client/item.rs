@@ -1,4 +1,4 @@
-//! `/iam/api/clients/{client}`.
+//! Reads, replaces and deletes a client: `/iam/api/clients/{client}`.
 
 use axum::Json;
 use woad_http::IamError;
@@ -12,8 +12,9 @@ use super::{CLIENT_PATH, load_client};
 use crate::operation::{IamCall, Operation, OperationTable};
 use crate::path::ClientPath;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(CLIENT_PATH, "Get a client, without its secret"), show)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(CLIENT_PATH, "Get a client, without its secret"), show)
         .with(&Operation::put(CLIENT_PATH, "Replace a client, keeping its secret"), replace)
         .with(&Operation::delete(CLIENT_PATH, "Delete a client and revoke its tokens"), delete)
 }
@@ -28,20 +29,20 @@ async fn show(call: IamCall<(), ClientPath>) -> Result<Json<ClientView>, IamErro
 
 async fn replace(call: IamCall<SaveClientRequest, ClientPath>) -> Result<Json<ClientView>, IamError> {
     let body = call.body(Permission::ManageClients).await?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let (old, realm) =
             (load_client(&call, &call.path.client, tx, Permission::ManageClients)?, call.load_realm(tx)?);
         let fields = body.clone().into_replace_patch(&old.row, &realm.row);
         let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).into_result()?;
         Ok(ClientView::from_client(&realm.row, &old.key.1, &new)?)
     });
-    done.await.map(|done| Json(done.value))
+    result.await.map(|result| Json(result.value))
 }
 
 async fn delete(call: IamCall<(), ClientPath>) -> Result<(), IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::delete(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

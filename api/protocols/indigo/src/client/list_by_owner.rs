@@ -16,8 +16,9 @@ use crate::path::IdPath;
 
 const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE_PARAMS), list_own)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE_PARAMS), list_own)
         .with(
             &Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE_PARAMS),
             list,

@@ -26,7 +26,7 @@ use crate::operation::{AuthenticatedCall, OperationTable};
 
 const CLIENT_PATH: &str = "/iam/api/clients/{client}";
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [
         collection::add_operations,
         item::add_operations,
@@ -36,7 +36,7 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     ]
     .into_iter()
     .chain([search::add_operations, list_by_owner::add_operations])
-    .fold(all, |all, add| add(all))
+    .fold(table, |table, add| add(table))
 }
 
 /// Loads the client in the path, if the caller has this permission.

@@ -20,8 +20,9 @@ use crate::path::{ClientOwnerPath, ClientPath};
 const PATH: &str = "/iam/api/clients/{client}/owners";
 const ITEM_PATH: &str = "/iam/api/clients/{client}/owners/{account}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List a client's owners").query(&["count", "startIndex"]), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List a client's owners").query(&["count", "startIndex"]), list)
         .with(&Operation::post(ITEM_PATH, "Add an owner to a client"), add)
         .with(&Operation::delete(ITEM_PATH, "Remove an owner from a client"), remove)
 }
@@ -56,7 +57,7 @@ async fn list(call: IamCall<(), ClientPath>) -> Result<Json<ListResponse<UserObj
 }
 
 async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let (id, text) = (load_client(call, &path.client, tx, Permission::ManageClients)?.key.1, path.account.as_str());
         let user = UserId::parse(text).map_err(|_| account_not_found(text))?;
         if call.authorize_read(tx, Permission::ManageClients)?.user(user)?.is_none() {
@@ -70,7 +71,7 @@ async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: b
         }
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 async fn add(call: IamCall<(), ClientOwnerPath>) -> Result<EmptyResponse<201>, IamError> {

@@ -41,14 +41,14 @@ async fn administrators_add_and_remove_owners() {
         "created_at": fetched["Resources"][0]["created_at"], "active": true, "up_scoping_enabled": false,
     });
     assert_eq!(fetched["Resources"], json!([client]));
-    let found = fixture.get(&format!("/iam/api/search/clients?accountId={MANAGER}")).await;
-    assert_eq!(found["totalResults"], 1);
+    let page = fixture.get(&format!("/iam/api/search/clients?accountId={MANAGER}")).await;
+    assert_eq!(page["totalResults"], 1);
     for _ in 0..2 {
         assert_eq!(fixture.send_change("DELETE", &owner(&MANAGER.to_string()), json!(null)).await.0, 204);
     }
     assert_eq!(fixture.owned_client_ids(MANAGER).await, Vec::<Value>::new());
-    let unknown = fixture.send_change("POST", &owner("nobody"), json!(null)).await;
-    assert_eq!(unknown, (404, json!({ "error": "Account not found for id 'nobody'" })));
+    let unknown = fixture.send_change("POST", &owner("unknown"), json!(null)).await;
+    assert_eq!(unknown, (404, json!({ "error": "Account not found for id 'unknown'" })));
     assert_eq!(fixture.get("/iam/api/clients/nothing/owners").await["totalResults"], 0);
 }
 
@@ -68,5 +68,5 @@ async fn client_administrators_see_only_the_identity_of_owners() {
     let owners = fixture.send(by, "GET", path, &[], "").await.json();
     assert_eq!(owner_names(&owners), "active displayName emails id meta name userName");
     assert_eq!(owners["Resources"][0]["emails"][0]["value"], format!("{MIRA}@no-address.invalid"));
-    assert!(owner_names(&fixture.get(path).await).contains("groups"), "administrators see all of it");
+    assert!(owner_names(&fixture.get(path).await).contains("groups"), "administrators see the full user record");
 }

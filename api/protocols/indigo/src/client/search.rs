@@ -10,16 +10,16 @@ use woad_identity::{ClientId, UserId};
 use super::view::ClientView;
 use crate::operation::{AuthenticatedCall, IamCall, ListResponse, Operation, OperationTable, PageRange, load_each};
 
-const TOO_MANY: &str = "clients, too many to list: name one at /iam/api/clients/<client_id>";
+const TOO_MANY: &str = "clients, too many to list: request a single client at /iam/api/clients/<client_id>";
 /// Maximum length of the search text in characters.
 const MAX_SEARCH_CHARS: usize = 256;
 const INVALID_REQUEST: &str = "Invalid find client request";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let search = Operation::get("/iam/api/search/clients", "Search clients by name, ID or another field");
     let query =
         &["search", "searchType", "accountId", "drOnly", "sortProperties", "sortDirection", "count", "startIndex"];
-    all.with(&search.query(query), search_clients)
+    table.with(&search.query(query), search_clients)
 }
 
 /// Applies `map_client` to every client of the realm, in ID order, and returns the results.
@@ -54,7 +54,7 @@ fn parse_search(call: &AuthenticatedCall) -> Result<ClientSearch, IamError> {
         "redirectUri" => SearchField::RedirectUri,
         _ => {
             let supported = "name, contacts, scope, grantType, redirectUri";
-            return Err(IamError::bad_request(format!("{INVALID_REQUEST}: searchType: one of {supported}")));
+            return Err(IamError::bad_request(format!("{INVALID_REQUEST}: searchType must be one of {supported}")));
         }
     };
     // INDIGO IAM can sort by any column of its table. For columns other than these, clients are sorted by ID.
@@ -75,14 +75,14 @@ pub(super) async fn search_page(
     page: PageRange,
     search: &ClientSearch,
 ) -> Result<ListResponse<ClientView>, IamError> {
-    let found = scan_clients(call, |_, client| Ok(search.match_client(&client))).await?;
-    let (total, found) = page.slice(search.sorted_ids(found));
+    let matches = scan_clients(call, |_, client| Ok(search.match_client(&client))).await?;
+    let (total, matches) = page.slice(search.sorted_ids(matches));
     let views = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadClients)?;
         let load = |id: ClientId| -> Result<Option<ClientView>, AbortError> {
             access.client(&id)?.map(|client| ClientView::from_client(&call.realm.row, &id, &client.row)).transpose()
         };
-        Ok(load_each(found.clone(), load)?)
+        Ok(load_each(matches.clone(), load)?)
     });
     Ok(page.to_response(total, views.await?))
 }

@@ -10,9 +10,10 @@ use super::load_client;
 use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, OperationTable};
 use crate::path::ClientPath;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let patch = Operation::patch;
-    all.with(&patch("/iam/api/clients/{client}/enable", "Enable a client"), enable)
+    table
+        .with(&patch("/iam/api/clients/{client}/enable", "Enable a client"), enable)
         .with(&patch("/iam/api/clients/{client}/disable", "Disable a client"), disable)
         .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Revoke all tokens of a client"), revoke_tokens)
         .with(
@@ -22,12 +23,12 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
 }
 
 async fn set_active(call: &AuthenticatedCall, path: &ClientPath, active: bool) -> Result<EmptyResponse<200>, IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let id = load_client(call, &path.client, tx, Permission::ManageClients)?.key.1;
         client::set_active(tx, call.realm_id(), &id, active, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn enable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
@@ -40,19 +41,19 @@ async fn disable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, Ia
 
 /// Revokes access tokens as well, which would otherwise outlive the refresh token that they were issued with.
 async fn revoke_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::revoke_tokens(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn revoke_access_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
     // Every token issued before this request has this revision or an earlier one.
     let until = call.read(|view| Ok(view.revision())).await?;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::revoke_access_tokens(tx, call.realm_id(), &id, until, &call.caller).into_result()?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }

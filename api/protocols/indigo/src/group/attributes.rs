@@ -1,4 +1,4 @@
-//! `/iam/group/{id}/attributes`.
+//! Lists, sets and removes a group's attributes: `/iam/group/{id}/attributes`.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,8 +14,9 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/group/{id}/attributes";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List a group's attributes"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List a group's attributes"), list)
         .with(&Operation::put(PATH, "Set a group attribute"), set)
         .with(&Operation::delete(PATH, "Remove a group attribute").query(&["name"]), remove)
 }
@@ -29,23 +30,23 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<AttributeObject>>, I
 async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let attribute = call.body(Permission::Administer).await?.validate();
     let id = parse_group_id(&call.path.id);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
         load_group(&call, tx, Permission::Administer, id)?;
         Ok(group::set_attribute(tx, call.realm_id(), id, &attribute.clone()?, &call.caller).into_result()?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let (id, attribute) = (parse_group_id(&call.path.id), SetAttributeRequest::parse_params(&call));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
         load_group(&call, tx, Permission::Administer, id)?;
         let attribute = attribute.clone()?;
         Ok(group::remove_attribute(tx, call.realm_id(), id, &attribute.name, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

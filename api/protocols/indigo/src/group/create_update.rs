@@ -18,8 +18,9 @@ use crate::path::IdPath;
 /// Maximum length of a description in characters: the size of INDIGO IAM's database column.
 const MAX_DESCRIPTION_CHARS: usize = 512;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::post("/iam/group", "Create a group"), create)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::post("/iam/group", "Create a group"), create)
         .with(&Operation::put("/iam/group/{id}", "Update a group's description"), update_description)
 }
 
@@ -108,7 +109,7 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
         (!is_valid_name(&group.name)).then(|| format!("invalid name (does not match with regexp: '{NAME_PATTERN}')"))
     };
     let (description, parent) = (validate_description(group.description), group.parent.map(|parent| parent.uuid));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
         if let Some(message) = &name_error {
             return Err(invalid_group(message).into());
@@ -133,7 +134,7 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
             Ok(_) => Ok(()),
         }
     });
-    let revision = done.await?.revision;
+    let revision = result.await?.revision;
     // The caller who created the group may read it.
     call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, "", id))
         .await
@@ -144,7 +145,7 @@ async fn update_description(call: IamCall<UpdateGroupRequest, IdPath>) -> Result
     let id = parse_group_id(&call.path.id);
     let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::ManageGroup(*id));
     let description = call.body(permission).await.and_then(|body| validate_description(body.description));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, permission)?;
         let id = id.clone()?;
         load_group(&call, tx, permission, id)?;
@@ -152,8 +153,8 @@ async fn update_description(call: IamCall<UpdateGroupRequest, IdPath>) -> Result
         group::update(tx, call.realm_id(), id, &patch, None, &call.caller).into_result()?;
         Ok(id)
     });
-    let done = done.await?;
-    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call.path.id, done.value))
+    let result = result.await?;
+    call.read_at(result.revision, |view| load_view(call.authorize_read(view, permission)?, &call.path.id, result.value))
         .await
         .map(Json)
 }

@@ -17,11 +17,12 @@ const DEFAULT_LABEL_PAGE_SIZE: i64 = 100;
 
 type GroupListResult = Result<ScimResponse<Json<ListResponse<GroupObject>>>, IamError>;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let find = |path, summary, query| Operation::get(path, summary).query(query).scim();
     let label = &["name", "value", "count", "startIndex"];
     let page = &["filter", "count", "startIndex"];
-    all.with(&find("/iam/group/find/byname", "Find a group by full name", &["name"]), find_by_name)
+    table
+        .with(&find("/iam/group/find/byname", "Find a group by full name", &["name"]), find_by_name)
         .with(&find("/iam/group/find/bylabel", "Find groups by label", label), find_by_label)
         .with(
             &find("/iam/group/find/unsubscribed/{account}", "Find the groups that a user is not in", page),
@@ -31,12 +32,12 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
 
 async fn find_by_name(call: IamCall) -> GroupListResult {
     let name = call.required_param("name")?;
-    let found = call.read(|view| {
+    let result = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadRealm)?;
         let group = access.group_by_full_name(name)?;
         Ok(group.map(|group| ObjectRenderer::new(access, &call.realm.row).render_group(&group)).transpose()?)
     });
-    found.await.map(|found| ScimResponse(Json(ListResponse::from_single(found))))
+    result.await.map(|group| ScimResponse(Json(ListResponse::from_single(group))))
 }
 
 /// Returns a page of the groups that `find` selects from the in-memory listings.
@@ -45,10 +46,10 @@ async fn find_page(
     page: PageRange,
     find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
 ) -> GroupListResult {
-    let found = call.find_page(Permission::ReadRealm, page, find, |access, renderer, id| {
+    let response = call.find_page(Permission::ReadRealm, page, find, |access, renderer, id| {
         access.group(GroupId(id))?.map(|group| renderer.render_group(&group)).transpose()
     });
-    found.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
+    response.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
 }
 
 async fn find_by_label(call: IamCall) -> GroupListResult {

@@ -15,8 +15,9 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/group/{id}/labels";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List a group's labels"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List a group's labels"), list)
         .with(&Operation::put(PATH, "Set a group label"), set)
         .with(&Operation::delete(PATH, "Remove a group label").query(&["prefix", "name"]), remove)
 }
@@ -30,23 +31,23 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<LabelView>>, IamErro
 async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let label = call.body(Permission::Administer).await?.validate();
     let id = parse_group_id(&call.path.id);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
         load_group(&call, tx, Permission::Administer, id)?;
         Ok(group::set_label(tx, call.realm_id(), id, &label.clone()?, &call.caller).into_result()?)
     });
-    done.await.map(|_| EmptyResponse)
+    result.await.map(|_| EmptyResponse)
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let (id, label) = (parse_group_id(&call.path.id), SetLabelRequest::parse_params(&call));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
         load_group(&call, tx, Permission::Administer, id)?;
         let label = label.clone()?;
         Ok(group::remove_label(tx, call.realm_id(), id, &label.prefix, &label.name, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

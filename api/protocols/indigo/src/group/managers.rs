@@ -1,4 +1,4 @@
-//! `GET /iam/group/{id}/group-managers`.
+//! Lists a group's managers: `GET /iam/group/{id}/group-managers`.
 
 use axum::Json;
 use woad_http::IamError;
@@ -9,8 +9,8 @@ use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{IamCall, Operation, OperationTable, load_each};
 use crate::path::IdPath;
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get("/iam/group/{id}/group-managers", "List a group's managers"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table.with(&Operation::get("/iam/group/{id}/group-managers", "List a group's managers"), list)
 }
 
 async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<UserObject>>, IamError> {

@@ -17,11 +17,11 @@ use woad_identity::users::group::Groups;
 use crate::labels_and_attributes::group_not_found;
 use crate::operation::{AuthenticatedCall, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [create_update::add_operations, attributes::add_operations, labels::add_operations, managers::add_operations]
         .into_iter()
         .chain([search::add_operations, find::add_operations])
-        .fold(all, |all, add| add(all))
+        .fold(table, |table, add| add(table))
 }
 
 /// Loads a group, if the caller has this permission.

@@ -8,15 +8,15 @@ use woad_identity::access::Permission;
 use crate::objects::GroupObject;
 use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange};
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let search = Operation::get("/iam/group/search", "Search groups by full name or ID");
-    all.with(&search.query(&["filter", "count", "startIndex"]), search_groups)
+    table.with(&search.query(&["filter", "count", "startIndex"]), search_groups)
 }
 
 async fn search_groups(call: IamCall) -> Result<Json<ListResponse<GroupObject>>, IamError> {
     let page = PageRange::parse_for_search(&call)?;
     let text = call.param("filter").unwrap_or_default();
-    let found = call.find_page(
+    let response = call.find_page(
         Permission::ReadGroups,
         page,
         |_, lists| Ok(lists.search_groups(text, page.range())),
@@ -25,5 +25,5 @@ async fn search_groups(call: IamCall) -> Result<Json<ListResponse<GroupObject>>,
             Ok(group.map(|group| GroupObject { schemas: None, ..group }))
         },
     );
-    found.await.map(Json)
+    response.await.map(Json)
 }

@@ -241,9 +241,9 @@ impl AuthenticatedCall {
         mut read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<T, IamError> {
         let request = self.store_request();
-        let done =
+        let result =
             self.services.store.view(&request, freshness, |view| transaction_step::split_abort(read_fn(view))).await;
-        done.map_err(|error| self.map_store_error(error))?.value
+        result.map_err(|error| self.map_store_error(error))?.value
     }
 
     /// Reads from a linearizable view.
@@ -281,10 +281,10 @@ impl AuthenticatedCall {
     ) -> Result<T, IamError> {
         let (request, services) = (self.store_request(), &self.services);
         let subject = (&self.realm.key, &self.caller, permission);
-        let found = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
+        let response = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
             transaction_step::split_abort(read_fn(access, lists))
         });
-        found.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
+        response.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
     }
 
     /// Applies `map_record` to each record of a table and collects the results: see [`woad_http::scan_table`]. More
@@ -320,10 +320,10 @@ impl AuthenticatedCall {
         &self,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<StoreResponse<T>, IamError> {
-        let done =
+        let result =
             self.services.store.transact(&self.store_request(), |tx| transaction_step::run_all(tx, &mut steps)).await;
-        let done = done.map_err(|error| self.map_store_error(error))?;
-        Ok(StoreResponse { value: done.value?, revision: done.revision, age: done.age })
+        let result = result.map_err(|error| self.map_store_error(error))?;
+        Ok(StoreResponse { value: result.value?, revision: result.revision, age: result.age })
     }
 
     /// Parses the body. Only callers with this permission see a parse error: others are denied before they learn what

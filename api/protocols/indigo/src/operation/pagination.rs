@@ -89,9 +89,9 @@ impl PageRange {
 
     /// Returns the length of a complete list, and this page's entries from it.
     #[must_use]
-    pub(crate) fn slice<T>(self, all: Vec<T>) -> (usize, Vec<T>) {
-        let total = all.len();
-        (total, all.into_iter().skip(self.offset).take(self.count).collect())
+    pub(crate) fn slice<T>(self, items: Vec<T>) -> (usize, Vec<T>) {
+        let total = items.len();
+        (total, items.into_iter().skip(self.offset).take(self.count).collect())
     }
 
     /// Builds the response with this page's entries.
@@ -151,14 +151,14 @@ impl<T> ListResponse<T> {
     /// Builds the page for a search by a value that at most one resource has. INDIGO IAM then reports a page size of
     /// 10.
     #[must_use]
-    pub(crate) fn from_single(found: Option<T>) -> Self {
-        let is_found = found.is_some();
+    pub(crate) fn from_single(resource: Option<T>) -> Self {
+        let is_found = resource.is_some();
         let list = Self {
             total_results: usize::from(is_found),
             items_per_page: is_found.then_some(10),
             start_index: is_found.then_some(1),
             schemas: None,
-            resources: found.into_iter().collect(),
+            resources: resource.into_iter().collect(),
         };
         list.with_scim_schema()
     }
@@ -195,8 +195,8 @@ impl AuthenticatedCall {
         + Sync,
     ) -> Result<ListResponse<T>, IamError> {
         self.read_listings(permission, |access, lists| {
-            let (found, renderer) = (find(access, lists)?, ObjectRenderer::new(access, &self.realm.row));
-            Ok(page.to_response(found.total, load_each(found.ids, |id| render(access, &renderer, id))?))
+            let (matches, renderer) = (find(access, lists)?, ObjectRenderer::new(access, &self.realm.row));
+            Ok(page.to_response(matches.total, load_each(matches.ids, |id| render(access, &renderer, id))?))
         })
         .await
     }

@@ -1,4 +1,4 @@
-//! `/iam/api/exchange/policies`.
+//! Lists, creates and deletes token exchange policies: `/iam/api/exchange/policies`.
 
 use axum::Json;
 use raft_store_core::{AbortError, StoredRecord};
@@ -20,8 +20,9 @@ use crate::path::IdPath;
 const PATH: &str = "/iam/api/exchange/policies";
 const INVALID_POLICY: &str = "Invalid token exchange policy";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List token exchange policies"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List token exchange policies"), list)
         .with(&Operation::post(PATH, "Create a token exchange policy"), create)
         .with(&Operation::delete("/iam/api/exchange/policies/{id}", "Delete a token exchange policy"), delete)
 }
@@ -143,8 +144,10 @@ impl ClientMatcher {
             (Some("BY_SCOPE"), Some(scope)) => {
                 Scope::parse(&scope).map(ClientSelector::ByScope).map_err(|error| invalid_policy(&error.to_string()))
             }
-            (Some("BY_ID" | "BY_SCOPE"), None) => Err(invalid_policy("matchParam must name the client or the scope")),
-            (Some(_), _) => Err(invalid_policy("type of a client must be ANY, BY_ID or BY_SCOPE")),
+            (Some("BY_ID" | "BY_SCOPE"), None) => {
+                Err(invalid_policy("matchParam must specify the client or the scope"))
+            }
+            (Some(_), _) => Err(invalid_policy("the client matching type must be ANY, BY_ID or BY_SCOPE")),
         }
     }
 }
@@ -153,7 +156,7 @@ impl ScopeMatcher {
     fn into_rule(self) -> Result<ScopeRule, IamError> {
         let kind = self.kind.ok_or_else(|| IamError::bad_request("must not be null"))?;
         let matching = MatchingPolicy::from_name(&kind)
-            .ok_or_else(|| invalid_policy("type of a scope must be EQ, PATH or REGEXP"))?;
+            .ok_or_else(|| invalid_policy("the scope matching type must be EQ, PATH or REGEXP"))?;
         Ok(ScopeRule { rule: parse_rule(self.rule.as_deref())?, matching, scope: self.match_param.unwrap_or_default() })
     }
 }
@@ -178,11 +181,11 @@ impl CreateExchangePolicyRequest {
 }
 
 async fn list(call: IamCall) -> Result<Json<Vec<ExchangePolicyView>>, IamError> {
-    let all = call.read(|view| {
-        let all = call.authorize_read(view, Permission::ReadRealm)?.exchange_policies()?;
-        Ok(all.iter().map(ExchangePolicyView::from_stored).collect::<Result<_, _>>()?)
+    let policies = call.read(|view| {
+        let policies = call.authorize_read(view, Permission::ReadRealm)?.exchange_policies()?;
+        Ok(policies.iter().map(ExchangePolicyView::from_stored).collect::<Result<_, _>>()?)
     });
-    all.await.map(Json)
+    policies.await.map(Json)
 }
 
 async fn create(call: IamCall<CreateExchangePolicyRequest>) -> Result<EmptyResponse<201>, IamError> {
@@ -200,10 +203,10 @@ async fn create(call: IamCall<CreateExchangePolicyRequest>) -> Result<EmptyRespo
 async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let text = call.path.id.as_str();
     let not_found = || IamError::not_found(format!("Exchange policy not found for id: {text}"));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = text.parse().map(ExchangePolicyId).map_err(|_| not_found())?;
         Ok(policy::delete(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| not_found())?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

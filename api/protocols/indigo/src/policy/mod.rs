@@ -11,8 +11,8 @@ use woad_http::IamError;
 
 use crate::operation::OperationTable;
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    exchange::add_operations(scope::add_operations(all))
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
+    exchange::add_operations(scope::add_operations(table))
 }
 
 /// Prefixes the error for an unparsable policy body with INDIGO IAM's message.

@@ -1,4 +1,4 @@
-//! `/iam/scope_policies`.
+//! Manages scope policies and exports them for Open Policy Agent: `/iam/scope_policies`.
 
 use axum::Json;
 use raft_store_core::{AbortError, Read, StoredRecord};
@@ -21,8 +21,9 @@ const PATH: &str = "/iam/scope_policies";
 const ITEM_PATH: &str = "/iam/scope_policies/{id}";
 const INVALID_POLICY: &str = "Invalid scope policy";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    all.with(&Operation::get(PATH, "List scope policies"), list)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    table
+        .with(&Operation::get(PATH, "List scope policies"), list)
         .with(&Operation::post(PATH, "Create a scope policy"), create)
         .with(
             &Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"),
@@ -195,8 +196,8 @@ fn map_create_error(error: &CreatePolicyError) -> IamError {
         CreatePolicyError::UserNotFound => account_not_found(),
         CreatePolicyError::GroupNotFound => group_not_found(),
         CreatePolicyError::Duplicate(id) => {
-            let found = "found equivalent policies in repository with ids";
-            IamError::bad_request(format!("Duplicate policy error: {found}: {id}"))
+            let reason = "found equivalent policies in repository with ids";
+            IamError::bad_request(format!("Duplicate policy error: {reason}: {id}"))
         }
         other => invalid_policy(&other.to_string()),
     }
@@ -227,12 +228,12 @@ async fn list(call: IamCall) -> Result<Json<Vec<ScopePolicyView>>, IamError> {
 }
 
 async fn show(call: IamCall<(), IdPath>) -> Result<Json<ScopePolicyView>, IamError> {
-    let found = call.read(|read| {
+    let result = call.read(|read| {
         let access = call.authorize_read(read, Permission::ReadRealm)?;
         let policy = access.policy(parse_policy_id(&call.path)?)?.ok_or_else(|| policy_not_found(&call.path.id))?;
         Ok(render_policy(access, &call, &policy)?)
     });
-    found.await.map(Json)
+    result.await.map(Json)
 }
 
 async fn create(call: IamCall<SaveScopePolicyRequest>) -> Result<EmptyResponse<201>, IamError> {
@@ -248,7 +249,7 @@ async fn create(call: IamCall<SaveScopePolicyRequest>) -> Result<EmptyResponse<2
 
 async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), IamError> {
     let fields = parse_fields(&call).await;
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         // INDIGO's clients do not know about attributes or `block_parents`, and must not widen a policy by sending it
         // back.
@@ -262,7 +263,7 @@ async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), Ia
             fields.attribute = stored.attribute;
             fields.block_parents = stored.block_parents && fields.denies_paths();
         }
-        let done =
+        let decision =
             scope_policy::update(tx, call.realm_id(), parse_policy_id(&call.path)?, &fields, None, &call.caller)?;
         let map_error = |error| -> HandlerError<IamError> {
             match error {
@@ -271,18 +272,18 @@ async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), Ia
                 UpdatePolicyError::RevisionMismatch => IamError::from(DomainError::from(error)).into(),
             }
         };
-        done.into_inner().map(drop).map_err(map_error)
+        decision.into_inner().map(drop).map_err(map_error)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let done = scope_policy::delete(tx, call.realm_id(), parse_policy_id(&call.path)?, None, &call.caller)?;
-        Ok(done.into_inner().map_err(|_| policy_not_found(&call.path.id))?)
+        let decision = scope_policy::delete(tx, call.realm_id(), parse_policy_id(&call.path)?, None, &call.caller)?;
+        Ok(decision.into_inner().map_err(|_| policy_not_found(&call.path.id))?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 /// Scope policies in Open Policy Agent format.
@@ -344,8 +345,8 @@ impl From<ScopePolicyView> for OpaPolicy {
 /// Exports the policies for Open Policy Agent. Its rules have no regular expressions, so policies that use them are
 /// omitted, as in INDIGO IAM.
 async fn export_for_opa(call: IamCall) -> Result<Json<OpaPoliciesResponse>, IamError> {
-    let all = load_policies(&call).await?;
-    let exportable = all.into_iter().filter(|policy| policy.matching_policy != MatchingPolicy::Regexp.name());
+    let policies = load_policies(&call).await?;
+    let exportable = policies.into_iter().filter(|policy| policy.matching_policy != MatchingPolicy::Regexp.name());
     // This format cannot express an attribute, so such a permit policy would apply to all users.
     let exportable = exportable.filter(|policy| policy.attribute.is_none() || policy.rule == PolicyRule::Deny.name());
     Ok(Json(OpaPoliciesResponse { policies: exportable.map(OpaPolicy::from).collect() }))

@@ -5,8 +5,11 @@ use crate::testing::{CMS, Fixture, MIRA};
 #[tokio::test]
 async fn scope_policies_are_created_replaced_and_deleted() {
     let fixture = Fixture::new();
-    let all = fixture.get("/iam/scope_policies").await;
-    assert_eq!((&all[0]["id"], &all[0]["rule"], &all[0]["scopes"]), (&json!(1), &json!("PERMIT"), &Value::Null));
+    let policies = fixture.get("/iam/scope_policies").await;
+    assert_eq!(
+        (&policies[0]["id"], &policies[0]["rule"], &policies[0]["scopes"]),
+        (&json!(1), &json!("PERMIT"), &Value::Null)
+    );
     let deny = json!({
         "id": 77, "rule": "DENY", "matchingPolicy": "PATH", "group": { "uuid": CMS.to_string(), "name": "any" },
         "description": "No <b>writing</b>", "scopes": ["storage.modify:/cms"], "account": null,

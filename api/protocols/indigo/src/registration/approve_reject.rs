@@ -44,14 +44,14 @@ async fn apply_decision(
     // A malformed ID becomes one that cannot exist.
     let id = RequestId::parse(&path.request).unwrap_or(RequestId([0; 16]));
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, &fresh, &call.caller)?.into_inner();
         Ok(RegistrationView::from_stored(
             decided.map_err(|error| HandlerError::Response(map_decide_error(path, error)))?,
         )?)
     });
-    Ok(Json(done.await?.value))
+    Ok(Json(result.await?.value))
 }
 
 fn map_decide_error(path: &RegistrationPath, error: DecideRegistrationError) -> IamError {

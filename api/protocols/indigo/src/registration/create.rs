@@ -1,4 +1,4 @@
-//! `POST /registration/create`.
+//! Submits a registration request: `POST /registration/create`.
 
 use std::collections::BTreeMap;
 
@@ -64,12 +64,12 @@ pub(super) async fn handle(call: IamCall<CreateRegistrationRequest>) -> Result<J
     let new = call.public_body()?.into_registration()?;
     let (id, user) = (RequestId::from_random(call.services.random()?), UserId::from_random(call.services.random()?));
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let applied = submit(tx, &realm, &new, id, user, &fresh, &call.caller)?.into_inner();
         Ok(RegistrationView::from_stored(applied.map_err(map_apply_error)?)?)
     });
-    Ok(Json(done.await?.value))
+    Ok(Json(result.await?.value))
 }
 
 fn map_apply_error(error: SubmitRegistrationError) -> IamError {

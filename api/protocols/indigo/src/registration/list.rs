@@ -1,4 +1,4 @@
-//! `GET /registration/list`.
+//! Lists registration requests: `GET /registration/list`.
 
 use axum::Json;
 use woad_enrolment::registration;
@@ -13,8 +13,8 @@ async fn list_by_status(
     requested: &[RequestStatus],
 ) -> Result<Json<Vec<RegistrationView>>, IamError> {
     call.read(|view| {
-        let found = registration::list(view, &call.load_realm(view)?, requested, &call.caller)?;
-        Ok(Json(found.into_iter().map(RegistrationView::from_stored).collect::<Result<_, _>>()?))
+        let requests = registration::list(view, &call.load_realm(view)?, requested, &call.caller)?;
+        Ok(Json(requests.into_iter().map(RegistrationView::from_stored).collect::<Result<_, _>>()?))
     })
     .await
 }

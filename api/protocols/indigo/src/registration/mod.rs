@@ -16,11 +16,12 @@ mod tests;
 
 use crate::operation::{Operation, OperationTable};
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     let (get, post) = (Operation::get, Operation::post);
     let approve = post("/registration/approve/{uuid}", "Approve a registration request");
     let reject = post("/registration/reject/{uuid}", "Reject a registration request");
-    all.with(&get("/registration/list", "Registrations").query(&["status"]), list::list_all)
+    table
+        .with(&get("/registration/list", "List registration requests").query(&["status"]), list::list_all)
         .with(&get("/registration/list/pending", "List pending registration requests"), list::list_pending)
         .with(&approve, approve_reject::approve)
         .with(&reject.query(&["motivation", "doNotSendEmail"]), approve_reject::reject)

@@ -38,10 +38,10 @@ async fn send_json(fixture: &Fixture, by: TestCaller, path: &str, body: &Value) 
 /// Returns the token in the newest email.
 fn emailed_token(fixture: &Fixture) -> String {
     let read = fixture.memory.with_view(|view| {
-        let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 1, &Caller::system())?;
-        outbox::load_entry(view, &found[0].key, &Caller::system())
+        let entries = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 1, &Caller::system())?;
+        outbox::load_entry(view, &entries[0].key, &Caller::system())
     });
-    let Some(MessageContent::Email(email)) = read.unwrap().unwrap().content else { panic!("no mail") };
+    let Some(MessageContent::Email(email)) = read.unwrap().unwrap().content else { panic!("expected an email") };
     email.text.lines().find_map(|line| line.rsplit_once("/confirm/")).unwrap().1.to_owned()
 }
 
@@ -70,8 +70,8 @@ async fn a_registration_goes_from_new_to_approved() {
         ["approve", "reject"].map(|name| format!("/registration/{name}/{}", created["uuid"].as_str().unwrap())).into();
     let (status, approved) = send_json(&fixture, by, &approve, &json!({})).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
-    let (status, said) = send_json(&fixture, by, &reject, &json!({ "motivation": "late" })).await;
-    assert_eq!((status, said), (400, json!({ "error": "Bad status transition from [APPROVED] to [REJECTED]" })));
+    let (status, error_body) = send_json(&fixture, by, &reject, &json!({ "motivation": "late" })).await;
+    assert_eq!((status, error_body), (400, json!({ "error": "Bad status transition from [APPROVED] to [REJECTED]" })));
     assert_eq!(send_json(&fixture, by, "/registration/list/pending", &Value::Null).await.1, json!([]));
     let (_, approved) = send_json(&fixture, by, "/registration/list?status=APPROVED", &Value::Null).await;
     assert_eq!(approved.as_array().unwrap().len(), 1);
@@ -153,10 +153,10 @@ async fn registration_does_not_reveal_existing_accounts() {
         send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await,
     );
     assert_eq!((known.0, &known.1["status"]), (unknown.0, &unknown.1["status"]));
-    for path in ["username-available/mira", "username-available/nobody", "email-available/mira@example.org"] {
+    for path in ["username-available/mira", "username-available/unused", "email-available/mira@example.org"] {
         let path = format!("/registration/{path}");
         assert_eq!(send_json(&fixture, TestCaller::Anonymous, &path, &Value::Null).await, (200, json!(true)));
-        let truth = json!(path.ends_with("nobody"));
+        let truth = json!(path.ends_with("unused"));
         assert_eq!(
             send_json(&fixture, TestCaller::ClientToken("iam:admin.read"), &path, &Value::Null).await,
             (200, truth)

@@ -1,4 +1,4 @@
-//! `/scim/Me`.
+//! Reads and updates the calling user's own record: `/scim/Me`.
 
 use axum::Json;
 use woad_http::IamError;

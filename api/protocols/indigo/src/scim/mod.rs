@@ -29,8 +29,9 @@ const DEFAULT_PAGE_SIZE: i64 = 100;
 /// Returns all routes, each with its requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    let all = groups::add_operations(users::add_operations(OperationTable::default()));
-    all.with(&Operation::get("/scim/Me", "Get your own user record").scim(), me::show)
+    let table = groups::add_operations(users::add_operations(OperationTable::default()));
+    table
+        .with(&Operation::get("/scim/Me", "Get your own user record").scim(), me::show)
         .with(&Operation::patch("/scim/Me", "Update your own user record").scim(), me::patch)
         .into_routes("/scim/openapi.json", "Woad: INDIGO IAM SCIM API")
 }

@@ -242,8 +242,8 @@ async fn user_without_email_gets_a_placeholder() {
         let realm = realm::get(tx, &vo())?.unwrap();
         user::create(tx, &realm, &bare, None, &Caller::system())
     });
-    let all = fixture.get("/scim/Users?count=100").await;
-    let bare = &all["Resources"][0];
+    let page = fixture.get("/scim/Users?count=100").await;
+    let bare = &page["Resources"][0];
     let address = bare["emails"][0]["value"].as_str().unwrap();
     assert!(address.ends_with("@no-address.invalid"), "{address}");
     // Sending the placeholder back does not store it.
@@ -362,12 +362,12 @@ async fn bulk_request_creates_several_users() {
         { "method": "POST", "path": "/Users", "bulkId": "b", "data": user_body("mira") },
         { "method": "DELETE", "path": "/Users/x" },
     ]);
-    let (status, done) = fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
-    assert_eq!(status, 200, "{done}");
+    let (status, bulk_response) = fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
+    assert_eq!(status, 200, "{bulk_response}");
     let statuses: Vec<&str> =
-        done["operations"].as_array().unwrap().iter().map(|item| item["status"].as_str().unwrap()).collect();
+        bulk_response["operations"].as_array().unwrap().iter().map(|item| item["status"].as_str().unwrap()).collect();
     assert_eq!(statuses, ["201", "200", "409", "400"]);
-    assert_eq!(done["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
+    assert_eq!(bulk_response["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
     assert_eq!(fixture.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);
     let many: Vec<Value> =
         (0..501).map(|n| json!({ "method": "POST", "path": "/Users", "bulkId": n.to_string() })).collect();
@@ -384,14 +384,14 @@ async fn users_change_only_their_own_editable_fields() {
     let cookie = format!("__Host-woad={}", fixture.realm.sign_in_user("anna").reveal());
     let me = async |body: Value| {
         let method = if body.is_null() { "GET" } else { "PATCH" };
-        let own = [("cookie", cookie.as_str()), ("sec-fetch-site", "same-origin")];
-        let response = fixture.send(method, "/scim/Me", &own, &body).await;
+        let session_headers = [("cookie", cookie.as_str()), ("sec-fetch-site", "same-origin")];
+        let response = fixture.send(method, "/scim/Me", &session_headers, &body).await;
         (response.status, serde_json::from_str::<Value>(&response.text).unwrap_or(Value::Null))
     };
     let address = me(Value::Null).await.1["emails"][0]["value"].clone();
     assert_eq!(me(Value::Null).await.1["userName"], "anna");
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } });
-    for (op, value, told) in [
+    for (op, value, expected_error) in [
         ("replace", json!({ "name": { "givenName": "Anna", "familyName": "Kim" } }), None),
         ("add", key.clone(), None),
         ("remove", key, None),
@@ -403,7 +403,10 @@ async fn users_change_only_their_own_editable_fields() {
         ("add", json!({ "oidcIds": [] }), Some("Add OpenID Connect account to user not supported")),
     ] {
         let (status, body) = me(patch_body(op, value)).await;
-        assert_eq!((status, body["detail"].as_str()), (if told.is_some() { 400 } else { 204 }, told));
+        assert_eq!(
+            (status, body["detail"].as_str()),
+            (if expected_error.is_some() { 400 } else { 204 }, expected_error)
+        );
     }
     assert_eq!(me(Value::Null).await.1["name"]["formatted"], "Anna Kim");
     // A page on another site also makes the browser send the cookie.
@@ -420,9 +423,9 @@ async fn users_change_only_their_own_editable_fields() {
     }
     let none = fixture.send("GET", "/scim/Users", &[], &Value::Null).await;
     assert_eq!((none.status, none.json()["error"].as_str()), (401, Some("unauthorized")));
-    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid", &[]));
-    assert_eq!(fixture.send("GET", "/scim/Me", &[("authorization", &own)], &Value::Null).await.status, 200);
-    assert_eq!(fixture.send("GET", "/scim/Users", &[("authorization", &own)], &Value::Null).await.status, 403);
+    let user_bearer = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid", &[]));
+    assert_eq!(fixture.send("GET", "/scim/Me", &[("authorization", &user_bearer)], &Value::Null).await.status, 200);
+    assert_eq!(fixture.send("GET", "/scim/Users", &[("authorization", &user_bearer)], &Value::Null).await.status, 403);
 }
 
 #[tokio::test]
@@ -453,9 +456,10 @@ async fn users_can_patch_their_own_record_by_id() {
     for (id, name) in [(ANNA, "anna"), (ben, "ben")] {
         fixture.realm.insert_user(id, name, "", Some(&cheap_password_hash()));
     }
-    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
+    let user_bearer = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
     let send = async |method: &str, id: UserId, body: Value| {
-        let response = fixture.send(method, &format!("/scim/Users/{id}"), &[("authorization", &own)], &body).await;
+        let response =
+            fixture.send(method, &format!("/scim/Users/{id}"), &[("authorization", &user_bearer)], &body).await;
         (response.status, serde_json::from_str::<Value>(&response.text).unwrap_or(Value::Null))
     };
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "display": "laptop", "value": SSH_KEY }] } });

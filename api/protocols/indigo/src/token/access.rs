@@ -12,14 +12,15 @@ use crate::path::IdPath;
 
 const PATH: &str = "/iam/api/access-tokens";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
-    let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes an access token by its `jti`");
-    all.with(
-        &Operation::get(PATH, "Returns an empty list, because access tokens are not stored").query(list_query),
-        list,
-    )
-    .with(&revoke, revoke_one)
+    let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revoke an access token by its `jti`");
+    table
+        .with(
+            &Operation::get(PATH, "Return an empty list, because access tokens are not stored").query(list_query),
+            list,
+        )
+        .with(&revoke, revoke_one)
 }
 
 async fn list(call: IamCall) -> Result<Json<ListResponse<String>>, IamError> {

@@ -12,10 +12,10 @@ use woad_http::IamError;
 
 use crate::operation::OperationTable;
 
-pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
     [access::add_operations, refresh::add_operations, own_tokens::add_operations]
         .into_iter()
-        .fold(all, |all, more| more(all))
+        .fold(table, |table, add| add(table))
 }
 
 fn token_not_found(id: &str) -> IamError {

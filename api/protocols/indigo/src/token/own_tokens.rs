@@ -14,15 +14,16 @@ use crate::path::IdPath;
 
 const ITEM_PATH: &str = "/api/tokens/refresh/{id}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    let refresh = "Lists the refresh tokens that clients hold for the current user, without their values";
-    all.with(
-        &Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"),
-        list_access_tokens,
-    )
-    .with(&Operation::get("/api/tokens/refresh", refresh), list_refresh_tokens)
-    .with(&Operation::get(ITEM_PATH, "Returns a refresh token of the current user, without its value"), show)
-    .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token of the current user"), revoke)
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
+    let refresh = "List the refresh tokens that clients hold for the current user, without their values";
+    table
+        .with(
+            &Operation::get("/api/tokens/access", "Return an empty list, because access tokens are not stored"),
+            list_access_tokens,
+        )
+        .with(&Operation::get("/api/tokens/refresh", refresh), list_refresh_tokens)
+        .with(&Operation::get(ITEM_PATH, "Get a refresh token of the current user, without its value"), show)
+        .with(&Operation::delete(ITEM_PATH, "Revoke a refresh token of the current user"), revoke)
 }
 
 async fn list_access_tokens(call: IamCall) -> Result<Json<Vec<String>>, IamError> {

@@ -19,15 +19,16 @@ const DEFAULT_PAGE_SIZE: i64 = 20;
 const PATH: &str = "/iam/api/refresh-tokens";
 const ITEM_PATH: &str = "/iam/api/refresh-tokens/{id}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
-    all.with(
-        &Operation::get(PATH, "Lists the refresh tokens that clients hold, without their values").query(list_query),
-        list,
-    )
-    .with(&Operation::delete(PATH, "Revokes all tokens of the realm"), revoke_all)
-    .with(&Operation::get(ITEM_PATH, "Returns a refresh token, without its value"), show)
-    .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token and the access tokens of its grant"), revoke)
+    table
+        .with(
+            &Operation::get(PATH, "List the refresh tokens that clients hold, without their values").query(list_query),
+            list,
+        )
+        .with(&Operation::delete(PATH, "Revoke all tokens of the realm"), revoke_all)
+        .with(&Operation::get(ITEM_PATH, "Get a refresh token, without its value"), show)
+        .with(&Operation::delete(ITEM_PATH, "Revoke a refresh token and the access tokens of its grant"), revoke)
 }
 
 /// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.

@@ -107,14 +107,14 @@ impl ResolvedRequest {
         call: &RawParametersCall,
         text: &str,
     ) -> Result<Option<Self>, AbortError> {
-        let Some(opened) =
+        let Some(verified_token) =
             continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, REQUEST_LIFETIME)?
         else {
             return Ok(None);
         };
         let request =
-            authorize::resume(read, &realm.key, &opened.payload, call.page.pushed_request_binding().as_ref())?;
-        let (login_after_ms, continuation) = (Some(opened.issued_ms), Some(text.to_owned()));
+            authorize::resume(read, &realm.key, &verified_token.payload, call.page.pushed_request_binding().as_ref())?;
+        let (login_after_ms, continuation) = (Some(verified_token.issued_ms), Some(text.to_owned()));
         Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 

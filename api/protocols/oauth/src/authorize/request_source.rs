@@ -51,9 +51,9 @@ impl RequestSource {
                     None => browser_token.insert(OpaqueToken::from_random(&services.random()?)).hash(),
                 };
                 let request = page.context.store_request();
-                let opened =
+                let transaction =
                     services.store.transact(&request, |tx| authorize::open_pushed(tx, &page.realm.key, &uri, &browser));
-                opened
+                transaction
                     .await?
                     .value
                     .map_or_else(|error| Self::Invalid(error.into()), |pushed| Self::Pushed(Box::new(pushed)))

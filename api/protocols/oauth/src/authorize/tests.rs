@@ -78,7 +78,7 @@ async fn redirects_only_to_registered_uris() {
         let response = fixture.authorize(&query_with_redirect_uri(uri), Some(&cookie)).await;
         assert_eq!(response.status, 400, "{uri:?}");
         assert!(!response.headers.contains_key("location"), "{uri:?}");
-        assert!(!response.text.contains("evil"), "nothing is repeated: {uri:?}");
+        assert!(!response.text.contains("evil"), "the response must not echo the input: {uri:?}");
     }
     let twice = format!("{}&redirect_uri=https://rp.example/cb", query_with_redirect_uri("https://rp.example/cb"));
     assert_eq!(fixture.authorize(&twice, Some(&cookie)).await.status, 400);
@@ -113,7 +113,7 @@ async fn missing_or_unknown_client_gets_error_page() {
     for query in [
         "",
         "response_type=code",
-        "client_id=nobody",
+        "client_id=unknown",
         "client_id=web&client_id=web",
         "client_id=%00",
         "client_id=%FF",
@@ -167,7 +167,7 @@ async fn request_passes_login_and_consent_and_returns_to_client() {
     let before = fixture.revision();
 
     let again = fixture.authorize(&pending, None).await;
-    assert_eq!(again.location(), response.location(), "the request stays the one that was made");
+    assert_eq!(again.location(), response.location(), "the pending request is unchanged");
     let cookie = fixture.sign_in();
     let requested = fixture.authorize(&pending, Some(&cookie)).await;
     assert_eq!(requested.location(), format!("/consent?{pending}"));
@@ -191,7 +191,7 @@ async fn nothing_is_written_before_a_grant() {
     let cookie = fixture.sign_in();
     let before = fixture.revision();
     for cookie in [None, Some(cookie.as_str()), Some("__Host-woad=nonsense")] {
-        for query in [WEB, APP, "client_id=nobody", &format!("{WEB}&prompt=none")] {
+        for query in [WEB, APP, "client_id=unknown", &format!("{WEB}&prompt=none")] {
             fixture.authorize(query, cookie).await;
         }
     }
@@ -224,7 +224,11 @@ async fn posted_request_is_redirected_to_get() {
     let split =
         post("?client_id=web", "response_type=code&redirect_uri=https://rp.example/cb", FORM_CONTENT_TYPE).await;
     assert!(split.location().starts_with("/authorize?continue="));
-    assert_eq!(post("?client_id=web", WEB, FORM_CONTENT_TYPE).await.status, 400, "once in the query, once in the body");
+    assert_eq!(
+        post("?client_id=web", WEB, FORM_CONTENT_TYPE).await.status,
+        400,
+        "a parameter must not be in both the query and the body"
+    );
     let error = post("?scope=openid", WEB, FORM_CONTENT_TYPE).await;
     assert_eq!(error.redirect_parameter("error").as_deref(), Some("invalid_request"));
     assert_eq!(post("", WEB, "application/json").await.status, 415);
@@ -241,13 +245,13 @@ async fn posted_request_with_invalid_client_or_redirect_uri_gets_no_continuation
         query_with_redirect_uri("https://evil.example/cb"),
         query_with_redirect_uri("https://rp.example/cb/"),
         query_with_redirect_uri("javascript:alert(1)"),
-        query_with_redirect_uri("https://rp.example/cb").replace("client_id=web", "client_id=nobody"),
-        "response_type=code&client_id=nobody".to_owned(),
+        query_with_redirect_uri("https://rp.example/cb").replace("client_id=web", "client_id=unknown"),
+        "response_type=code&client_id=unknown".to_owned(),
     ] {
         let posted = fixture.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &body).await;
         assert_eq!((posted.status, posted.headers.get("location")), (400, None), "{body}");
-        assert!(!posted.text.contains("evil"), "nothing is repeated: {body}");
-        assert_eq!(fixture.authorize(&body, None).await.status, 400, "as by GET: {body}");
+        assert!(!posted.text.contains("evil"), "the response must not echo the input: {body}");
+        assert_eq!(fixture.authorize(&body, None).await.status, 400, "GET gives the same result: {body}");
     }
 }
 

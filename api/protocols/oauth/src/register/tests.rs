@@ -198,12 +198,12 @@ async fn unused_registrations_expire_and_the_one_in_use_remains() {
     fixture.advance_time(std::time::Duration::from_millis(2 * UNUSED_LIFETIME_MS));
     fixture.expire_clients();
     let refresh = format!("grant_type=refresh_token&refresh_token={}", tokens["refresh_token"].as_str().unwrap());
-    for (place, client) in clients.iter().enumerate() {
+    for (index, client) in clients.iter().enumerate() {
         let response = fixture.post_token_request(client, &refresh).await;
-        if place == 17 {
+        if index == 17 {
             assert_eq!(response.status, 200, "{}", response.text);
         } else {
-            assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{place}");
+            assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{index}");
         }
     }
     let deleted = clients[0]["client_id"].as_str().unwrap();

@@ -24,13 +24,13 @@ pub(super) const TOKEN_TYPE: &str = "urn:x-woad:token-type:tls-certificate";
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum CertificateExchangeError {
     /// A `subject_token` was sent. Its content would be useless: a copy of a certificate proves nothing.
-    #[error("subject_token must be left out: the certificate is taken from the TLS connection")]
+    #[error("subject_token must be omitted: the certificate is taken from the TLS connection")]
     UnexpectedSubjectToken,
     /// The certificate is a limited proxy, which is given to a job only to transfer files.
-    #[error("a limited proxy can't be exchanged for a token")]
+    #[error("a limited proxy cannot be exchanged for a token")]
     LimitedProxy,
     /// The certificate cannot be parsed.
-    #[error("the certificate can't be parsed: {0}")]
+    #[error("the certificate cannot be parsed: {0}")]
     Malformed(String),
 }
 
@@ -52,12 +52,12 @@ pub(super) async fn grant(
     if presented.limited {
         return Err(CertificateExchangeError::LimitedProxy.into());
     }
-    let held = voms::proxy_fqans(&presented.attribute_certificates, None);
+    let proxy_fqans = voms::proxy_fqans(&presented.attribute_certificates, None);
     let certificate = CertificateIdentity::from_presented(&presented.certificate)
         .map_err(|error| CertificateExchangeError::Malformed(error.to_string()))?;
     let presented = PresentedCertificate {
         certificate: &certificate,
-        fqans: held.as_ref(),
+        fqans: proxy_fqans.as_ref(),
         expires_at: Timestamp(presented.chain_not_after.as_secs().saturating_mul(1000)),
         request: DirectGrantRequest {
             scopes: scopes.as_ref(),

@@ -170,7 +170,7 @@ impl TokenError {
             | Self::KeyUnavailable(_)
             | Self::Sign(_) => {
                 tracing::error!(reason = %description, "failed to sign a token");
-                OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Tokens can't be signed now")
+                OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Tokens cannot be signed at the moment")
             }
             Self::Store(error) => error.into(),
             Self::Random(none) => UnavailableError::from(none).into(),

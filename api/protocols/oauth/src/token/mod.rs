@@ -31,9 +31,9 @@ struct TokenRequest {
 
 impl TokenRequest {
     fn from_call(call: &ClientCall) -> Result<Self, TokenError> {
-        let all = |name| call.form.get_all(name);
+        let values_of = |name| call.form.get_all(name);
         Ok(Self {
-            audience: Audience::from_params(&all("resource"), &all("aud"), &all("audience"))?,
+            audience: Audience::from_params(&values_of("resource"), &values_of("aud"), &values_of("audience"))?,
             expires_in: call.form.get("expires_in").map(parse_expires_in).transpose()?,
         })
     }

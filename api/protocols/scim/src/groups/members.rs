@@ -77,13 +77,13 @@ impl MemberChange {
             // The sub-attributes of a membership are immutable.
             return Err(PatchError::Mutability(place.attribute.name).into());
         }
-        let named = |value: Value| input::parse_values(place.attribute, value).map_err(PatchError::from);
+        let parse_members = |value: Value| input::parse_values(place.attribute, value).map_err(PatchError::from);
         match (change, filter) {
-            (PatchOpKind::Add, None) => Ok(Self::Add(parse_limited_ids(&named(value)?)?)),
-            (PatchOpKind::Replace, None) => Ok(Self::Replace(parse_ids(&named(value)?)?)),
+            (PatchOpKind::Add, None) => Ok(Self::Add(parse_limited_ids(&parse_members(value)?)?)),
+            (PatchOpKind::Replace, None) => Ok(Self::Replace(parse_ids(&parse_members(value)?)?)),
             (PatchOpKind::Remove, None) if value.is_null() => Ok(Self::Replace(BTreeSet::new())),
             // Some clients list the members to remove in `value`, not in a filter.
-            (PatchOpKind::Remove, None) => Ok(Self::Remove(parse_limited_ids(&named(value)?)?)),
+            (PatchOpKind::Remove, None) => Ok(Self::Remove(parse_limited_ids(&parse_members(value)?)?)),
             (PatchOpKind::Remove, Some(filter)) => Ok(Self::RemoveMatching(filter)),
             (PatchOpKind::Add | PatchOpKind::Replace, Some(_)) => {
                 Err(PatchError::Mutability(place.attribute.name).into())
@@ -135,13 +135,14 @@ impl<'c> MembershipWriter<'c> {
     fn find_matching(&self, tx: &Tx<'_>, filter: &Filter) -> Result<Vec<UserId>, AbortError> {
         let access = self.write_access.read_access(tx);
         let mut out = Vec::new();
-        let (named, uses_display_name) = (ids_in_filter(filter), filter.uses_sub_attribute("display"));
-        let candidates = match &named {
+        let (filter_ids, uses_display_name) = (ids_in_filter(filter), filter.uses_sub_attribute("display"));
+        let candidates = match &filter_ids {
             Some(ids) => ids.iter().filter_map(|id| UserId::parse(id).ok()).collect(),
             None => access.member_ids(self.group)?,
         };
         for user in candidates {
-            let is_member = || Ok::<_, AbortError>(named.is_none() || access.membership(user, self.group)?.is_some());
+            let is_member =
+                || Ok::<_, AbortError>(filter_ids.is_none() || access.membership(user, self.group)?.is_some());
             // Names are first read without guards: a transaction cannot guard the names of all members of a large
             // group.
             let may_match =
@@ -217,11 +218,11 @@ impl<'c> MembershipWriter<'c> {
 /// Returns the IDs in the filter, if only members with one of these IDs can match it.
 fn ids_in_filter(filter: &Filter) -> Option<Vec<String>> {
     let members = GROUPS.attribute("members")?;
-    let place = AttributeSlot { extension: None, attribute: members };
-    let found = index_lookups(&Filter::ValuePath(place, Box::new(filter.clone())))?;
+    let slot = AttributeSlot { extension: None, attribute: members };
+    let lookups = index_lookups(&Filter::ValuePath(slot, Box::new(filter.clone())))?;
     let id = |lookup| match lookup {
         IndexLookup::WithMember(id) => Some(id),
         _ => None,
     };
-    found.into_iter().map(id).collect()
+    lookups.into_iter().map(id).collect()
 }

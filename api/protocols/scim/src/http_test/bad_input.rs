@@ -78,7 +78,7 @@ async fn invalid_groups_are_rejected() {
     for (body, kind) in cases {
         assert_eq!(fixture.call("POST", "/Groups", &body).await.error(), (400, kind.into()), "{body}");
     }
-    assert_eq!(fixture.get("/Groups").await.json()["totalResults"], 0, "all or nothing");
+    assert_eq!(fixture.get("/Groups").await.json()["totalResults"], 0, "a rejected request creates no group");
 }
 
 #[tokio::test]
@@ -147,7 +147,7 @@ async fn error_identifies_the_attribute_or_path() {
     let created = fixture.create_user("alice", json!({})).await;
     let path = format!("/Users/{}", created.id());
     let long = "x".repeat(900);
-    for (response, named) in [
+    for (response, attribute) in [
         (fixture.create_user("b", json!({ "name": { "givenName": 7 } })).await, "name.givenName"),
         (fixture.create_user("b", json!({ "phoneNumbers": [{ "display": "x" }] })).await, "phoneNumbers.value"),
         (fixture.patch(&path, json!({ "op": "add", "path": "emails[type", "value": 1 })).await, "emails[type"),
@@ -156,9 +156,9 @@ async fn error_identifies_the_attribute_or_path() {
         (fixture.find("/Users", "shoeSize eq 45").await, "shoeSize"),
         (fixture.get("/Users?attributes=shoeSize").await, "shoeSize"),
     ] {
-        assert_eq!(response.status, 400, "{named}");
+        assert_eq!(response.status, 400, "{attribute}");
         let detail = detail(response);
-        assert!(detail.contains(named) && detail.len() < 300, "{named}: {detail}");
+        assert!(detail.contains(attribute) && detail.len() < 300, "{attribute}: {detail}");
     }
 }
 

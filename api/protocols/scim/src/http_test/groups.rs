@@ -23,8 +23,8 @@ async fn group_is_created_as_subgroup_and_moved() {
     // A member of a group is also a member of its ancestors.
     assert_eq!(fixture.get(&format!("/Groups/{top}")).await.json()["members"], json!([member_reference(&user)]));
     let path = format!("/Groups/{}", sub.id());
-    let named = "attributes=urn:indigo-dc:scim:schemas:IndigoGroup:fullName,members.display";
-    let fetched = fixture.get(&format!("{path}?{named}")).await.json();
+    let query = "attributes=urn:indigo-dc:scim:schemas:IndigoGroup:fullName,members.display";
+    let fetched = fixture.get(&format!("{path}?{query}")).await.json();
     assert_eq!(fetched[INDIGO_GROUP]["fullName"], "top/sub");
     assert_eq!(fetched["members"], json!([{ "display": "alice" }]));
 
@@ -164,7 +164,11 @@ async fn members_are_removed_by_display_name() {
     let members = json!({ "members": [{ "value": lea }, { "value": kim }] });
     let path = format!("/Groups/{}", fixture.create_group("g", members).await.id());
     let removed = |filter: &str| fixture.patch(&path, json!({ "op": "remove", "path": format!("members[{filter}]") }));
-    assert_eq!(removed("display eq \"lea\"").await.error(), (400, "noTarget".into()), "her name is another");
+    assert_eq!(
+        removed("display eq \"lea\"").await.error(),
+        (400, "noTarget".into()),
+        "the user name is not the display name"
+    );
     assert_eq!(removed("display eq \"lea marsh\"").await.json()["members"], json!([member_reference(&kim)]));
     assert_eq!(removed(&format!("value eq \"{lea}\" and display pr")).await.error(), (400, "noTarget".into()));
     let last = removed(&format!("value eq \"{kim}\" and display sw \"k\"")).await;

@@ -32,7 +32,7 @@ async fn filters_find_users_with_and_without_an_index() {
         ("emails.value ew \"x.example\" and not (userName eq \"dave\")", &["bob", "Carol"]),
         ("groups.value eq \"x\"", &[]),
         ("name.givenName gt \"x\" and active eq true", &["bob", "Carol", "dave"]),
-        ("userName eq \"nobody\"", &[]),
+        ("userName eq \"unknown\"", &[]),
     ] {
         let response = fixture.find("/Users", filter).await;
         let mut found = resource_names(&response);
@@ -122,14 +122,14 @@ async fn post_search_lists_one_resource_type_or_all() {
     assert_eq!(resource_names(&fixture.call("POST", "/.search", &groups).await), ["staff"]);
     let all = search(json!({ "cursor": "", "count": 2 }));
     let first = fixture.call("POST", "/.search", &all).await.json();
-    let mut seen = first["Resources"].as_array().unwrap().len();
+    let mut result_count = first["Resources"].as_array().unwrap().len();
     let mut next = first["nextCursor"].clone();
     while let Some(cursor) = next.as_str() {
         let page = fixture.call("POST", "/.search", &search(json!({ "cursor": cursor, "count": 2 }))).await.json();
-        seen += page["Resources"].as_array().unwrap().len();
+        result_count += page["Resources"].as_array().unwrap().len();
         next = page["nextCursor"].clone();
     }
-    assert_eq!(seen, 5);
+    assert_eq!(result_count, 5);
     for (body, kind) in [
         (json!({}), "invalidSyntax"),
         (json!({ "schemas": ["urn:x"] }), "invalidSyntax"),

@@ -104,8 +104,11 @@ async fn photo_that_is_not_a_web_url_does_not_block_provisioning() {
         "profileUrl": "javascript:alert(1)",
     });
     let created = fixture.create_user("pia", sent).await;
-    let kept = json!([{ "type": "thumbnail", "value": page, "primary": false }]);
-    assert_eq!((created.status, &created.json()["photos"], &created.json()["profileUrl"]), (201, &kept, &Value::Null));
+    let photos = json!([{ "type": "thumbnail", "value": page, "primary": false }]);
+    assert_eq!(
+        (created.status, &created.json()["photos"], &created.json()["profileUrl"]),
+        (201, &photos, &Value::Null)
+    );
     let path = format!("/Users/{}", created.id());
     for operation in [
         json!({ "op": "add", "path": "photos", "value": [{ "type": "photo", "value": data_url }] }),
@@ -114,7 +117,7 @@ async fn photo_that_is_not_a_web_url_does_not_block_provisioning() {
         json!({ "op": "replace", "value": { "profileUrl": "intranet/pia", "title": "T" } }),
     ] {
         let response = fixture.patch(&path, operation.clone()).await;
-        assert_eq!((response.status, &response.json()["photos"]), (200, &kept), "{operation}: {}", response.text);
+        assert_eq!((response.status, &response.json()["photos"]), (200, &photos), "{operation}: {}", response.text);
     }
 }
 
@@ -142,12 +145,12 @@ async fn no_update_is_lost() {
         json!({ "schemas": [PATCH], "Operations": [operation] })
     };
     let headers = [("if-match", etag.as_str())];
-    let (one, other) = (body("one"), body("other"));
-    let (one, other) = tokio::join!(
-        fixture.call_with_headers("PATCH", &path, &headers, &one),
-        fixture.call_with_headers("PATCH", &path, &headers, &other)
+    let (first, second) = (body("one"), body("other"));
+    let (first, second) = tokio::join!(
+        fixture.call_with_headers("PATCH", &path, &headers, &first),
+        fixture.call_with_headers("PATCH", &path, &headers, &second)
     );
-    let mut statuses = [one.status, other.status];
+    let mut statuses = [first.status, second.status];
     statuses.sort_unstable();
     assert_eq!(statuses, [200, 412]);
     for (value, status) in [("*", 200), ("W/\"0\"", 412), ("nonsense", 400), (etag.as_str(), 412)] {
@@ -202,10 +205,10 @@ async fn repeated_create_with_idempotency_key_creates_one_user() {
     let fixture = Fixture::new();
     let body = json!({ "schemas": [USER], "userName": "alice", "password": "tea-pot at 5" });
     let headers = [("idempotency-key", "k")];
-    let one = fixture.call_with_headers("POST", "/Users", &headers, &body).await;
-    let other = fixture.call_with_headers("POST", "/Users", &headers, &body).await;
-    assert_eq!((one.status, other.status, other.header("idempotency-replayed")), (201, 201, "true"));
-    assert_eq!(one.id(), other.id());
+    let first = fixture.call_with_headers("POST", "/Users", &headers, &body).await;
+    let second = fixture.call_with_headers("POST", "/Users", &headers, &body).await;
+    assert_eq!((first.status, second.status, second.header("idempotency-replayed")), (201, 201, "true"));
+    assert_eq!(first.id(), second.id());
     let changed = json!({ "schemas": [USER], "userName": "bob" });
     assert_eq!(fixture.call_with_headers("POST", "/Users", &headers, &changed).await.error().0, 422);
     assert_eq!(

@@ -48,9 +48,10 @@ pub(super) fn build() -> Value {
 
 fn resource_schema(kind: &'static ResourceType, direction: Direction) -> Value {
     let mut properties = property_schemas(kind.attributes(), direction);
-    let known: Vec<&str> = [kind.core].iter().chain(kind.extensions).map(|schema| schema.id).collect();
+    let schema_ids: Vec<&str> = [kind.core].iter().chain(kind.extensions).map(|schema| schema.id).collect();
     // A client may list other schemas, which are ignored.
-    let items = if direction == Direction::Response { json!({ "enum": known }) } else { json!({ "type": "string" }) };
+    let items =
+        if direction == Direction::Response { json!({ "enum": schema_ids }) } else { json!({ "type": "string" }) };
     properties.insert(
         "schemas".into(),
         json!({ "type": "array", "items": items, "contains": { "const": kind.core.id }, "uniqueItems": true }),

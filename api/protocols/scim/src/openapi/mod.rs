@@ -81,10 +81,10 @@ mod tests {
             }
         }
         let document = build_document();
-        let mut all = Vec::new();
-        collect_references(&document, &mut all);
-        assert!(!all.is_empty());
-        for at in all {
+        let mut references = Vec::new();
+        collect_references(&document, &mut references);
+        assert!(!references.is_empty());
+        for at in references {
             assert!(document.pointer(at.trim_start_matches('#')).is_some(), "{at}");
         }
     }

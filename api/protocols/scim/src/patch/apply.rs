@@ -151,12 +151,12 @@ fn apply_to_multi_valued(
 fn build_implied_value(change: PatchOpKind, target: &PatchTarget, value: Value) -> Option<Value> {
     let (PatchOpKind::Add, Some(filter)) = (change, &target.filter) else { return None };
     let mut fields = filter.to_implied_value()?;
-    let given = match (target.sub_attribute, value) {
+    let new_values = match (target.sub_attribute, value) {
         (Some(sub), value) => Map::from_iter([(sub.name.to_owned(), value)]),
-        (None, Value::Object(given)) => given,
+        (None, Value::Object(new_values)) => new_values,
         (None, _) => return None,
     };
-    for (name, value) in given {
+    for (name, value) in new_values {
         if fields.insert(name, value).is_some() {
             return None;
         }

@@ -37,7 +37,7 @@ pub(crate) enum PatchError {
     #[error("in the path: {0}")]
     InvalidFilter(FilterError),
     /// A `remove` operation has no path.
-    #[error("remove needs a path")]
+    #[error("a remove operation requires a path")]
     MissingPath,
     /// No value matches the path or the value to remove.
     #[error("{0} has no value that matches the operation")]
@@ -46,7 +46,7 @@ pub(crate) enum PatchError {
     #[error("{0} cannot be changed in this way")]
     Mutability(&'static str),
     /// The operation has no value.
-    #[error("{0} needs a value")]
+    #[error("{0} requires a value")]
     MissingValue(&'static str),
     /// The value does not conform to the schema.
     #[error(transparent)]

@@ -26,8 +26,8 @@ fn patch_body(operations: &Value) -> Value {
 }
 
 fn apply_body(body: Value) -> Result<Value, PatchError> {
-    let Value::Object(body) = body else { panic!("no object") };
-    let Value::Object(mut resource) = sample_user() else { panic!("no object") };
+    let Value::Object(body) = body else { panic!("expected a JSON object") };
+    let Value::Object(mut resource) = sample_user() else { panic!("expected a JSON object") };
     apply(parse(&USERS, body, &mut IgnoredAttributes::default())?, &mut resource)?;
     Ok(resource.into())
 }
@@ -187,14 +187,14 @@ fn values_are_removed_by_partial_match() {
     let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
     let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
     let removal = |value: Value| diff_after(&json!({ "op": "remove", "path": "emails", "value": value }));
-    for (named, left) in [
+    for (to_remove, remaining) in [
         (json!([{ "value": "a@home.example" }]), json!([work()])),
         (json!([{ "value": "A@HOME.example", "type": "home", "primary": "False" }]), json!([work()])),
         (json!({ "type": "work" }), json!([home()])),
         (json!("a@home.example"), json!([work()])),
         (json!([{ "value": "a@home.example" }, { "value": "a@work.example" }]), Value::Null),
     ] {
-        assert_eq!(removal(named.clone()), Ok(json!({ "emails": left })), "{named}");
+        assert_eq!(removal(to_remove.clone()), Ok(json!({ "emails": remaining })), "{to_remove}");
     }
     for none in [
         json!([{ "value": "b@home.example" }]),
@@ -220,8 +220,8 @@ fn undeclared_attributes_are_dropped_and_reported() {
     whole["id"] = json!("x");
     whole["shoeSize"] = json!(45);
     let mut ignored = IgnoredAttributes::default();
-    let Value::Object(whole) = whole else { panic!("no object") };
-    let Value::Object(mut resource) = sample_user() else { panic!("no object") };
+    let Value::Object(whole) = whole else { panic!("expected a JSON object") };
+    let Value::Object(mut resource) = sample_user() else { panic!("expected a JSON object") };
     apply(parse(&USERS, whole, &mut ignored).unwrap(), &mut resource).unwrap();
     let mut expected = sample_user();
     expected["title"] = json!("Dr");
@@ -316,20 +316,23 @@ fn invalid_operations_are_rejected() {
 
 #[test]
 fn body_must_be_a_patch_op_message_with_operations() {
-    let one = || json!({ "op": "add", "path": "nickName", "value": "x" });
+    let add_operation = || json!({ "op": "add", "path": "nickName", "value": "x" });
     for (bad, error) in [
         (json!({}), PatchError::InvalidSchemas),
-        (json!({ "Operations": [one()] }), PatchError::InvalidSchemas),
-        (json!({ "schemas": [], "Operations": [one()] }), PatchError::InvalidSchemas),
-        (json!({ "schemas": ["urn:x"], "Operations": [one()] }), PatchError::InvalidSchemas),
+        (json!({ "Operations": [add_operation()] }), PatchError::InvalidSchemas),
+        (json!({ "schemas": [], "Operations": [add_operation()] }), PatchError::InvalidSchemas),
+        (json!({ "schemas": ["urn:x"], "Operations": [add_operation()] }), PatchError::InvalidSchemas),
         (patch_body(&json!([])), PatchError::InvalidOperations),
         (patch_body(&json!({})), PatchError::InvalidOperations),
-        (patch_body(&Value::Array(vec![one(); 201])), PatchError::InvalidOperations),
+        (patch_body(&Value::Array(vec![add_operation(); 201])), PatchError::InvalidOperations),
     ] {
         assert_eq!(apply_body(bad.clone()), Err(error), "{bad}");
     }
     // Operations on the same attribute are applied in order.
-    let operations =
-        json!([one(), { "op": "remove", "path": "nickName" }, { "op": "replace", "path": "nickName", "value": "y" }]);
+    let operations = json!([
+        add_operation(),
+        { "op": "remove", "path": "nickName" },
+        { "op": "replace", "path": "nickName", "value": "y" },
+    ]);
     assert_eq!(apply_body(patch_body(&operations)).unwrap()["nickName"], "y");
 }

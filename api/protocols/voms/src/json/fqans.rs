@@ -58,7 +58,8 @@ pub(super) async fn list_fqans(services: Services, call: VoCall) -> Result<Json<
     let issuer = parse_dn_parameter(query, "issuer")?.map(|issuer| issuer.normalised());
     let holder = call.read(&services, |view, read_access, vo| {
         let mut certificates = read_access.certificates_by_subject(&subject)?;
-        certificates.retain(|(_, one)| issuer.as_ref().is_none_or(|issuer| one.issuer.normalised() == *issuer));
+        certificates
+            .retain(|(_, candidate)| issuer.as_ref().is_none_or(|issuer| candidate.issuer.normalised() == *issuer));
         let Some((user, certificate)) = certificates.first() else {
             return Ok(Err(not_found("No user has a certificate with this name", "no-such-member")));
         };

@@ -113,8 +113,8 @@ async fn members_are_paginated() {
 
 #[tokio::test]
 async fn routes_require_permission_to_read_users_or_certificates() {
-    let held = "openid wlcg.groups voms:read scim:read scim:write iam:admin.read";
-    let fixture = Fixture::with_client(held);
+    let client_scopes = "openid wlcg.groups voms:read scim:read scim:write iam:admin.read";
+    let fixture = Fixture::with_client(client_scopes);
     let members = "/voms/test.vo/members";
     for (scopes, status) in [
         ("", 401),
@@ -131,7 +131,7 @@ async fn routes_require_permission_to_read_users_or_certificates() {
             assert_eq!(
                 problem_kind(&fixture.get(scopes, "/voms/none/members", &[]).await).0,
                 403,
-                "VOs are not told either"
+                "the response does not reveal whether the VO exists"
             );
         }
     }

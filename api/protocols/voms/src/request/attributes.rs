@@ -47,7 +47,7 @@ impl AttributeRequest {
             let host = if is_host {
                 Ok(item.to_owned())
             } else {
-                Err(format!("the target \"{}\" is no host name", sanitise(item)))
+                Err(format!("the target \"{}\" is not a valid host name", sanitise(item)))
             };
             push_item(&mut self.targets, host?)
         })
@@ -65,14 +65,14 @@ impl AttributeRequest {
 /// Splits a comma-separated list. Java clients send a trailing comma.
 fn split_list<'a>(name: &str, list: &'a str) -> Result<impl Iterator<Item = &'a str>, String> {
     if list.len() > limits::MAX_LIST_BYTES {
-        return Err(format!("{name} has {} bytes, more than {}", list.len(), limits::MAX_LIST_BYTES));
+        return Err(format!("{name} has {} bytes; the limit is {}", list.len(), limits::MAX_LIST_BYTES));
     }
     Ok(list.split(',').map(str::trim).filter(|item| !item.is_empty()))
 }
 
 fn push_item(to: &mut Vec<String>, item: String) -> Result<(), String> {
     if to.len() == limits::MAX_LIST_ITEMS {
-        return Err(format!("more than {} groups, roles or targets are named", limits::MAX_LIST_ITEMS));
+        return Err(format!("more than {} groups, roles or targets were requested", limits::MAX_LIST_ITEMS));
     }
     to.push(item);
     Ok(())

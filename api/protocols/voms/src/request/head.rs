@@ -57,9 +57,9 @@ impl RequestHead {
         let method = request.method.unwrap_or_default().to_owned();
         let content_length = match (method.as_str(), header("transfer-encoding"), header("content-length")) {
             ("POST", None, Some(length)) => {
-                length.parse().map_err(|_| reject(dialect, "Content-Length is no number"))?
+                length.parse().map_err(|_| reject(dialect, "Content-Length is not a number"))?
             }
-            ("POST", ..) => return Err(reject(dialect, "a POST needs a Content-Length, and no Transfer-Encoding")),
+            ("POST", ..) => return Err(reject(dialect, "a POST must have a Content-Length and no Transfer-Encoding")),
             _ => 0,
         };
         Ok(Self { method, path, query, dialect, content_length })
@@ -70,8 +70,8 @@ impl RequestHead {
         let (reason, message) = match (self.path.as_str(), self.method.as_str()) {
             ("/generate-ac", "GET") => return Ok(()),
             (path, "GET" | "POST") if members::vo_from_path(path).is_some() => return Ok(()),
-            ("/generate-ac", _) => (VomsErrorCode::BadRequest, "/generate-ac is asked by GET"),
-            _ => (VomsErrorCode::UnknownPath, "nothing is here; attribute certificates are at /generate-ac"),
+            ("/generate-ac", _) => (VomsErrorCode::BadRequest, "/generate-ac supports only GET"),
+            _ => (VomsErrorCode::UnknownPath, "unknown path; attribute certificates are at /generate-ac"),
         };
         Err(RequestParseError { dialect: self.dialect, error: VomsError::new(reason, message) })
     }

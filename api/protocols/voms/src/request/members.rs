@@ -32,7 +32,7 @@ pub(super) fn parse(head: &RequestHead, vo: &str, body: &[u8]) -> Result<ListMem
         (method, call.next().map(|element| element.text.clone()))
     };
     if method != METHOD {
-        return Err(format!("the method \"{}\" is not offered; {METHOD} is", sanitise(&method)));
+        return Err(format!("the method \"{}\" is not supported; use {METHOD}", sanitise(&method)));
     }
     Ok(ListMembersRequest { vo: vo.to_owned(), group: group.filter(|group| !group.is_empty()) })
 }

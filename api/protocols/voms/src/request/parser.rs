@@ -76,7 +76,7 @@ impl RequestParser {
             ParserState::Body(head) => head.dialect,
             ParserState::Xml => legacy::DEFAULT_DIALECT,
         };
-        RequestParseError::bad_request(dialect, "the request is not whole")
+        RequestParseError::bad_request(dialect, "the request is incomplete")
     }
 
     /// Detects the protocol from the first bytes.
@@ -93,7 +93,7 @@ impl RequestParser {
             skipped += UTF8_BOM.len();
         } else if UTF8_BOM.starts_with(rest) {
             return if skipped > MAX_WHITESPACE {
-                Err(RequestParseError::bad_request(Dialect::Rest, "there is no request"))
+                Err(RequestParseError::bad_request(Dialect::Rest, "the request is empty"))
             } else {
                 Ok(())
             };
@@ -146,9 +146,7 @@ impl RequestParser {
         let end = last.iter().take(MAX_WHITESPACE).position(|byte| *byte == b'>').map(|index| tag + index + 1);
         match end {
             None if last.len() < MAX_WHITESPACE => Ok(None),
-            None => {
-                Err(RequestParseError::bad_request(legacy::DEFAULT_DIALECT, "the last tag of the XML does not end"))
-            }
+            None => Err(RequestParseError::bad_request(legacy::DEFAULT_DIALECT, "the last XML tag is not terminated")),
             Some(end) if end > limits::MAX_XML_BYTES => Err(too_long(legacy::DEFAULT_DIALECT, limits::MAX_XML_BYTES)),
             Some(end) => legacy::parse(self.bytes.get(..end).unwrap_or_default())
                 .map(|params| Some(VomsRequest::Attributes(params))),

@@ -179,14 +179,14 @@ fn invalid_requests_are_rejected_with_the_cause() {
         (query(&many), "more than 16384 bytes"),
         (query(&"/a,".repeat(1400)), "fqans has 4200 bytes"),
         (http_get(&long), "targets has 5000 bytes"),
-        (http_get("/generate-ac?targets=https://se.lab.example"), "is no host name"),
+        (http_get("/generate-ac?targets=https://se.lab.example"), "is not a valid host name"),
         (http_get("/generate-ac?fqans=%ff"), "not UTF-8"),
         (b"GET /generate-ac\r\n\r\n".to_vec(), "not HTTP"),
         (b"HELO x\r\n\r\n".to_vec(), "not HTTP"),
-        (b"POST /generate-ac HTTP/1.1\r\nContent-Length: 0\r\n\r\n".to_vec(), "asked by GET"),
+        (b"POST /generate-ac HTTP/1.1\r\nContent-Length: 0\r\n\r\n".to_vec(), "supports only GET"),
         (b"POST /generate-ac HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n".to_vec(), "Content-Length"),
-        (b"GET /generate-ac HTTP/1.1\r\n".to_vec(), "not whole"),
-        (vec![b' '; 100], "no request"),
+        (b"GET /generate-ac HTTP/1.1\r\n".to_vec(), "incomplete"),
+        (vec![b' '; 100], "request is empty"),
         (vec![b'a'; 20_000], "more than 16384 bytes"),
     ] {
         let error = expect_error(&bytes);
@@ -210,12 +210,12 @@ fn invalid_xml_is_rejected_in_the_legacy_protocol() {
         (request("<command>&lab;</command>"), "the entity &lab;"),
         (b"<!DOCTYPE voms><voms><command>A</command></voms>".to_vec(), "document type"),
         (b"<?xml version=\"1.0\" encoding=\"UTF-7\"?><voms><command>A</command></voms>".to_vec(), "utf-7"),
-        (b"<voms><command>A</commands></voms>".to_vec(), "damaged"),
+        (b"<voms><command>A</commands></voms>".to_vec(), "malformed"),
         (utf16.clone(), "UTF-16"),
         ([&[0xff, 0xfe][..], &utf16].concat(), "UTF-16"),
-        (b"<voms><command>A</command>".to_vec(), "not whole"),
+        (b"<voms><command>A</command>".to_vec(), "incomplete"),
         (format!("<voms>{}", " ".repeat(70_000)).into_bytes(), "more than 65536 bytes"),
-        (format!("<voms></voms{}", " ".repeat(100)).into_bytes(), "does not end"),
+        (format!("<voms></voms{}", " ".repeat(100)).into_bytes(), "is not terminated"),
     ] {
         let error = expect_error(&bytes);
         assert!(matches!(error.dialect, Dialect::Xml { .. }), "{error:?}");
@@ -249,9 +249,9 @@ fn members_can_be_requested_by_soap_and_by_get() {
         assert_eq!(parse_in_chunks(&bytes, 100), expected);
     }
     for (bytes, reason) in [
-        (soap("<getVersion/>"), "\"getVersion\" is not offered"),
-        (soap(""), "\"\" is not offered"),
-        (http_get(path), "\"\" is not offered"),
+        (soap("<getVersion/>"), "\"getVersion\" is not supported"),
+        (soap(""), "\"\" is not supported"),
+        (http_get(path), "\"\" is not supported"),
         (format!("POST {path} HTTP/1.1\r\nContent-Length: 70000\r\n\r\n").into_bytes(), "more than 65536"),
     ] {
         let error = expect_error(&bytes);

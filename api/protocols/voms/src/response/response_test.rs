@@ -70,10 +70,10 @@ fn warnings_accompany_a_certificate() {
     );
     for dialect in [Dialect::Rest, Dialect::RestForCpp] {
         let response = text(dialect);
-        let (head, found) = response.split_once("\r\n\r\n").unwrap();
+        let (head, actual_body) = response.split_once("\r\n\r\n").unwrap();
         assert!(head.starts_with("HTTP/1.1 200 OK\r\n") && head.contains("\r\nConnection: close"), "{head}");
         assert!(head.contains(&format!("\r\nContent-Length: {}\r\n", body.len())), "{head}");
-        assert_eq!(found, body);
+        assert_eq!(actual_body, body);
     }
     assert!(
         text(STANDARD).contains(&format!("<error><item><number>2</number><message>lab: {sentence}</message></item>"))

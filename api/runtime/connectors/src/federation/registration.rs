@@ -69,7 +69,7 @@ async fn resolve_and_register(
         .metadata
         .get("client_registration_types")
         .and_then(Value::as_array)
-        .is_some_and(|all| !all.contains(&registration_type.into()))
+        .is_some_and(|types| !types.contains(&registration_type.into()))
     {
         return Err(FederationRegistrationError::InvalidTrustChain(format!(
             "the entity's client_registration_types do not include {registration_type}"

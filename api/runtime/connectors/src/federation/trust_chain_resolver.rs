@@ -168,14 +168,16 @@ impl<'a> TrustChainResolver<'a> {
     /// Returns the expiry of the entity's trust mark of this type, if it has one whose issuer is under the same trust
     /// anchor.
     async fn find_trust_mark_expiry(&mut self, chain: &TrustChain, kind: &str, anchors: &[TrustAnchor]) -> Option<u64> {
-        for mark in chain.trust_marks(kind, self.now) {
-            if chain.has_issued(&mark) {
-                return Some(mark.expires_at);
+        for trust_mark in chain.trust_marks(kind, self.now) {
+            if chain.has_issued(&trust_mark) {
+                return Some(trust_mark.expires_at);
             }
-            let Ok(mut search) = self.fetch_configuration(&mark.issuer).await.map(ChainSearch::new) else { continue };
+            let Ok(mut search) = self.fetch_configuration(&trust_mark.issuer).await.map(ChainSearch::new) else {
+                continue;
+            };
             while let Some(issuer_chain) = self.next_chain(&mut search, anchors).await {
-                if issuer_chain.anchor() == chain.anchor() && issuer_chain.has_issued(&mark) {
-                    return Some(mark.expires_at.min(issuer_chain.expires_at()));
+                if issuer_chain.anchor() == chain.anchor() && issuer_chain.has_issued(&trust_mark) {
+                    return Some(trust_mark.expires_at.min(issuer_chain.expires_at()));
                 }
             }
         }

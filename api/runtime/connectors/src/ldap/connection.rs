@@ -34,7 +34,7 @@ pub(crate) struct LdapConnection {
 impl From<LdapError> for ConnectorError {
     fn from(error: LdapError) -> Self {
         match error {
-            LdapError::FilterParsing => Self::BadResponse("a filter can't be read (RFC 4515)".to_owned()),
+            LdapError::FilterParsing => Self::BadResponse("an LDAP filter cannot be parsed (RFC 4515)".to_owned()),
             LdapError::LdapResult { result } => result_error("STARTTLS", &result),
             LdapError::Io { source } => FetchError::from(source).into(),
             _ => FetchError::from(std::io::Error::other("the connection was lost")).into(),
@@ -49,12 +49,12 @@ fn result_error(step: &str, result: &LdapResult) -> ConnectorError {
         10 => "a referral, which is not followed: check base",
         32 => "no such entry: check base and group_base",
         49 => "wrong bind_dn or bind_password",
-        50 => "insufficient rights",
+        50 => "insufficient access rights",
         51 | 52 => "busy or unavailable",
-        _ => "refused",
+        _ => "rejected",
     };
     ConnectorError::BadResponse(
-        format!("{step} ended with result {} ({meaning}) {}", result.rc, to_single_line(&result.text, 120))
+        format!("{step} failed with result {} ({meaning}) {}", result.rc, to_single_line(&result.text, 120))
             .trim_end()
             .to_owned(),
     )

@@ -131,7 +131,7 @@ async fn find_groups(
     let name = [source.text(setting::GROUP_NAME).to_owned()];
     let mut level = vec![equality(member, member_value(source, user))];
     level.extend(user.primary_group().map(|sid| decoded_equality(SID, &sid)));
-    let mut found: BTreeMap<String, Option<String>> = BTreeMap::new();
+    let mut found_groups: BTreeMap<String, Option<String>> = BTreeMap::new();
     for _ in 0..=if lists_members_by_uid(source) { 0 } else { source.number(setting::NESTING) } {
         let mut parents = Vec::new();
         for chunk in level.chunks(GROUPS_PER_FILTER) {
@@ -140,17 +140,17 @@ async fn find_groups(
                 .collect_at_least(connection, MAX_GROUPS)
                 .await?;
             for group in groups {
-                if found.insert(group.dn.clone(), group.first(&name[0]).map(str::to_owned)).is_none() {
+                if found_groups.insert(group.dn.clone(), group.first(&name[0]).map(str::to_owned)).is_none() {
                     parents.push(equality(member, &group.dn));
                 }
             }
-            if found.len() >= MAX_GROUPS {
+            if found_groups.len() >= MAX_GROUPS {
                 return Err(ConnectorError::BadResponse(format!("a user is in more than {MAX_GROUPS} groups")));
             }
         }
         level = parents;
     }
-    Ok(found.into_values().flatten().collect::<BTreeSet<_>>().into_iter().collect())
+    Ok(found_groups.into_values().flatten().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
 async fn look_up_inner(
@@ -159,7 +159,7 @@ async fn look_up_inner(
     password: Option<&str>,
     now_ms: u64,
 ) -> Result<LookupOutcome, ConnectorError> {
-    let _place = connector.pool.permits.acquire().await;
+    let _permit = connector.pool.permits.acquire().await;
     let mut connection = connect(connector).await?;
     let outcome = match (find_entry(connector, &mut connection, key).await?, password) {
         (None, _) => LookupOutcome::NotFound,

@@ -53,7 +53,7 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
 /// Returns the `Authorization` header and the form parameters for client authentication. `now` is in seconds.
 fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<(String, FormParams), ConnectorError> {
     let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
-    let reason = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
+    let reason = "must be an RSA or P-256 private key in PEM (PKCS 8) format".to_owned();
     let sign =
         |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
     let client_id = ("client_id", id.to_owned());
@@ -121,7 +121,7 @@ impl SourceConnector {
             (_, error) => Err(ConnectorError::BadResponse(format!(
                 "{url} responded with {}: {}",
                 response.status,
-                error.as_deref().unwrap_or("no JSON")
+                error.as_deref().unwrap_or("the body is not JSON")
             ))),
         }
     }

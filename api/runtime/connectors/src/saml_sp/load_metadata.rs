@@ -55,7 +55,7 @@ fn verify_document(
         }),
         2.. if !source.is_on(setting::FEDERATION) => {
             format!(
-                "the metadata describes {usable} identity providers: name one in institutes, or use the preset edugain"
+                "the metadata describes {usable} identity providers: set institutes to one, or use the edugain preset"
             )
         }
         _ if usable > MAX_IDPS => format!("the metadata describes more than {MAX_IDPS} identity providers"),
@@ -121,10 +121,10 @@ impl MetadataLoader<'_> {
         self.write_batch(url, &batch).await.map(|()| seen)
     }
 
-    async fn remove_missing(&mut self, url: &str, seen: &BTreeSet<[u8; 32]>) -> Result<(), ConnectorError> {
+    async fn remove_missing(&mut self, url: &str, imported_ids: &BTreeSet<[u8; 32]>) -> Result<(), ConnectorError> {
         let (source, mut after) = (self.connector.source(), None);
         loop {
-            let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), seen, after.as_ref());
+            let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), imported_ids, after.as_ref());
             let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
             if !removed.is_empty() {
                 self.context
@@ -148,13 +148,18 @@ impl MetadataLoader<'_> {
                 sender.blocking_send(idp).is_ok()
             })?)
         });
-        let seen = self.import_idps(&feed.url, parsed).await?;
+        let imported_ids = self.import_idps(&feed.url, parsed).await?;
         // IdPs are removed only after the document has been read completely.
         reading.await.map_err(io::Error::other)??;
-        self.remove_missing(&feed.url, &seen).await?;
-        self.report.read += seen.len() as u64;
+        self.remove_missing(&feed.url, &imported_ids).await?;
+        self.report.read += imported_ids.len() as u64;
         let valid_until_ms = valid_until.unwrap_or_default() * 1000;
-        Ok(MetadataFeed { url: feed.url.clone(), institutes: seen.len() as u64, valid_until_ms, fault: String::new() })
+        Ok(MetadataFeed {
+            url: feed.url.clone(),
+            institutes: imported_ids.len() as u64,
+            valid_until_ms,
+            fault: String::new(),
+        })
     }
 }
 

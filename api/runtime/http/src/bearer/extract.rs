@@ -22,9 +22,9 @@ pub(super) fn is_dpop(headers: &HeaderMap) -> bool {
 /// # Errors
 /// When the header is repeated, or its value is not a syntactically valid token.
 pub fn token_from_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
-    let mut all = headers.get_all(AUTHORIZATION).iter();
-    let Some(value) = all.next() else { return Ok(None) };
-    if all.next().is_some() {
+    let mut values = headers.get_all(AUTHORIZATION).iter();
+    let Some(value) = values.next() else { return Ok(None) };
+    if values.next().is_some() {
         return Err(BearerError::MultipleTokens);
     }
     let value = value.as_bytes();

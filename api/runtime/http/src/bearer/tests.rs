@@ -32,7 +32,7 @@ fn router(fixture: &Fixture) -> Router {
         .with(Route::get("/who", whoami))
         .with(Route::post("/who", whoami))
         .with(Route::put("/scim", echo_scim_body))
-        .with(Route::get("/person", show_user_name));
+        .with(Route::get("/user", show_user_name));
     assert!(routes.declared().all(|(_, _, requires)| requires == RequirementKind::AccessToken));
     fixture.router(routes)
 }
@@ -76,9 +76,13 @@ async fn token_is_accepted_only_in_header_or_form() {
     ] {
         let response = call(&router, method, uri, headers, body).await;
         assert_eq!(response.status, status, "{method} {uri} {headers:?}: {}", response.text);
-        assert!(!response.text.contains(&token), "a token is never repeated");
+        assert!(!response.text.contains(&token), "the response must not echo the token");
         if status == 401 && error.is_empty() {
-            assert_eq!(challenge(&response), "Bearer realm=\"woad\"", "nothing presented, nothing explained");
+            assert_eq!(
+                challenge(&response),
+                "Bearer realm=\"woad\"",
+                "without a token, the challenge has no error details"
+            );
         } else {
             assert!(challenge(&response).contains(error), "{}", challenge(&response));
         }
@@ -93,8 +97,8 @@ async fn token_that_is_no_longer_valid_is_rejected() {
     let robot_token = fixture.issue_robot_token(None, "storage.read:/", &[]);
     let response = get_with_token(&router, "/who", &anna_token).await;
     assert_eq!((response.status, response.text), (200, format!("robot {ANNA} ")));
-    assert_eq!(get_with_token(&router, "/person", &anna_token).await.text, "anna");
-    let response = get_with_token(&router, "/person", &robot_token).await;
+    assert_eq!(get_with_token(&router, "/user", &anna_token).await.text, "anna");
+    let response = get_with_token(&router, "/user", &robot_token).await;
     assert_eq!(response.status, 403);
     assert!(challenge(&response).contains("insufficient_scope"));
 
@@ -149,11 +153,11 @@ async fn scim_call_uses_scim_errors_and_keeps_its_body() {
     assert!(challenge(&error).contains("error=\"insufficient_scope\""), "{}", challenge(&error));
     assert!(challenge(&error).contains("scope=\"scim:read\""));
     let rich = format!("Bearer {}", fixture.issue_robot_token(None, "scim:read", &[]));
-    let done = call(&router, "PUT", "/scim", &[scim[0], ("authorization", &rich)], "{\"a\":1}").await;
-    assert_eq!((done.status, done.text.as_str()), (200, "{\"a\":1}"));
+    let accepted = call(&router, "PUT", "/scim", &[scim[0], ("authorization", &rich)], "{\"a\":1}").await;
+    assert_eq!((accepted.status, accepted.text.as_str()), (200, "{\"a\":1}"));
     let form = format!("access_token={}", fixture.issue_robot_token(None, "scim:read", &[]));
     let in_body = call(&router, "PUT", "/scim", &[("content-type", FORM_CONTENT_TYPE)], &form).await;
-    assert_eq!(in_body.status, 401, "only in the header");
+    assert_eq!(in_body.status, 401, "the token is accepted only in the header");
 }
 
 #[tokio::test]

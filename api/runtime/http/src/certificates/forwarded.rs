@@ -32,18 +32,18 @@ pub(crate) fn from_headers(headers: &HeaderMap) -> ClientCertChain {
 /// or base64-encoded DER (`HAProxy`: `%[ssl_c_der,base64]`).
 fn parse_certificate(value: &[u8]) -> Result<CertificateDer<'static>, &'static str> {
     if value.len() > MAX_BYTES {
-        return Err("it is too large");
+        return Err("the value is too large");
     }
     let text = percent_decode(value)?;
     let text = text.trim_ascii();
     let body = match text.strip_prefix(BEGIN) {
-        Some(rest) => rest.strip_suffix(END).ok_or("it is not a single PEM certificate")?,
+        Some(rest) => rest.strip_suffix(END).ok_or("the value is not a single PEM certificate")?,
         None => text,
     };
     let body: Vec<u8> = body.bytes().filter(|byte| !byte.is_ascii_whitespace()).collect();
     match BASE64_STANDARD.decode(body) {
         Ok(der) if !der.is_empty() => Ok(der.into()),
-        _ => Err("it is neither PEM nor base64"),
+        _ => Err("the value is neither PEM nor base64"),
     }
 }
 
@@ -54,13 +54,13 @@ fn percent_decode(value: &[u8]) -> Result<String, &'static str> {
     while let Some(byte) = bytes.next() {
         let byte = if *byte == b'%' {
             let (Some(high), Some(low)) = (digit(bytes.next()), digit(bytes.next())) else {
-                return Err("it contains an invalid percent escape");
+                return Err("the value contains an invalid percent escape");
             };
-            u8::try_from(high * 16 + low).map_err(|_| "it contains an invalid percent escape")?
+            u8::try_from(high * 16 + low).map_err(|_| "the value contains an invalid percent escape")?
         } else {
             *byte
         };
         out.push(byte);
     }
-    String::from_utf8(out).map_err(|_| "it is not valid UTF-8")
+    String::from_utf8(out).map_err(|_| "the value is not valid UTF-8")
 }

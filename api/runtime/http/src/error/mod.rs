@@ -74,7 +74,7 @@ pub enum HttpRequestError {
     #[error("this host is not served here")]
     Misdirected,
     /// This node is already handling as many requests, or bytes, as its memory allows.
-    #[error("too many concurrent requests, nothing happened")]
+    #[error("too many concurrent requests; nothing was changed")]
     Busy,
     /// Too many invalid credentials came from the same IP address.
     #[error("too many failed authentications from this address")]

@@ -20,7 +20,7 @@ impl UnavailableError {
     }
 
     /// This node has reached its limit of concurrent requests of this kind.
-    pub const BUSY: Self = Self::new("busy", "Too many concurrent requests of this kind, nothing happened");
+    pub const BUSY: Self = Self::new("busy", "Too many concurrent requests of this kind; nothing was changed");
     /// This node is still building its user and group listings, which takes about ten seconds for 10⁶ users.
     pub const STARTING: Self = Self {
         retry_after: Some(5),
@@ -29,10 +29,10 @@ impl UnavailableError {
     /// An identity source must be queried, but does not respond.
     pub const IDENTITY_SOURCE: Self = Self {
         retry_after: Some(10),
-        ..Self::new("identity-manager", "The identity source is not responding, nothing happened")
+        ..Self::new("identity-manager", "The identity source is not responding; nothing was changed")
     };
     /// A resource that should always be available, such as randomness or a thread, is not.
-    pub const TEMPORARY: Self = Self::new("unavailable", "Temporarily unavailable, nothing happened");
+    pub const TEMPORARY: Self = Self::new("unavailable", "Temporarily unavailable; nothing was changed");
 }
 
 impl UnavailableError {
@@ -70,10 +70,10 @@ impl From<StoreError> for UnavailableError {
         match error {
             StoreError::Unavailable { retry_after: retry } => Self {
                 retry_after: Some(to_retry_seconds(retry)),
-                ..Self::new("unavailable", "No quorum is reachable, nothing happened")
+                ..Self::new("unavailable", "No quorum is reachable; nothing was changed")
             },
-            StoreError::Contended => Self::new("contended", "Too much contention, nothing happened"),
-            StoreError::Sealed => Self::new("sealed", "This node is sealed, nothing happened"),
+            StoreError::Contended => Self::new("contended", "Too much contention; nothing was changed"),
+            StoreError::Sealed => Self::new("sealed", "This node is sealed; nothing was changed"),
             StoreError::Stopped => Self::new("stopped", "This node is stopping"),
             StoreError::OutcomeUnknown { .. } => {
                 Self::new("outcome-unknown", "The change was not confirmed in time and may still take effect")
@@ -81,12 +81,12 @@ impl From<StoreError> for UnavailableError {
             StoreError::Full => Self {
                 status: StatusCode::INSUFFICIENT_STORAGE,
                 retry_after: None,
-                ..Self::new("full", "Storage is full, nothing happened")
+                ..Self::new("full", "Storage is full; nothing was changed")
             },
             StoreError::Denied(PermissionDenial::StepUpRequired) => Self {
                 status: StatusCode::FORBIDDEN,
                 retry_after: None,
-                ..Self::new("not-allowed", "Sign in with a second factor first, nothing happened")
+                ..Self::new("not-allowed", "Sign in with a second factor first; nothing was changed")
             },
             StoreError::Denied(reason) => Self {
                 status: if reason == PermissionDenial::CredentialInvalid {
@@ -95,20 +95,20 @@ impl From<StoreError> for UnavailableError {
                     StatusCode::FORBIDDEN
                 },
                 retry_after: None,
-                ..Self::new("not-allowed", "Not allowed, nothing happened")
+                ..Self::new("not-allowed", "Permission denied; nothing was changed")
             },
             StoreError::LevelTooLow(_) => Self {
                 status: StatusCode::CONFLICT,
                 retry_after: None,
                 ..Self::new(
                     "level",
-                    "Not available at the current cluster level, nothing happened: run `woadctl upgrade finalise`",
+                    "Not available at the current cluster level; nothing was changed. Run `woadctl upgrade finalise`",
                 )
             },
             StoreError::TooLarge => Self {
                 status: StatusCode::PAYLOAD_TOO_LARGE,
                 retry_after: None,
-                ..Self::new("too-large", "The change is too large for one transaction, nothing happened")
+                ..Self::new("too-large", "The change is too large for one transaction; nothing was changed")
             },
         }
     }

@@ -27,7 +27,7 @@ async fn show(services: Services, WithPath(call, path): WithPath<PageCall, NameP
                 services.store.view(&request, Freshness::Linearizable, |view| session::validate(view, &vo(), &hash));
             live.await.unwrap().value.map_or_else(|none| none.to_string(), |live| live.user().row.user_name.clone())
         }
-        None => "nobody".to_owned(),
+        None => "anonymous".to_owned(),
     };
     let parameter = |form: &crate::Form| form.get("x").unwrap_or_default().to_owned();
     format!("{user_name}|{}|{}|{}", path.name, parameter(&call.query), parameter(&call.form))
@@ -74,11 +74,15 @@ async fn page_call_has_session_and_parameters() {
     let cookie = format_cookie("__Host-woad", &session);
     let get = async |cookie: &str| call(&router, "GET", "/show/a%20b?x=1", &[("cookie", cookie)], "").await.text;
     assert_eq!(get(&cookie).await, "anna|a b|1|");
-    assert_eq!(get("other=1").await, "nobody|a b|1|");
-    assert_eq!(get("__Host-woad=short").await, "nobody|a b|1|");
-    assert_eq!(get(&format!("{cookie}; {cookie}")).await, "nobody|a b|1|", "one of two cookies was planted");
+    assert_eq!(get("other=1").await, "anonymous|a b|1|");
+    assert_eq!(get("__Host-woad=short").await, "anonymous|a b|1|");
+    assert_eq!(get(&format!("{cookie}; {cookie}")).await, "anonymous|a b|1|", "duplicate session cookies are ignored");
     let headers = [("cookie", cookie.as_str()), ("content-type", FORM_CONTENT_TYPE), ("origin", "https://rp.example")];
-    assert_eq!(call(&router, "POST", "/show/a", &headers, "x=2").await.text, "anna|a||2", "from anywhere");
+    assert_eq!(
+        call(&router, "POST", "/show/a", &headers, "x=2").await.text,
+        "anna|a||2",
+        "this route accepts a POST from any origin"
+    );
     fixture.set_user_active(ANNA, false);
     assert_ne!(get(&cookie).await, "anna|a b|1|");
 }
@@ -96,10 +100,10 @@ async fn form_without_valid_csrf_proof_is_rejected() {
         let all = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
         call(&router, "POST", "/act", &all, &format!("x=1&csrf={proof}")).await
     };
-    let own = format!("https://{HOST_NAME}");
+    let own_origin = format!("https://{HOST_NAME}");
     for (headers, proof) in [
         (&[("cookie", mine.as_str())][..], &proof),
-        (&[("cookie", mine.as_str()), ("origin", &own), ("sec-fetch-site", "same-origin")], &proof),
+        (&[("cookie", mine.as_str()), ("origin", &own_origin), ("sec-fetch-site", "same-origin")], &proof),
         (&[("cookie", mine.as_str()), ("origin", "null"), ("sec-fetch-site", "same-origin")], &proof),
         (&[("cookie", before.as_str())], &of_other),
     ] {
@@ -192,7 +196,7 @@ fn error_pages_have_status_and_retry_after() {
 
 #[test]
 fn error_kind_names_are_unique_unless_shared_on_purpose() {
-    let all = [
+    let kinds = [
         PageErrorKind::UnknownClient,
         PageErrorKind::UnknownRedirectUri,
         PageErrorKind::MissingRedirectUri,
@@ -209,10 +213,10 @@ fn error_kind_names_are_unique_unless_shared_on_purpose() {
         PageErrorKind::Rejected(HttpRequestError::Misdirected),
         PageErrorKind::Rejected(HttpRequestError::MethodNotAllowed),
     ];
-    let mut names: Vec<_> = all.iter().map(|error| error.name()).collect();
+    let mut names: Vec<_> = kinds.iter().map(|error| error.name()).collect();
     names.sort_unstable();
     names.dedup();
-    assert_eq!(names.len(), all.len());
+    assert_eq!(names.len(), kinds.len());
     assert_eq!(PageErrorKind::Rejected(HttpRequestError::NotFound).name(), PageErrorKind::NotFound.name());
 }
 

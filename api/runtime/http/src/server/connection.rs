@@ -141,7 +141,7 @@ impl Connection {
                 if is_timeout(error.as_ref()) {
                     metrics.record_timeout();
                 }
-                tracing::debug!(error, "connection ended");
+                tracing::debug!(error, "connection closed");
             },
             () = wait_for_timeout(&slot) => {
                 metrics.record_timeout();

@@ -27,19 +27,19 @@ const MAX_V1_LINE_BYTES: usize = 107;
 #[derive(Debug, thiserror::Error)]
 pub enum ProxyHeaderError {
     /// The connection began with something else, or its header is invalid.
-    #[error("it did not begin with a valid PROXY protocol header")]
+    #[error("the connection did not begin with a valid PROXY protocol header")]
     Malformed,
     /// The header is longer than [`MAX_PROXY_HEADER_BYTES`].
-    #[error("its header is longer than {MAX_PROXY_HEADER_BYTES} bytes")]
+    #[error("the PROXY protocol header is longer than {MAX_PROXY_HEADER_BYTES} bytes")]
     TooLong,
     /// The header did not arrive within [`PROXY_HEADER_TIMEOUT`].
-    #[error("its header did not arrive within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
+    #[error("the PROXY protocol header did not arrive within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
     Timeout,
     /// The connection was closed in the middle of the header.
-    #[error("it was closed in the middle of the header")]
+    #[error("the PROXY protocol header is truncated")]
     Truncated,
     /// The connection was closed before the first byte, as by health checks that only test whether the port is open.
-    #[error("it was closed before the header")]
+    #[error("no PROXY protocol header was received")]
     Empty,
     /// An I/O error occurred.
     #[error(transparent)]

@@ -137,7 +137,7 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
         let excerpt: String = request.chars().take(200).collect();
         assert_eq!(parse_status(&response), expected, "{excerpt:?}: {response}");
         assert!(!response.contains("100 Continue"), "{excerpt:?}");
-        assert!(start.elapsed() < Duration::from_millis(900), "left open: {excerpt:?}");
+        assert!(start.elapsed() < Duration::from_millis(900), "the connection was left open: {excerpt:?}");
     }
 }
 

@@ -90,9 +90,9 @@ impl<I> StallTimeoutStream<I> {
 impl<I: AsyncRead + Unpin> AsyncRead for StallTimeoutStream<I> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         match Pin::new(&mut self.io).poll_read(cx, into) {
-            Poll::Ready(done) => {
+            Poll::Ready(result) => {
                 self.reset_idle_timer();
-                Poll::Ready(done)
+                Poll::Ready(result)
             }
             Poll::Pending => self.poll_idle_timeout(cx),
         }

@@ -51,8 +51,8 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
     let lang = visitor.lang();
     let mut parts =
         match panel::query(visitor, |view| policy::list_applications(view, visitor.realm(), &visitor.caller)).await? {
-            Ok(all) => {
-                let rows = all.iter().map(|(id, version)| {
+            Ok(policy_sets) => {
+                let rows = policy_sets.iter().map(|(id, version)| {
                     vec![TableCell::link(id.as_str(), href(id.as_str())), version.to_string().into()]
                 });
                 build_table(lang, &["column-client-id", "app-policies-version"], rows)
@@ -85,11 +85,11 @@ async fn render(
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, realm, caller) = (visitor.lang(), visitor.realm(), &visitor.caller);
-    let found = panel::query(visitor, |view| {
+    let query_result = panel::query(visitor, |view| {
         Ok((PolicySetFiles::read(view, realm, id, None, caller)?, policy::list_versions(view, realm, id, caller)?))
     });
-    let (stored, versions) = match found.await? {
-        Ok(found) => found,
+    let (stored, versions) = match query_result.await? {
+        Ok(query_result) => query_result,
         Err(error) => {
             return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await;
         }
@@ -110,10 +110,12 @@ async fn render(
         let texts = FILES.map(|(suffix, _, field, keys)| {
             optional_input(lang, field, keys, find_file(&stored, suffix).map_or("", |(_, text)| text))
         });
-        let all =
+        let form_inputs =
             texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
         parts.push(PanelPart::Form(
-            PanelForm::post(visitor, "save", all, "panel-save").with_hidden("name", id).with_hidden("version", base),
+            PanelForm::post(visitor, "save", form_inputs, "panel-save")
+                .with_hidden("name", id)
+                .with_hidden("version", base),
         ));
     } else if is_editable(&stored) {
         parts.extend(

@@ -28,7 +28,7 @@ const PATH: &str = "/access/role";
 
 async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let found = panel::query(visitor, |view| {
+    let query_result = panel::query(visitor, |view| {
         let role_name = role::parse_name(name)?;
         Ok(role::list(view, visitor.realm(), Some(role_name.application()), &visitor.caller)?
             .into_iter()
@@ -36,7 +36,7 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
     });
     // Check the permission first, so that a caller who may not see roles learns nothing about them.
     visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
-    let role_view = found.await?.ok().flatten().ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let role_view = query_result.await?.ok().flatten().ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let holders = panel::run_report(visitor, "assignments", &[("role", name)].into_iter().collect()).await?;
     let (holders, can_manage) = (
         holders.map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?,

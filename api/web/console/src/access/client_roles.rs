@@ -71,13 +71,13 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let (lang, realm, client_filter) = (visitor.lang(), visitor.realm(), visitor.query_param("application"));
-    let found = panel::query(visitor, |view| {
+    let query_result = panel::query(visitor, |view| {
         let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &visitor.caller)?;
         Ok((roles, role::list_proposals(view, realm, &visitor.caller)?))
     });
     let (can_manage, mut parts) =
         (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
-    match found.await? {
+    match query_result.await? {
         Ok((roles, proposals)) => {
             let row = |item: &role::ApplicationRoleView| {
                 vec![
@@ -118,10 +118,10 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             ["column-name", "app-roles-name-hint"],
             if client_filter.is_empty() { String::new() } else { format!("{client_filter}/") },
         );
-        let all = [name].into_iter().chain(build_inputs(lang, &RoleSettings::default())).collect();
+        let form_inputs = [name].into_iter().chain(build_inputs(lang, &RoleSettings::default())).collect();
         parts.extend([
             PanelPart::Heading(lang.text("app-roles-new")),
-            PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+            PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
         ]);
     }
     let (title, notes) = (lang.text("app-roles-title"), vec![lang.text("app-roles-intro")]);

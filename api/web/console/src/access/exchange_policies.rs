@@ -120,9 +120,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
         let parsed = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
-        let mut all = reader.exchange_policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, AbortError>>()?;
-        all.sort_by_key(|(id, _)| Reverse(*id));
-        Ok(all)
+        let mut policies =
+            reader.exchange_policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, AbortError>>()?;
+        policies.sort_by_key(|(id, _)| Reverse(*id));
+        Ok(policies)
     };
     list::show(&visitor, &LIST_CONFIG, entries, |reader, policy, _| build_row(visitor.lang(), reader, policy)).await
 }

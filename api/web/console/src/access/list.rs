@@ -40,7 +40,7 @@ pub(super) type TabLink = (String, String, bool);
 
 /// Returns the tabs of the access section.
 pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
-    let all = [
+    let tabs = [
         (AccessTab::ScopePolicies, "/access", "policy-tab-rules"),
         (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
         (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
@@ -50,7 +50,7 @@ pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
         (AccessTab::Subscriptions, "/access/receivers", "subscriptions-title"),
         (AccessTab::Organisations, "/access/organisations", "organisations-title"),
     ];
-    all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
+    tabs.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
 }
 
 /// A row of the list.
@@ -124,10 +124,10 @@ impl From<ListRow> for ListRowView {
 
 /// Appends the last URL segment to links that have the same text but different targets.
 fn disambiguate_links(lines: &mut [ListRow]) {
-    let all: Vec<String> = lines.iter().map(|line| line.text.clone()).collect();
+    let texts: Vec<String> = lines.iter().map(|line| line.text.clone()).collect();
     for line in lines {
         let number = line.href.as_deref().and_then(|href| href.rsplit('/').next()).unwrap_or_default();
-        if all.iter().filter(|text| **text == line.text).count() > 1 {
+        if texts.iter().filter(|text| **text == line.text).count() > 1 {
             line.text = format!("{} ({})", line.text, escape_text(number));
         }
     }
@@ -147,17 +147,17 @@ pub(super) async fn show<T>(
     let read = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let can_edit = visitor.has_permission(view, Permission::Administer)?;
-        let all = entries(view, reader)?;
-        let is_long = all.len() >= SEARCH_THRESHOLD;
-        let (mut total, page_range) = (all.len(), range.clone());
+        let all_entries = entries(view, reader)?;
+        let is_long = all_entries.len() >= SEARCH_THRESHOLD;
+        let (mut total, page_range) = (all_entries.len(), range.clone());
         let mut lines: Vec<ListRow> = Vec::new();
         if search.is_empty() {
-            for entry in all.into_iter().take(page_range.end).skip(page_range.start) {
+            for entry in all_entries.into_iter().take(page_range.end).skip(page_range.start) {
                 lines.push(line(reader, entry, can_edit)?);
             }
         } else {
             let needle = fold::word(search);
-            for entry in all {
+            for entry in all_entries {
                 lines.extend(Some(line(reader, entry, can_edit)?).filter(|line| line.contains(&needle)));
             }
             total = lines.len();

@@ -49,7 +49,7 @@ fn build_inputs(lang: Lang, item: Option<&OrganisationView>) -> Vec<FormInput> {
 }
 
 async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let all = panel::query(visitor, |view| organisation::list(view, visitor.realm(), &visitor.caller))
+    let organisations = panel::query(visitor, |view| organisation::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
     let (lang, can_manage) =
@@ -63,15 +63,16 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 item.domains.join(", ").into(),
             ]
         };
-        let mut parts = build_table(lang, &["word-group", "column-name", "organisations-domains"], all.iter().map(row));
+        let mut parts =
+            build_table(lang, &["word-group", "column-name", "organisations-domains"], organisations.iter().map(row));
         if can_manage {
-            let all = [required_input(lang, "name", ["panel-group", ""], "")]
+            let form_inputs = [required_input(lang, "name", ["panel-group", ""], "")]
                 .into_iter()
                 .chain(build_inputs(lang, None))
                 .collect();
             parts.extend([
                 PanelPart::Heading(lang.text("organisations-new")),
-                PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+                PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
             ]);
         }
         Panel {
@@ -82,7 +83,10 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             ..Panel::default()
         }
     } else {
-        let item = all.iter().find(|item| item.id == id).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+        let item = organisations
+            .iter()
+            .find(|item| item.id == id)
+            .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
         let mut parts = vec![PanelPart::Links(vec![(
             format!("/groups/{id}"),
             lang.with("organisations-members", "group", item.group.as_str()),

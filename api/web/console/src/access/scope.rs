@@ -139,12 +139,12 @@ fn href(entry: &ScopeEntry) -> String {
     format!("{}/{}", LIST_LINK.0, entry.key())
 }
 
-/// Renders the page of an existing scope. `theirs` is the description that another user has saved in the meantime.
+/// Renders the page of an existing scope. `concurrent_value` is the description that another user saved meanwhile.
 async fn render_existing(
     visitor: &AuthenticatedRequest,
     path: &ScopePath,
     errors: FormErrors,
-    theirs: Option<String>,
+    concurrent_value: Option<String>,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
     let detail = |view: &View<'_>, _| {
@@ -152,8 +152,9 @@ async fn render_existing(
         let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
         let Some(entry) = list_scopes(view, visitor.realm())?.into_iter().find(is_requested) else { return Ok(None) };
         let (mut inputs, more) = build_inputs(lang, &form, Some(&entry));
-        if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && theirs.is_some()) {
-            description.was.clone_from(&theirs);
+        if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && concurrent_value.is_some())
+        {
+            description.was.clone_from(&concurrent_value);
         }
         let delete = if entry.system.is_some() { "policy-scope-usual" } else { "policy-scope-delete" };
         Ok(Some(DetailView {
@@ -249,7 +250,9 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
         let description = match FieldChange::from_form(form, DESCRIPTION, &old.description) {
             FieldChange::Unchanged => old.description.clone(),
             FieldChange::Updated(text) => text,
-            FieldChange::Conflict(theirs) => return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(theirs)))),
+            FieldChange::Conflict(concurrent_value) => {
+                return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(concurrent_value))));
+            }
         };
         let checkbox = |name: &str, current: bool| {
             FieldChange::from_form(form, name, checkbox_value(current))
@@ -274,9 +277,9 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
             visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
         }
         Err(SaveScopeError::NotFound) => redirect_not_found(visitor).await,
-        Err(SaveScopeError::Conflict(theirs)) => {
-            let errors = FormErrors::single(DESCRIPTION, lang.with("field-clash", "theirs", theirs.as_str()));
-            render_existing(visitor, path, errors, Some(theirs)).await
+        Err(SaveScopeError::Conflict(concurrent_value)) => {
+            let errors = FormErrors::single(DESCRIPTION, lang.with("field-clash", "theirs", concurrent_value.as_str()));
+            render_existing(visitor, path, errors, Some(concurrent_value)).await
         }
         Err(SaveScopeError::Rejected(error)) => render_existing(visitor, path, to_form_errors(lang, error), None).await,
     }
@@ -285,11 +288,11 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
 /// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
 async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
     let (lang, realm) = (visitor.lang(), visitor.realm());
-    let found = visitor.read(|view| {
+    let scope_entry = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == path.scope))
     });
-    let Some(entry) = found.await? else { return redirect_not_found(visitor).await };
+    let Some(entry) = scope_entry.await? else { return redirect_not_found(visitor).await };
     let Some(custom) = &entry.custom else { return redirect_not_found(visitor).await };
     let old = entry.fields();
     if entry.system.is_none() && !visitor.has_confirmed(&old.value) {

@@ -76,13 +76,15 @@ fn describe_effect(
 pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Result<Response, PageError> {
     let lang = visitor.lang();
     loop {
-        let found = visitor.read_listings(Permission::Administer, |reader, lists| {
+        let page_data = visitor.read_listings(Permission::Administer, |reader, lists| {
             let Some(stored) = reader.policy(id)? else { return Ok(None) };
             let fields = stored.row.to_fields()?;
             let effect = describe_effect(lang, reader, lists, (id, &fields))?;
             Ok(Some((policy_text::describe_policy(lang, reader, &fields)?, effect, stored.revision, fields)))
         });
-        let Some((sentence, effect, revision, fields)) = found.await? else { return redirect_not_found(visitor).await };
+        let Some((sentence, effect, revision, fields)) = page_data.await? else {
+            return redirect_not_found(visitor).await;
+        };
         let confirmation = revision.0.to_string();
         if !visitor.has_confirmed(&confirmation) {
             let prompt = ConfirmationPrompt {

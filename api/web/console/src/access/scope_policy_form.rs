@@ -123,7 +123,7 @@ pub(super) fn build_inputs(
         required: false,
         ..FormInput::single_line(BLOCK_PARENTS, lang.text("policy-block-parents"), "off")
     };
-    let all = [
+    let form_inputs = [
         rule_input(lang, fields.rule),
         selected,
         subject,
@@ -133,7 +133,7 @@ pub(super) fn build_inputs(
         block_parents,
         note_input(lang, &fields.description),
     ];
-    let all = all.map(|input| input.with_submitted(form));
+    let form_inputs = form_inputs.map(|input| input.with_submitted(form));
     let add_candidates = |input: FormInput| {
         let is_name = input.id == SUBJECT;
         if is_name {
@@ -142,7 +142,7 @@ pub(super) fn build_inputs(
             vec![input]
         }
     };
-    all.into_iter().flat_map(add_candidates).collect()
+    form_inputs.into_iter().flat_map(add_candidates).collect()
 }
 
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
@@ -170,7 +170,7 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
         (Some("person"), _) => false,
         _ => return Ok(invalid(FOR, "policy-choose")),
     };
-    let found = visitor.read_listings(Permission::Administer, |reader, lists| {
+    let name_match = visitor.read_listings(Permission::Administer, |reader, lists| {
         Ok(if is_group {
             match lookup::resolve_group(reader, lists, subject_name)? {
                 NameMatch::Unique(group) => Ok(UserSelector::Group(group.key.1)),
@@ -183,7 +183,7 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
             }
         })
     });
-    Ok(found.await?.map_err(|choices| {
+    Ok(name_match.await?.map_err(|choices| {
         let fallback = if is_group { "policy-no-group" } else { "policy-no-user" };
         PolicyFormError {
             errors: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),

@@ -64,12 +64,12 @@ impl ScopeEntry {
 
 /// Describes the flags that are set on a scope, as plain text.
 pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
-    let all = [
+    let flags = [
         (scope.restricted, "policy-scope-restricted"),
         (scope.default, "policy-scope-default"),
         (scope.path, "policy-scope-path"),
     ];
-    all.into_iter().filter(|(enabled, _)| *enabled).map(|(_, key)| lang.text(key)).collect()
+    flags.into_iter().filter(|(enabled, _)| *enabled).map(|(_, key)| lang.text(key)).collect()
 }
 
 /// Lists all scopes of the realm, including the built-in ones.

@@ -51,7 +51,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
         max: 4_096,
         ..optional_input(lang, "secret", ["subscriptions-secret", "subscriptions-secret-hint"], "")
     };
-    let all = [
+    let form_inputs = [
         Some(required_input(lang, "url", ["subscriptions-url", ""], text(|subscription| subscription.url.clone()))),
         is_kind(&[SubscriptionKind::Webhook]).then(|| {
             optional_input(
@@ -82,10 +82,10 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
             .filter(|subscription| subscription.kind == SubscriptionKind::Webhook)
             .map(|_| checkbox_input(lang, "new-key", ["subscriptions-new-key", ""], false)),
     ];
-    all.into_iter().flatten().collect()
+    form_inputs.into_iter().flatten().collect()
 }
 
-fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_manage: bool) -> Panel {
+fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
     let row = |subscription: &SubscriptionView| {
         vec![
@@ -98,7 +98,7 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
     let mut parts = build_table(
         lang,
         &["column-name", "subscriptions-url", "panel-state", "subscriptions-behind"],
-        all.iter().map(row),
+        subscriptions.iter().map(row),
     );
     if can_manage {
         let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();
@@ -106,13 +106,13 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
             typed: InputKind::Radio(choices),
             ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name())
         };
-        let all = [required_input(lang, "name", ["column-name", "subscriptions-name-hint"], ""), kind]
+        let form_inputs = [required_input(lang, "name", ["column-name", "subscriptions-name-hint"], ""), kind]
             .into_iter()
             .chain(build_inputs(lang, None))
             .collect();
         parts.extend([
             PanelPart::Heading(lang.text("subscriptions-new")),
-            PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+            PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
         ]);
     }
     Panel {
@@ -189,13 +189,13 @@ async fn render(
     key: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let all = panel::query(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
+    let subscriptions = panel::query(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
     let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
-    let panel = match all.iter().find(|subscription| subscription.id == id) {
+    let panel = match subscriptions.iter().find(|subscription| subscription.id == id) {
         Some(subscription) => detail_panel(visitor, subscription, can_manage),
-        None if id.is_empty() => list_panel(visitor, &all, can_manage),
+        None if id.is_empty() => list_panel(visitor, &subscriptions, can_manage),
         None => return Err(visitor.page.fail(PageErrorKind::NotFound)),
     };
     let once = key.map(|key| (visitor.lang().text("subscriptions-key-once"), key));
@@ -218,8 +218,8 @@ async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
         secret: optional_value(visitor, "secret"),
         new_key: visitor.form().has("new-key"),
     };
-    let all = panel::query(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
-    if is_new && all.iter().any(|subscription| subscription.id == id) {
+    let subscriptions = panel::query(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
+    if is_new && subscriptions.iter().any(|subscription| subscription.id == id) {
         return render(visitor, "", None, FormErrors::single("name", lang.text("panel-exists"))).await;
     }
     match panel::transact(visitor, |tx| woad_events::set(tx, realm, (id, &fields), &random, caller)).await? {

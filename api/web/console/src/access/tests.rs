@@ -85,7 +85,7 @@ const DENY_FORM: [(&str, &str); 5] = [
 fn each_kind_of_scope_policy_has_a_sentence() {
     let (group, user) = (UserSelector::Group(ATLAS), UserSelector::Account(MIRA));
     let (equal, path, pattern) = (MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp);
-    let (permit, deny, all) = (PolicyRule::Permit, PolicyRule::Deny, UserSelector::AllUsers);
+    let (permit, deny, all_users) = (PolicyRule::Permit, PolicyRule::Deny, UserSelector::AllUsers);
     for (rule, selector, name, matching, scopes, english, german) in [
         (
             permit,
@@ -107,7 +107,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
         ),
         (
             permit,
-            all,
+            all_users,
             "",
             equal,
             "a b c d e f g",
@@ -116,7 +116,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
         ),
         (
             deny,
-            all,
+            all_users,
             "",
             path,
             "storage.read:/",
@@ -133,8 +133,8 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Mira (mira) darf Berechtigungen nach dem Muster compute\\..* nutzen.",
         ),
         (deny, user, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
-        (permit, all, "", equal, "", "Everybody may use every scope.", "Alle dürfen jede Berechtigung nutzen."),
-        (deny, all, "", equal, "", "Nobody may use any scope.", "Niemand darf irgendeine Berechtigung nutzen."),
+        (permit, all_users, "", equal, "", "Everybody may use every scope.", "Alle dürfen jede Berechtigung nutzen."),
+        (deny, all_users, "", equal, "", "Nobody may use any scope.", "Niemand darf irgendeine Berechtigung nutzen."),
         (
             permit,
             group,
@@ -194,20 +194,20 @@ async fn ambiguous_name_offers_candidates() {
         .await;
     assert_eq!(again.status, 400);
     assert!(again.contains_text("Whom or what do you mean by “Mir”?") && again.contains_text("Mira (mira)"));
-    assert!(again.text.contains("storage.read:/secret"), "what was typed stays");
+    assert!(again.text.contains("storage.read:/secret"), "the entered value is preserved");
     let mira = [DENY_FORM[0], ("for", "person"), ("whom", "Mir"), ("whom-alike", "mira"), DENY_FORM[3], DENY_FORM[4]];
     let created = ada.submit_form_to("/access/rules/new", &again, "/access", &mira).await;
     assert!(
         page_text(&follow_redirect(&ada, created).await)
             .contains("Mira (mira) may not use storage.read below /secret.")
     );
-    let everybody = ada
+    let all_users_response = ada
         .open_and_submit(
             "/access/rules/new",
             &[DENY_FORM[0], ("for", "everybody"), DENY_FORM[2], DENY_FORM[3], DENY_FORM[4]],
         )
         .await;
-    assert!(everybody.contains_text("You chose everybody, and named somebody."));
+    assert!(all_users_response.contains_text("You chose everybody, and named somebody."));
 }
 
 #[tokio::test]
@@ -247,7 +247,7 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     let (ada, other) = (fixture.browser("ada"), fixture.browser("ada"));
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let (mine, path) = (ada.get("/access/rules/2").await, "/access/rules/2");
-    let theirs = [
+    let concurrent_form = [
         DENY_FORM[0],
         DENY_FORM[1],
         DENY_FORM[2],
@@ -255,19 +255,19 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
         DENY_FORM[4],
         ("note", "theirs"),
     ];
-    assert_eq!(other.open_and_submit(path, &theirs).await.status, 303);
-    let own = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/own"), DENY_FORM[4]];
-    let clash = ada.submit_form_to(path, &mine, path, &own).await;
+    assert_eq!(other.open_and_submit(path, &concurrent_form).await.status, 303);
+    let own_form = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/own"), DENY_FORM[4]];
+    let clash = ada.submit_form_to(path, &mine, path, &own_form).await;
     let rule = "Members of atlas may not use storage.read below /theirs.";
     let warning = "Access to a folder above opens the folder that this rule forbids.";
     assert!(clash.contains_text(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
-    assert!(clash.text.contains("storage.read:/own"), "what was typed stays");
+    assert!(clash.text.contains("storage.read:/own"), "the entered value is preserved");
     let note = clash.field_value("note");
-    let own = [own[0], own[1], own[2], own[3], own[4], ("note", note.as_str())];
-    let saved = ada.submit_form_to(path, &clash, path, &own).await;
+    let own_form = [own_form[0], own_form[1], own_form[2], own_form[3], own_form[4], ("note", note.as_str())];
+    let saved = ada.submit_form_to(path, &clash, path, &own_form).await;
     let list = follow_redirect(&ada, saved).await;
     assert!(page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /own."));
-    assert!(list.contains_text("theirs"), "the note that only the other changed stays");
+    assert!(list.contains_text("theirs"), "the other user's change to the note is preserved");
 }
 
 #[tokio::test]
@@ -316,7 +316,7 @@ async fn users_see_realm_defined_scope_descriptions() {
     assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your e-mail address."));
     let power = ada.open_and_submit("/access/scopes/new", &[("scope", "scim:all"), ("words", "x")]).await;
     assert!(power.contains_text("Scopes that begin so give power over accounts."));
-    assert!(!list.text.contains("/access/scopes/scim:read"), "nothing can be said of it");
+    assert!(!list.text.contains("/access/scopes/scim:read"), "this scope has no link to a detail page");
 }
 
 #[tokio::test]

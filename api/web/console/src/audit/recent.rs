@@ -9,7 +9,7 @@ use woad_ui::time_format::{self, FormattedTime};
 
 use super::formatter::{EventFormatter, is_change, parse_body};
 
-/// The number of events read at once.
+/// The number of events read per batch.
 const BATCH_SIZE: usize = 250;
 /// The maximum number of events scanned: thousands of users may have signed in since the last change.
 const MAX_SCANNED: usize = 5_000;
@@ -44,9 +44,9 @@ pub(crate) fn recent_changes(
     };
     let (mut changes, mut before) = (Vec::new(), None);
     for _ in 0..MAX_SCANNED / BATCH_SIZE {
-        let found =
+        let batch =
             formatter.reader.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
-        for event in &found.events {
+        for event in &batch.events {
             let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
             changes.push(RecentChange {
                 when: time_format::format_date_time(lang, event.timestamp.0),
@@ -58,7 +58,7 @@ pub(crate) fn recent_changes(
                 return Ok(changes);
             }
         }
-        before = found.next;
+        before = batch.next;
         if before.is_none() {
             break;
         }

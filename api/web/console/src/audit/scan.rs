@@ -26,9 +26,9 @@ pub(super) async fn scan_events<T: Send>(
     let read_batch = |view: &View<'_>| {
         let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
         let formatter = EventFormatter { reader, lang: visitor.lang(), viewer: visitor.user_id() };
-        let found = reader.audit_events(&filter.to_search(before, limit))?;
-        let rows = found.events.iter().map(|event| row(&formatter, event.timestamp.0, parse_body(event).as_ref()));
-        Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: found.next })
+        let batch = reader.audit_events(&filter.to_search(before, limit))?;
+        let rows = batch.events.iter().map(|event| row(&formatter, event.timestamp.0, parse_body(event).as_ref()));
+        Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: batch.next })
     };
     visitor.read(read_batch).await
 }

@@ -87,11 +87,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let mut next = visitor.query_param("after").parse().ok();
     if filter.errors.is_empty() {
         for _ in 0..MAX_SCANS {
-            let found =
+            let batch =
                 scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event)
                     .await?;
-            rows.extend(found.rows);
-            next = found.next;
+            rows.extend(batch.rows);
+            next = batch.next;
             if next.is_none() || rows.len() >= page_size {
                 break;
             }

@@ -52,7 +52,7 @@ async fn events_show_description_actor_time_and_ip() {
 async fn filter_matches_user_actor_kind_and_day() {
     let fixture = fixture_with_events();
     let browser = fixture.browser("ada");
-    for (query, found, other) in [
+    for (query, included, excluded) in [
         (format!("person={BEN}"), "was suspended", "joined"),
         ("person=mira@example.org".to_owned(), "joined", "was suspended"),
         ("by=ada&kind=user.".to_owned(), "was suspended", "joined"),
@@ -61,7 +61,7 @@ async fn filter_matches_user_actor_kind_and_day() {
         ("since=16.1.2027".to_owned(), "was suspended", "joined"),
     ] {
         let page = browser.get(&format!("/history?{query}")).await;
-        assert!(page.contains_text(found) && !page.contains_text(other), "{query}: {}", page.text);
+        assert!(page.contains_text(included) && !page.contains_text(excluded), "{query}: {}", page.text);
     }
     assert!(browser.get("/history?person=zoe").await.contains_text("Nobody has this name or address."));
     assert!(browser.get("/history?since=soon").await.contains_text("Please write a day"));

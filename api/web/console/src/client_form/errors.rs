@@ -26,10 +26,10 @@ pub(crate) fn to_form_errors(lang: Lang, form: &Form, invalid: &InvalidClientErr
     match invalid.field {
         "client_name" => FormErrors::single(NAME, lang.text("client-form-wrong-name")),
         "redirect_uris" => {
-            let all = parse_urls(form.get(REDIRECT_URIS).unwrap_or_default());
-            let message = match all.iter().find(|url| !is_redirect_uri(url)) {
+            let urls = parse_urls(form.get(REDIRECT_URIS).unwrap_or_default());
+            let message = match urls.iter().find(|url| !is_redirect_uri(url)) {
                 Some(url) => lang.with("client-form-wrong-address", "address", url.as_str()),
-                None if all.is_empty() => lang.text("client-form-no-address"),
+                None if urls.is_empty() => lang.text("client-form-no-address"),
                 None => lang.text("client-form-many-addresses"),
             };
             FormErrors::single(REDIRECT_URIS, message)

@@ -148,9 +148,9 @@ pub(crate) fn parse_client_fields(form: &Form) -> Map<String, Value> {
     // A service has no redirect URIs. The field is hidden, but may still hold text typed earlier.
     let redirect_uris =
         if kind == ClientTemplate::Service { Vec::new() } else { parse_urls(&submitted(REDIRECT_URIS)) };
-    for (name, all) in [("redirect_uris", redirect_uris), ("contacts", non_empty_lines(&submitted(CONTACTS)))] {
-        if !all.is_empty() {
-            fields.insert(name.to_owned(), all.into());
+    for (name, values) in [("redirect_uris", redirect_uris), ("contacts", non_empty_lines(&submitted(CONTACTS)))] {
+        if !values.is_empty() {
+            fields.insert(name.to_owned(), values.into());
         }
     }
     fields

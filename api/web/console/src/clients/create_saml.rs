@@ -103,9 +103,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, FormErrors::empty()).await;
     }
     let (profile, first, more) = visitor.read(|view| load_settings(&visitor, view)).await?;
-    let (lang, all, mut fields) =
+    let (lang, settings, mut fields) =
         (visitor.lang(), [first, more].concat(), ClientJson::from_iter([("scope".to_owned(), "openid".into())]));
-    for setting in &all {
+    for setting in &settings {
         if setting
             .write(visitor.form().get(&setting.id()).unwrap_or_default(), &mut fields, &ClientJson::new(), profile)
             .is_none()
@@ -122,7 +122,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(_) => "clients-saml-created",
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "clients-created-before",
         Err(CreateClientError::Invalid(invalid)) => {
-            let field = all
+            let field = settings
                 .iter()
                 .find(|setting| setting.matches_field(invalid.field))
                 .map_or_else(|| FORM.to_owned(), ClientSetting::id);

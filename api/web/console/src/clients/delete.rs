@@ -1,4 +1,4 @@
-//! `POST /applications/{id}/delete`.
+//! `POST /applications/{id}/delete`: deletes a client.
 
 use axum::response::Response;
 use woad_http::page::PageCall;

@@ -89,8 +89,8 @@ impl EditableClient {
         } else {
             section.settings(profile, can_preapprove)
         };
-        first.retain(|setting| (setting.counts)(&client.row));
-        more.retain(|setting| (setting.counts)(&client.row));
+        first.retain(|setting| (setting.applies_to)(&client.row));
+        more.retain(|setting| (setting.applies_to)(&client.row));
         Ok(Some(Self { client, fields, profile, first, more }))
     }
 
@@ -111,9 +111,9 @@ impl EditableClient {
                         form_error.errors.push(id, lang.text(setting.parse_error_key()));
                     }
                 }
-                FieldChange::Conflict(theirs) => {
-                    form_error.errors.push(id.clone(), lang.with("field-clash", "theirs", theirs.as_str()));
-                    form_error.conflicts.push((id, theirs));
+                FieldChange::Conflict(concurrent_value) => {
+                    form_error.errors.push(id.clone(), lang.with("field-clash", "theirs", concurrent_value.as_str()));
+                    form_error.conflicts.push((id, concurrent_value));
                 }
             }
         }
@@ -179,8 +179,8 @@ fn build_page(
         let mut input =
             setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
-        if let Some((_, theirs)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
-            input.was = Some(theirs.clone());
+        if let Some((_, concurrent_value)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
+            input.was = Some(concurrent_value.clone());
         }
         input
     };

@@ -94,8 +94,8 @@ impl ClientProbe<'_> {
             )
         });
         let approval = match evaluation.unwrap() {
-            AuthorizeDecision::Consent(ask) => {
-                Some(ConsentApproval { shown_scopes: ask.scopes, remember: ConsentDuration::Once })
+            AuthorizeDecision::Consent(prompt) => {
+                Some(ConsentApproval { shown_scopes: prompt.scopes, remember: ConsentDuration::Once })
             }
             AuthorizeDecision::Grant(_) => None,
             AuthorizeDecision::Login(_) => return ("login".into(), None),
@@ -199,26 +199,27 @@ impl ClientProbe<'_> {
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
         let grants = SupportedGrant::ALL.map(|served| {
             let user = Some(MIRA).filter(|_| served.grant_type() != GrantType::ClientCredentials);
-            let ask = PreviewRequest {
+            let preview_request = PreviewRequest {
                 client: &client,
                 user,
                 grant_type: served.grant_type(),
                 scopes: None,
                 expires_in: None,
             };
-            self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &ask)).unwrap().is_ok()
+            self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &preview_request)).unwrap().is_ok()
         });
         facts.insert("grants", format!("{grants:?}"));
         facts.insert("elsewhere", self.sign_in("https://sky.example/2").0);
         let methods = [AuthMethod::ClientSecretBasic, AuthMethod::ClientSecretPost];
         facts.insert("proof", format!("{:?}", methods.map(|method| self.authenticate_with(method).is_some())));
-        let ask = LogoutParams {
+        let logout_params = LogoutParams {
             id_token_hint: None,
             post_logout_redirect_uri: Some("https://sky.example/2"),
             client_id: Some(self.id.as_str()),
             state: None,
         };
-        let out = self.fixture.memory.with_view(|view| logout::evaluate(view, &realm, &self.keys, &ask)).unwrap();
+        let out =
+            self.fixture.memory.with_view(|view| logout::evaluate(view, &realm, &self.keys, &logout_params)).unwrap();
         facts.insert("signed out", out.redirect.is_some().to_string());
         let request = AuthorizationRequest::parse_device_request(&self.id, &[]).unwrap();
         let seed = DeviceSeed { device_code: self.unique_bytes(), user_codes: [self.unique_bytes(); 4] };
@@ -286,9 +287,9 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
             );
             let gets = ClientProbe { fixture: &fixture, id, session, keys: KeyCache::new() };
             let row = gets.client().row;
-            assert!((setting.counts)(&row), "{} is offered", setting.id());
+            assert!((setting.applies_to)(&row), "{} is offered", setting.id());
             let Ok(Value::Object(current)) = serde_json::to_value(to_object(&gets.id, &row).unwrap()) else {
-                panic!("no object")
+                panic!("expected a JSON object")
             };
             let current: ClientJson = current;
             let (before, path) = (gets.observe(), format!("/applications/{}/change?part={}", gets.id, part.name()));
@@ -301,5 +302,5 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
             }
         }
     }
-    assert!(idle.is_empty(), "these change nothing: {idle:?}");
+    assert!(idle.is_empty(), "these settings have no effect: {idle:?}");
 }

@@ -82,9 +82,9 @@ fn format_cursor((name, id): &(String, ClientId)) -> String {
 }
 
 /// Returns the number of rows up to and including the cursor.
-fn offset_after<T>(found: &[ClientMatch<T>], cursor: &str) -> usize {
+fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
     let (id, name) = cursor.split_once(' ').unwrap_or((cursor, ""));
-    found.partition_point(|item| (item.place.0.as_str(), item.place.1.as_str()) <= (name, id))
+    matches.partition_point(|item| (item.place.0.as_str(), item.place.1.as_str()) <= (name, id))
 }
 
 /// Renders the client list, or returns it as CSV.
@@ -105,14 +105,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         })
         .await?;
     let count = match &found {
-        Some(all) if !text.is_empty() => lang.with("clients-count-found", "count", all.len()),
-        Some(all) => format_count(lang, client_filter, all.len()),
+        Some(clients) if !text.is_empty() => lang.with("clients-count-found", "count", clients.len()),
+        Some(clients) => format_count(lang, client_filter, clients.len()),
         None => lang.text("clients-too-many"),
     };
-    let mut all = found.unwrap_or_default();
-    let any = !all.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
-    let from = call.query.get("after").map_or(0, |cursor| offset_after(&all, cursor));
-    let mut page_rows = all.split_off(from.min(all.len()));
+    let mut clients = found.unwrap_or_default();
+    let any = !clients.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
+    let from = call.query.get("after").map_or(0, |cursor| offset_after(&clients, cursor));
+    let mut page_rows = clients.split_off(from.min(clients.len()));
     let more = page_rows.len() > pagination::page_size(call);
     page_rows.truncate(pagination::page_size(call));
     let next = page_rows.last().filter(|_| more).map(|last| format_cursor(&last.place));

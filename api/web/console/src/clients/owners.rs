@@ -63,11 +63,11 @@ pub(super) async fn submit(
     }
     let (restored_id, text) = (by_id(RESTORE), trim(form.get(USER).unwrap_or_default()));
     let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
-        let found = match restored_id {
+        let owner = match restored_id {
             Some(user) => visitor.authorize_read(tx, Permission::ManageClients)?.user(user)?,
             None => resolve_user(&visitor, tx, text)?,
         };
-        let Some(user) = found else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
+        let Some(user) = owner else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
         let result = registration::add_owner(tx, visitor.realm(), &id, user.key.1, &visitor.caller)?;
         Ok(result.map(|result| result.map(|()| (user.key.1, display_name(&user)))))
     };

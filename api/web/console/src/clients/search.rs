@@ -86,10 +86,10 @@ pub(crate) async fn search_clients<T: Send>(
         };
     let (services, request) = (&visitor.page.services, visitor.page.call.context.store_request());
     let principal = (visitor.realm(), &visitor.caller, Permission::ReadClients);
-    let found = scan_table::<Clients, _>(&services.store, &request, principal, MAX_SCANNED, page, keep).await;
-    let mut found = found.map_err(|error| visitor.page.store_error(error))?;
-    if let Some(found) = &mut found {
-        found.sort_by(|left, right| left.place.cmp(&right.place));
+    let matches = scan_table::<Clients, _>(&services.store, &request, principal, MAX_SCANNED, page, keep).await;
+    let mut matches = matches.map_err(|error| visitor.page.store_error(error))?;
+    if let Some(matches) = &mut matches {
+        matches.sort_by(|left, right| left.place.cmp(&right.place));
     }
-    Ok(found)
+    Ok(matches)
 }

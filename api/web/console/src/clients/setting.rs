@@ -52,7 +52,7 @@ pub(super) struct ClientSetting {
     /// The message key that explains the setting's effect.
     pub(super) hint: &'static str,
     /// Returns whether the setting has any effect on the given client.
-    pub(super) counts: fn(&Client) -> bool,
+    pub(super) applies_to: fn(&Client) -> bool,
 }
 
 const MAX_TEXT_LENGTH: usize = 8 * 1024;
@@ -77,13 +77,13 @@ fn scopes(fields: &ClientJson) -> Vec<&str> {
 }
 
 fn set_grant(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &ClientJson) {
-    let all = string_items(to.get("grant_types").or_else(|| current.get("grant_types")));
-    let mut all: Vec<&str> = all.into_iter().filter(|item| *item != grant.name()).collect();
+    let grant_types = string_items(to.get("grant_types").or_else(|| current.get("grant_types")));
+    let mut grant_types: Vec<&str> = grant_types.into_iter().filter(|item| *item != grant.name()).collect();
     if enabled {
-        all.push(grant.name());
+        grant_types.push(grant.name());
     }
-    let all = json!(all);
-    to.insert("grant_types".to_owned(), all);
+    let grant_types = json!(grant_types);
+    to.insert("grant_types".to_owned(), grant_types);
 }
 
 impl ClientSetting {
@@ -153,21 +153,21 @@ impl ClientSetting {
         let is_set = !typed.is_empty();
         match self.target {
             Scope(_) | OtherScopes => {
-                let all = scopes(if to.contains_key("scope") { &*to } else { current });
+                let scope_names = scopes(if to.contains_key("scope") { &*to } else { current });
                 let is_retained = |scope: &&str| match self.target {
                     Scope(own_scope) => is_set || *scope != own_scope,
                     _ => has_checkbox(scope, profile),
                 };
-                let mut all: Vec<&str> = all.into_iter().filter(is_retained).collect();
+                let mut scope_names: Vec<&str> = scope_names.into_iter().filter(is_retained).collect();
                 match self.target {
-                    Scope(own_scope) if is_set && !all.contains(&own_scope) => all.push(own_scope),
+                    Scope(own_scope) if is_set && !scope_names.contains(&own_scope) => scope_names.push(own_scope),
                     OtherScopes => {
-                        all.extend(typed.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
+                        scope_names.extend(typed.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
                     }
                     _ => {}
                 }
-                let all = all.join(" ");
-                to.insert("scope".to_owned(), all.into());
+                let scope_names = scope_names.join(" ");
+                to.insert("scope".to_owned(), scope_names.into());
                 if is_set && self.target == Scope(OFFLINE) {
                     set_grant(GrantType::RefreshToken, true, to, current);
                 }
@@ -198,14 +198,14 @@ impl ClientSetting {
             Checkbox => (InputKind::Checkbox, 8),
             Duration => (InputKind::SingleLine("text"), 32),
             Number => (InputKind::SingleLine("text"), 10),
-            Select(all) => {
-                let mut all: Vec<InputChoice> = all.iter().map(choice).collect();
+            Select(choices) => {
+                let mut choices: Vec<InputChoice> = choices.iter().map(choice).collect();
                 // Preserve a value that can only be set through the API.
-                if !all.iter().any(|choice| choice.value == value) {
+                if !choices.iter().any(|choice| choice.value == value) {
                     let label = if value.is_empty() { lang.text("clients-usual") } else { value.to_owned() };
-                    all.push(InputChoice::new(value, label));
+                    choices.push(InputChoice::new(value, label));
                 }
-                (InputKind::Select(all), 64)
+                (InputKind::Select(choices), 64)
             }
         };
         let hint = if self.hint.is_empty() { String::new() } else { lang.text(self.hint) };
@@ -224,7 +224,7 @@ mod tests {
         let current = current.as_object().unwrap();
         let mut to = ClientJson::new();
         let write = |target: SettingTarget, typed: &str, to: &mut ClientJson| {
-            let setting = ClientSetting { target, kind: Checkbox, label: "", hint: "", counts: |_| true };
+            let setting = ClientSetting { target, kind: Checkbox, label: "", hint: "", applies_to: |_| true };
             setting.write(typed, to, current, JwtProfile::Iam).unwrap();
             to["scope"].as_str().unwrap().to_owned()
         };

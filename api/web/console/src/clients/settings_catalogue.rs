@@ -70,7 +70,7 @@ impl SettingsSection {
 
 macro_rules! settings {
     ($($target:expr, $kind:expr, $label:literal, $hint:literal, $applies_to:expr;)+) => {
-        vec![$(ClientSetting { target: $target, kind: $kind, label: $label, hint: $hint, counts: $applies_to }),+]
+        vec![$(ClientSetting { target: $target, kind: $kind, label: $label, hint: $hint, applies_to: $applies_to }),+]
     };
 }
 
@@ -117,14 +117,14 @@ pub(super) fn claim_settings(profile: JwtProfile) -> impl Iterator<Item = Client
         kind: Checkbox,
         label,
         hint: "",
-        counts: has_interactive_grant,
+        applies_to: has_interactive_grant,
     };
     scopes_for_profile(profile).iter().map(checkbox)
 }
 
 /// Returns the collapsed settings, which usually keep their defaults.
 pub(super) fn advanced_settings(can_preapprove: bool) -> Vec<ClientSetting> {
-    let mut all = settings! {
+    let mut catalogue = settings! {
         Field("approved_for_everybody"), Checkbox, "clients-all-users", "clients-all-users-hint", can_be_preapproved;
         Field("require_second_factor"), Checkbox, "clients-factor", "clients-factor-hint", has_interactive_grant;
         Scope("offline_access"), Checkbox, "clients-stays", "clients-stays-hint", has_interactive_grant;
@@ -136,8 +136,8 @@ pub(super) fn advanced_settings(can_preapprove: bool) -> Vec<ClientSetting> {
         Field("backchannel_logout_uri"), Line("url"), "clients-told", "clients-told-hint", uses_code_flow;
         Field("default_max_age"), Duration, "clients-max-age", "clients-max-age-hint", uses_code_flow;
     };
-    all.retain(|setting| can_preapprove || setting.target != Field("approved_for_everybody"));
-    all
+    catalogue.retain(|setting| can_preapprove || setting.target != Field("approved_for_everybody"));
+    catalogue
 }
 
 const NAME_IDS: &[(&str, &str)] = &[
@@ -171,7 +171,7 @@ pub(super) fn other_scopes_setting() -> ClientSetting {
         kind: Lines,
         label: "clients-scopes",
         hint: "clients-scopes-hint",
-        counts: always,
+        applies_to: always,
     }
 }
 

@@ -15,12 +15,12 @@ const SKY: &str = "/applications/sky";
 
 #[expect(clippy::needless_pass_by_value, reason = "tests write the fields in place")]
 fn create_client(fixture: &ConsoleFixture, id: &str, fields: serde_json::Value) {
-    let mut all = json!({
+    let mut metadata = json!({
         "client_name": "Sky viewer", "grant_types": ["authorization_code", "refresh_token"],
         "redirect_uris": ["https://sky.example/cb"], "scope": "openid profile email offline_access",
     });
-    all.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
-    let fields: ClientPatch = serde_json::from_value(all).unwrap();
+    metadata.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    let fields: ClientPatch = serde_json::from_value(metadata).unwrap();
     fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
 }
 
@@ -37,12 +37,12 @@ fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
         _ => !["search", "find"].contains(&element.get("name").unwrap_or_default()),
     };
     let mut inputs = elements.iter().filter(|element| element.name == "input").filter(is_sent);
-    let mut all: Vec<(String, String)> = Vec::new();
+    let mut fields: Vec<(String, String)> = Vec::new();
     for input in inputs.by_ref() {
         let (name, value) = (input.get("name").unwrap(), input.get("value").unwrap_or_default());
         // The menu's forms carry the same CSRF token.
-        if !all.iter().any(|(known, _)| known == name) {
-            all.push((name.to_owned(), value.to_owned()));
+        if !fields.iter().any(|(known, _)| known == name) {
+            fields.push((name.to_owned(), value.to_owned()));
         }
     }
     for (start, end) in [("<textarea id=\"", "</textarea>"), ("<select id=\"", "</select>")] {
@@ -56,10 +56,10 @@ fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
                     .find(|option| option.contains("\" selected>"))
                     .map_or("", |option| option.split('"').next().unwrap()),
             };
-            all.push((name.to_owned(), markup::unescape(value)));
+            fields.push((name.to_owned(), markup::unescape(value)));
         }
     }
-    all
+    fields
 }
 
 /// Submits a page's form unchanged, except for the fields in `changes`.
@@ -149,15 +149,15 @@ async fn saving_form_preserves_concurrent_changes() {
         admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
     });
     let (ada, mira, path) = (fixture.browser("ada"), fixture.browser("mira"), format!("{SKY}/change"));
-    let (hers, theirs) = (ada.get(&path).await, mira.get(&path).await);
-    assert_eq!(save(&ada, &path, &hers, &[("client_name", "Sky atlas")]).await.status, 303);
+    let (ada_page, mira_page) = (ada.get(&path).await, mira.get(&path).await);
+    assert_eq!(save(&ada, &path, &ada_page, &[("client_name", "Sky atlas")]).await.status, 303);
     let more = "https://sky.example/cb\r\nsky.example/2";
-    assert_eq!(save(&mira, &path, &theirs, &[("lines-redirect_uris", more)]).await.status, 303);
+    assert_eq!(save(&mira, &path, &mira_page, &[("lines-redirect_uris", more)]).await.status, 303);
     let row = load_client(&fixture, "sky");
     assert_eq!((row.client_name.as_str(), row.redirect_uris.len()), ("Sky atlas", 2));
     assert_eq!(row.scope, "openid profile email offline_access");
 
-    let clash = save(&mira, &path, &theirs, &[("client_name", "Star atlas")]).await;
+    let clash = save(&mira, &path, &mira_page, &[("client_name", "Star atlas")]).await;
     assert_eq!(clash.status, 400);
     assert!(clash.contains_text("Somebody else wrote “Sky atlas” here meanwhile"));
     assert_eq!(clash.field_value("client_name"), "Star atlas");
@@ -220,10 +220,10 @@ async fn a_new_secret_replaces_the_old_one_once() {
     let prompt = ada.submit_form_to(SKY, &ada.get(SKY).await, &at, &[]).await;
     fixture.advance_time(Duration::from_secs(1));
     let new = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
-    let shown = |page: &TestResponse| {
+    let shown_secret = |page: &TestResponse| {
         page.text.split("id=\"client-secret\">").nth(1).map(|rest| rest.split('<').next().unwrap().to_owned())
     };
-    let new = shown(&new).unwrap();
+    let new = shown_secret(&new).unwrap();
     let proves = |secret: &str| {
         let proof = ClientProof::Secret(secret, AuthMethod::ClientSecretBasic);
         fixture
@@ -234,7 +234,7 @@ async fn a_new_secret_replaces_the_old_one_once() {
     };
     assert_eq!((proves(&new), proves(client_secret("sky").reveal())), (true, false));
     let twice = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
-    assert_eq!((shown(&twice), proves(&new)), (None, true), "it asks again");
+    assert_eq!((shown_secret(&twice), proves(&new)), (None, true), "resubmitting does not rotate the secret again");
 }
 
 #[tokio::test]
@@ -267,7 +267,7 @@ async fn clients_are_found_by_name_id_and_url() {
     create_client(&fixture, "new", json!({"client_name": "=Sky"}));
     fixture.set_client_active("t3", false);
     let ada = fixture.browser("ada");
-    for (query, found) in [
+    for (query, expected) in [
         ("search=SKY", "1 application found"),
         ("search=t11", "1 application found"),
         ("search=tools.example", "12 applications found"),
@@ -276,7 +276,7 @@ async fn clients_are_found_by_name_id_and_url() {
         ("only=approved", "No application is approved for everybody."),
         ("", "13 applications"),
     ] {
-        assert!(ada.get(&format!("/applications?{query}")).await.contains_text(found), "{query}");
+        assert!(ada.get(&format!("/applications?{query}")).await.contains_text(expected), "{query}");
     }
     assert_eq!(ada.get("/applications/%6Eew").await.text.matches("<h1><bdi dir=\"auto\">=Sky</bdi></h1>").count(), 1);
 

@@ -27,7 +27,7 @@ use crate::clients;
 const PATH: &str = "/overview/ends";
 /// The form field with the account or client to exempt.
 const EXEMPT_FIELD: &str = "keep";
-/// The number of expiries read, or approved, at once.
+/// The number of expiries read or approved per batch.
 const BATCH_SIZE: usize = 500;
 /// The maximum number of batches read for one page.
 const MAX_BATCHES: usize = 40;
@@ -109,25 +109,29 @@ async fn list_pending(visitor: &AuthenticatedRequest) -> Result<Vec<ExpiryListEn
 }
 
 /// Returns a value that identifies exactly these expiries.
-fn fingerprint(all: &[ExpiryListEntry]) -> String {
+fn fingerprint(entries: &[ExpiryListEntry]) -> String {
     let mut hasher = DefaultHasher::new();
-    for entry in all {
+    for entry in entries {
         (&entry.subject, entry.stage.name()).hash(&mut hasher);
     }
-    format!("{} {:x}", all.len(), hasher.finish())
+    format!("{} {:x}", entries.len(), hasher.finish())
 }
 
-async fn render(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], changed: bool) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    entries: &[ExpiryListEntry],
+    changed: bool,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::Overview)).await?;
-    let more = all.len().saturating_sub(MAX_LISTED);
+    let more = entries.len().saturating_sub(MAX_LISTED);
     let template = ExpiryApprovalPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
-        title: lang.with("overview-ends-title", "count", all.len()),
-        sure: fingerprint(all),
+        title: lang.with("overview-ends-title", "count", entries.len()),
+        sure: fingerprint(entries),
         changed,
-        lines: all.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
+        lines: entries.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
         more: if more == 0 { String::new() } else { lang.with("overview-ends-more", "count", more) },
     };
     Ok(page::render_console(StatusCode::OK, &template))
@@ -135,24 +139,24 @@ async fn render(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], changed
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let all = list_pending(&visitor).await?;
-    render(&visitor, &all, false).await
+    let entries = list_pending(&visitor).await?;
+    render(&visitor, &entries, false).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let all = list_pending(&visitor).await?;
+    let entries = list_pending(&visitor).await?;
     if visitor.is_redisplay() {
-        return render(&visitor, &all, false).await;
+        return render(&visitor, &entries, false).await;
     }
     if let Some(subject) = visitor.form().get(EXEMPT_FIELD).and_then(parse_subject) {
-        return exempt(&visitor, &all, &subject).await;
+        return exempt(&visitor, &entries, &subject).await;
     }
-    if !visitor.has_confirmed(&fingerprint(&all)) {
-        return render(&visitor, &all, true).await;
+    if !visitor.has_confirmed(&fingerprint(&entries)) {
+        return render(&visitor, &entries, true).await;
     }
     let expiries: Vec<(LifecycleSubject, ExpiryStage)> =
-        all.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
+        entries.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
     let mut approved = 0;
     for batch in expiries.chunks(BATCH_SIZE) {
         approved += visitor.transact(|tx| lifecycle::approve(tx, visitor.realm(), batch, &visitor.caller)).await?;
@@ -168,14 +172,14 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
 /// Exempts an account or a client from the pending expiry.
 async fn exempt(
     visitor: &AuthenticatedRequest,
-    all: &[ExpiryListEntry],
+    entries: &[ExpiryListEntry],
     subject: &LifecycleSubject,
 ) -> Result<Response, PageError> {
     let result = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
         Some(realm) => lifecycle::exempt(tx, &realm, subject, &visitor.caller),
         None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),
     });
-    let (lang, entry) = (visitor.lang(), all.iter().find(|entry| entry.subject == *subject));
+    let (lang, entry) = (visitor.lang(), entries.iter().find(|entry| entry.subject == *subject));
     let name = entry.map_or_else(|| subject.to_string(), |entry| entry.name.clone());
     let outcome = match result.await? {
         Ok(()) => FlashMessage::success(lang.with("overview-kept", "name", name)),

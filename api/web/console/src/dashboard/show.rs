@@ -1,4 +1,4 @@
-//! `GET /overview`.
+//! `GET /overview`: the admin dashboard.
 
 use askama::Template;
 use askama::filters::Safe;

@@ -26,10 +26,10 @@ pub(super) struct StatView {
 /// number of users.
 pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -> Vec<StatView> {
     let UsageStats { sign_ins, users: signed_in, tokens } = usage;
-    let all = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
-    let known: Vec<(&str, &DailySeries)> =
-        all.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
-    if known.iter().all(|(_, series)| series.total == 0) {
+    let all_series = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
+    let available_series: Vec<(&str, &DailySeries)> =
+        all_series.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
+    if available_series.iter().all(|(_, series)| series.total == 0) {
         return Vec::new();
     }
     let to_stat = |(key, series): (&str, &DailySeries)| {
@@ -47,7 +47,7 @@ pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -
             points: sparkline_points(&series.days),
         }
     };
-    known.into_iter().map(to_stat).collect()
+    available_series.into_iter().map(to_stat).collect()
 }
 
 fn join_comparison(lang: Lang, label: String, trend: String) -> String {

@@ -131,16 +131,18 @@ pub(super) fn expiring_accounts(
     reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
 ) -> Result<Option<AdminTask>, AbortError> {
-    let found = filter::expiring_query(now).select_all(&lists.users);
-    let count = found.len();
+    let expiring_users = filter::expiring_query(now).select_all(&lists.users);
+    let count = expiring_users.len();
     if count == 0 {
         return Ok(None);
     }
     let mut used = 0;
     // With more accounts, the lookup is not worth the time.
-    for (id, _) in
-        lists.users.rows(Some(&found)).take(if count > MAX_ACTIVITY_LOOKUPS { 0 } else { MAX_ACTIVITY_LOOKUPS })
-    {
+    for (id, _) in lists.users.rows(Some(&expiring_users)).take(if count > MAX_ACTIVITY_LOOKUPS {
+        0
+    } else {
+        MAX_ACTIVITY_LOOKUPS
+    }) {
         used += usize::from(reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now));
     }
     let detail = if used == 0 { String::new() } else { lang.with("overview-accounts-used", "count", used) };

@@ -31,7 +31,7 @@ async fn dashboard_without_tasks_has_no_list() {
     assert!(page.contains_text("<h1>Nothing needs you today</h1>"), "{}", page.text);
     assert!(
         !page.contains_text("class=\"needs\"") && !page.contains_text("class=\"figures\""),
-        "no zeros: {}",
+        "empty sections are hidden: {}",
         page.text
     );
     assert!(page.contains_text("What changed"));
@@ -78,9 +78,9 @@ async fn each_role_sees_what_it_can_act_on() {
     assert!(fixture.browser("ada").get("/overview").await.contains_text("Waiting for 3 days."));
     assert!(
         fixture.browser("ada").get("/people?only=ending").await.contains_text("1 person"),
-        "the list to which it leads"
+        "the linked list shows the user"
     );
-    assert_eq!(fixture.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
+    assert_eq!(fixture.browser("ben").get("/overview").await.status, 403, "a user without a role is denied");
 }
 
 /// Records the counts of one node for a past day.
@@ -158,8 +158,8 @@ async fn user_who_signs_in_on_several_days_is_counted_once() {
         fixture.memory.run(|tx| stats::write_counts(tx, 1, day, &counted)).unwrap();
         fixture.advance_time(Duration::from_millis(DAY_MS));
     }
-    let found = fixture.memory.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
-    let (sign_ins, users) = (found.sign_ins.unwrap(), found.users.unwrap());
+    let usage = fixture.memory.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
+    let (sign_ins, users) = (usage.sign_ins.unwrap(), usage.users.unwrap());
     assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
     assert_eq!((users.total, &users.days[WINDOW_DAYS - 3..]), (2, &[2, 1, 2][..]));
     assert_eq!(users.previous_total, None, "there is no earlier count");
@@ -198,12 +198,14 @@ async fn approval_covers_only_the_expiries_shown() {
     let ada = fixture.browser("ada");
     let first = ada.get("/overview/ends").await;
     assert!(first.contains_text("2 accounts and applications are about to end"), "{}", first.text);
-    let kept = ada.submit_form("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
-    let kept = ada.get(kept.headers["location"].to_str().unwrap()).await;
+    let keep_response = ada.submit_form("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
+    let keep_response = ada.get(keep_response.headers["location"].to_str().unwrap()).await;
     assert!(
-        kept.contains_text("mira stays.") && !kept.contains_text("Keep mira") && kept.contains_text("Keep ben"),
+        keep_response.contains_text("mira stays.")
+            && !keep_response.contains_text("Keep mira")
+            && keep_response.contains_text("Keep ben"),
         "{}",
-        kept.text
+        keep_response.text
     );
     let again = ada.submit_form("/overview/ends", &first, &[]).await;
     assert!(again.contains_text("The list has changed meanwhile."), "{}", again.text);

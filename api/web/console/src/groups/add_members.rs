@@ -25,9 +25,9 @@ use crate::path::IdPath;
 const USERS: &str = "lines-people";
 /// The prefix of the fields that select one user among several candidates.
 const CHOICE_PREFIX: &str = "who-";
-/// The maximum number of users added at once.
+/// The maximum number of users added per request.
 const MAX_USERS: usize = 100;
-/// The maximum number of ambiguous names presented at once.
+/// The maximum number of ambiguous names shown on one page.
 const MAX_PROMPTS: usize = 10;
 /// The maximum number of characters of an input line repeated in a message.
 const MAX_ECHO_CHARS: usize = 60;

@@ -45,14 +45,14 @@ impl DeletionImpact {
         let impact = visitor.read_listings(Permission::ManageGroup(context.id), |reader, lists| {
             let subgroups: Vec<GroupId> =
                 lists.descendant_groups(&context.id.0, 0..MAX_SUBGROUPS + 1).ids.into_iter().map(GroupId).collect();
-            let all: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
+            let subtree: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
             let (mut policies, mut roles) = (0, 0);
             for policy in reader.policies()? {
                 let applies =
-                    matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if all.contains(&group));
+                    matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if subtree.contains(&group));
                 policies += usize::from(applies);
             }
-            for group in &all {
+            for group in &subtree {
                 roles += reader.group_roles(*group)?.len();
             }
             Ok(Self {

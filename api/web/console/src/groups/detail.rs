@@ -152,9 +152,9 @@ async fn load_listing(
     query: MemberQuery<'_>,
 ) -> Result<GroupListing, PageError> {
     let listing = visitor.read_listings(Permission::ReadGroup(context.id), |reader, lists| {
-        let found = query.find(reader, lists, context.id)?;
-        let mut members = Vec::with_capacity(found.rows.len());
-        for membership in &found.rows {
+        let batch = query.find(reader, lists, context.id)?;
+        let mut members = Vec::with_capacity(batch.rows.len());
+        for membership in &batch.rows {
             members.extend(member_row(visitor, reader, query.now, membership)?);
         }
         let below = lists.child_groups(Some(&context.id.0), 0..MAX_LISTED_SUBGROUPS);
@@ -162,18 +162,18 @@ async fn load_listing(
         for id in below.ids.into_iter().map(GroupId) {
             links.extend(reader.group(id)?.map(|group| (href(id), group.row.name)));
         }
-        Ok(GroupListing { found, members, below: links, all_below: below.total })
+        Ok(GroupListing { found: batch, members, below: links, all_below: below.total })
     });
     listing.await
 }
 
 /// Formats the number of members, or of those that match the search.
-fn format_count(lang: Lang, found: &MemberBatch, is_filtered: bool) -> String {
-    match (found.total, is_filtered) {
+fn format_count(lang: Lang, batch: &MemberBatch, is_filtered: bool) -> String {
+    match (batch.total, is_filtered) {
         (Some(total), true) => lang.format_count("group-page-found", total),
         (Some(total), false) => lang.format_count("group-page-members", total),
-        (None, true) if found.next.is_some() => lang.text("group-page-found-more"),
-        (None, true) => lang.format_count("group-page-found", found.rows.len()),
+        (None, true) if batch.next.is_some() => lang.text("group-page-found-more"),
+        (None, true) => lang.format_count("group-page-found", batch.rows.len()),
         (None, false) => lang.format_count("group-page-many", MAX_SMALL_GROUP),
     }
 }
@@ -238,7 +238,7 @@ pub(super) async fn render(
         may: permissions,
         waiting,
         count: format_count(lang, &found, is_filtered),
-        search: (!text.is_empty() || found.group_size.is_none_or(|all| all >= SEARCH_THRESHOLD))
+        search: (!text.is_empty() || found.group_size.is_none_or(|size| size >= SEARCH_THRESHOLD))
             .then(|| text.to_owned()),
         soon,
         filter: if soon || found.some_end {

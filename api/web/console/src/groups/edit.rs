@@ -63,7 +63,7 @@ fn build_patch(form: &Form, group: &Group) -> Result<GroupPatch, Vec<FieldConfli
         match FieldChange::from_form(form, field, current) {
             FieldChange::Unchanged => {}
             FieldChange::Updated(text) => *new = Some(join_lines(&text)),
-            FieldChange::Conflict(theirs) => conflicts.push((field, theirs)),
+            FieldChange::Conflict(concurrent_value) => conflicts.push((field, concurrent_value)),
         }
     }
     if conflicts.is_empty() { Ok(patch) } else { Err(conflicts) }
@@ -104,10 +104,10 @@ async fn render(
             errors.push(field, lang.text(key));
         }
         Some(EditGroupError::Conflict(conflicts)) => {
-            for (field, theirs) in conflicts {
-                errors.push(field, lang.with("field-clash", "theirs", theirs.as_str()));
+            for (field, concurrent_value) in conflicts {
+                errors.push(field, lang.with("field-clash", "theirs", concurrent_value.as_str()));
                 if let Some(input) = inputs.iter_mut().find(|input| input.id == field) {
-                    input.was = Some(theirs);
+                    input.was = Some(concurrent_value);
                 }
             }
         }

@@ -67,9 +67,9 @@ async fn render(
     .with_submitted(visitor.form());
     let errors = match failure {
         None => FormErrors::empty(),
-        Some(EditLabelsError::Conflict(theirs)) => {
-            labels.was = Some(theirs.clone());
-            FormErrors::single(LABELS, lang.with("field-clash", "theirs", theirs.replace('\n', ", ")))
+        Some(EditLabelsError::Conflict(concurrent_value)) => {
+            labels.was = Some(concurrent_value.clone());
+            FormErrors::single(LABELS, lang.with("field-clash", "theirs", concurrent_value.replace('\n', ", ")))
         }
         Some(EditLabelsError::Invalid) => FormErrors::single(LABELS, lang.text("group-page-no-label")),
     };
@@ -114,7 +114,7 @@ pub(super) async fn submit(
         let old = format_labels(&group.row.labels);
         let new = match FieldChange::from_form(visitor.form(), LABELS, &old) {
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(None))),
-            FieldChange::Conflict(theirs) => return reject(EditLabelsError::Conflict(theirs)),
+            FieldChange::Conflict(concurrent_value) => return reject(EditLabelsError::Conflict(concurrent_value)),
             FieldChange::Updated(new) => new,
         };
         let patch = GroupPatch { labels: Some(parse_labels(&new)), ..GroupPatch::default() };

@@ -80,11 +80,11 @@ pub(super) fn list_managers(
     group: GroupId,
 ) -> Result<Vec<GroupManagerView>, AbortError> {
     let reader = visitor.authorize_read(view, Permission::ReadGroup(group))?;
-    let mut all: Vec<(RoleHolder, u64)> =
+    let mut holders: Vec<(RoleHolder, u64)> =
         reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.key.2), 0)).collect();
-    all.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
-    let mut managers = Vec::with_capacity(all.len());
-    for (holder, ends_ms) in all {
+    holders.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
+    let mut managers = Vec::with_capacity(holders.len());
+    for (holder, ends_ms) in holders {
         let until = (ends_ms != 0).then(|| time_format::format_date(visitor.lang(), ends_ms - 1));
         managers.extend(holder_name(visitor, view, holder)?.map(|name| GroupManagerView {
             name,

@@ -229,20 +229,20 @@ pub(super) async fn apply_to_all(
             .collect()
     });
     let names: Vec<Option<String>> = names.await?;
-    let mut all = MemberActionSummary::default();
+    let mut summary = MemberActionSummary::default();
     for (user_id, name) in users.iter().zip(names) {
         // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
         match apply_to_user(visitor, context, *user_id, action, false).await? {
-            Ok((before, after)) if before == after => all.unchanged.push(name),
+            Ok((before, after)) if before == after => summary.unchanged.push(name),
             Ok((before, after)) => {
-                all.before.record(*user_id, &before, &after);
-                all.changed.push(name);
+                summary.before.record(*user_id, &before, &after);
+                summary.changed.push(name);
             }
-            Err(reason) => all.rejected.push(reason.message(visitor.lang(), name)),
+            Err(reason) => summary.rejected.push(reason.message(visitor.lang(), name)),
         }
     }
-    Ok(all)
+    Ok(summary)
 }
 
 /// Returns the URL of the list page from which the form was submitted, at the same position.

@@ -27,7 +27,7 @@ pub(super) const PAGE_SIZE: usize = pagination::MAX_SELECTABLE_ROWS;
 pub(super) const MAX_SMALL_GROUP: usize = 1_000;
 /// The maximum number of members of a large group, or of users, scanned for one page.
 const MAX_SCANNED: usize = 5_000;
-/// The number of memberships read at once.
+/// The number of memberships read per batch.
 const BATCH_SIZE: usize = 500;
 /// How far ahead an expiry counts as soon: 60 days, as on the expiry page.
 const SOON_MS: u64 = 60 * 86_400_000;
@@ -75,14 +75,14 @@ impl MemberQuery<'_> {
         lists: &RealmLists,
         group: GroupId,
     ) -> Result<MemberBatch, AbortError> {
-        let all = reader.members(group, None, MAX_SMALL_GROUP + 1)?;
-        if all.len() > MAX_SMALL_GROUP {
+        let memberships = reader.members(group, None, MAX_SMALL_GROUP + 1)?;
+        if memberships.len() > MAX_SMALL_GROUP {
             let (rows, next) = self.find_in_large_group(reader, lists, group)?;
             return Ok(MemberBatch { rows, next, some_end: true, ..MemberBatch::default() });
         }
-        let group_size = Some(all.len());
-        let any_expiring = all.iter().any(|membership| self.expires_soon(membership));
-        let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> = all
+        let group_size = Some(memberships.len());
+        let any_expiring = memberships.iter().any(|membership| self.expires_soon(membership));
+        let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> = memberships
             .into_iter()
             .filter(|membership| self.matches(membership))
             .map(|membership| (membership.key.1.0, membership))
@@ -155,9 +155,9 @@ impl MemberQuery<'_> {
         lists: &RealmLists,
         group: GroupId,
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
-        let found = UserListQuery { page_size: MAX_SCANNED, ..self.user_query(reader) }.fetch_page(&lists.users);
+        let user_page = UserListQuery { page_size: MAX_SCANNED, ..self.user_query(reader) }.fetch_page(&lists.users);
         let (mut rows, mut last) = (Vec::new(), None);
-        for id in found.ids.into_iter().map(UserId) {
+        for id in user_page.ids.into_iter().map(UserId) {
             if rows.len() == PAGE_SIZE {
                 let last = last.map(|last| reader.user(last)).transpose()?.flatten();
                 return Ok((rows, last.map(|last| last.row.user_name)));
@@ -165,7 +165,7 @@ impl MemberQuery<'_> {
             last = Some(id);
             rows.extend(reader.membership(id, group)?.filter(|membership| self.matches(membership)));
         }
-        Ok((rows, found.next))
+        Ok((rows, user_page.next))
     }
 }
 

@@ -85,13 +85,13 @@ impl GroupContext {
     ) -> Result<Self, PageError> {
         let not_found = || visitor.page.fail(PageErrorKind::NotFound);
         let id = GroupId::parse(&path.id).map_err(|_| not_found())?;
-        let found = visitor.read(|view| {
+        let group_context = visitor.read(|view| {
             let reader = visitor.authorize_read(view, permission(id))?;
             let Some(group) = reader.group(id)? else { return Ok(None) };
             let full_name = reader.full_name(id)?.unwrap_or_default();
             Ok(Some(Self { id, row: group.row, full_name, here: nav_entry(visitor, view)? }))
         });
-        found.await?.ok_or_else(not_found)
+        group_context.await?.ok_or_else(not_found)
     }
 
     fn href(&self) -> String {
@@ -113,22 +113,22 @@ fn load_ancestors(
     parent: Option<GroupId>,
 ) -> Result<Vec<AncestorLink>, AbortError> {
     let reader = visitor.authorize_read(read, Permission::ReadGroups)?;
-    let (mut all, mut next) = (Vec::new(), parent);
-    while let Some(id) = next.filter(|_| all.len() < MAX_DEPTH) {
+    let (mut ancestors, mut next) = (Vec::new(), parent);
+    while let Some(id) = next.filter(|_| ancestors.len() < MAX_DEPTH) {
         let Some(group) = reader.group(id)? else { break };
         next = group.row.parent();
-        all.push((id, group.row.name));
+        ancestors.push((id, group.row.name));
     }
-    all.reverse();
-    let permissions: Vec<Permission> = all.iter().map(|(id, _)| Permission::ReadGroup(*id)).collect();
+    ancestors.reverse();
+    let permissions: Vec<Permission> = ancestors.iter().map(|(id, _)| Permission::ReadGroup(*id)).collect();
     let allowed = access::check_permissions(read, visitor.realm(), &visitor.caller, &permissions)?;
-    let all = all.into_iter().zip(allowed);
-    Ok(all.map(|((id, name), allowed)| AncestorLink { href: allowed.then(|| href(id)), name }).collect())
+    let ancestors = ancestors.into_iter().zip(allowed);
+    Ok(ancestors.map(|((id, name), allowed)| AncestorLink { href: allowed.then(|| href(id)), name }).collect())
 }
 
 /// Builds an outcome with one line per message, truncated to fit into a URL.
 pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMessage {
-    let (mut remaining, all) = (MAX_OUTCOME_BYTES, messages.len());
+    let (mut remaining, total) = (MAX_OUTCOME_BYTES, messages.len());
     let mut messages: Vec<String> = messages
         .into_iter()
         .take_while(|line| {
@@ -137,8 +137,8 @@ pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMe
             fits
         })
         .collect();
-    if messages.len() < all {
-        messages.push(format!("… +{}", all - messages.len()));
+    if messages.len() < total {
+        messages.push(format!("… +{}", total - messages.len()));
     }
     FlashMessage { text: messages, good: success, undo: None }
 }

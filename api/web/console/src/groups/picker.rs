@@ -52,11 +52,11 @@ pub(crate) async fn parse_selection(
     if text.is_empty() {
         return Ok(GroupSelection::Empty);
     }
-    let found = visitor.read_listings(Permission::ReadGroups, |reader, lists| {
+    let selection = visitor.read_listings(Permission::ReadGroups, |reader, lists| {
         let group = reader.group_by_full_name(text)?.map(|group| group.key.1).filter(|id| scope.contains(lists, *id));
         Ok(group.and_then(|id| Some(GroupSelection::Group { id, full_name: lists.group_name(&id.0)? })))
     });
-    Ok(found.await?.unwrap_or(GroupSelection::Unknown))
+    Ok(selection.await?.unwrap_or(GroupSelection::Unknown))
 }
 
 /// Builds the picker's inputs, with the submitted text and any candidate groups. `field` is a text input whose value is
@@ -68,8 +68,8 @@ pub(crate) async fn build_inputs(
 ) -> Result<Vec<FormInput>, PageError> {
     let (lang, is_submitted) = (visitor.lang(), !visitor.form().parameters().is_empty());
     let text = if is_submitted { submitted_text(visitor, &field.id).to_owned() } else { field.value.clone() };
-    let names = |lists: &RealmLists, found: &SearchResults| -> Vec<String> {
-        found.ids.iter().filter_map(|id| lists.group_name(id)).collect()
+    let names = |lists: &RealmLists, results: &SearchResults| -> Vec<String> {
+        results.ids.iter().filter_map(|id| lists.group_name(id)).collect()
     };
     let (options, is_known, candidates, total) = visitor
         .read_listings(Permission::ReadGroups, |reader, lists| {
@@ -82,12 +82,12 @@ pub(crate) async fn build_inputs(
             {
                 return Ok((None, true, Vec::new(), 0));
             }
-            let mut found = scope.search(lists, &text, 0..MAX_OPTIONS);
-            if found.total == 0 {
+            let mut results = scope.search(lists, &text, 0..MAX_OPTIONS);
+            if results.total == 0 {
                 // The parent path may be wrong, so search for the last segment only.
-                found = scope.search(lists, text.rsplit('/').next().unwrap_or_default(), 0..MAX_OPTIONS);
+                results = scope.search(lists, text.rsplit('/').next().unwrap_or_default(), 0..MAX_OPTIONS);
             }
-            Ok((None, false, names(lists, &found), found.total))
+            Ok((None, false, names(lists, &results), results.total))
         })
         .await?;
     if let Some(options) = options.filter(|options| !options.is_empty()) {

@@ -107,7 +107,7 @@ async fn manager_sees_own_group_however_many_sort_before_it() {
     assert!(field.contains_text("<option value=\"zeta\"") && !field.contains_text("a group called"), "{}", field.text);
     assert_eq!(browser.get(&format!("/groups/{}", id(1))).await.status, 200);
     assert_eq!(browser.get("/groups?search=called").await.text.matches("<tr><td>").count(), 0);
-    assert_eq!(fixture.browser("ben").get("/groups").await.status, 403, "who manages nothing has no list");
+    assert_eq!(fixture.browser("ben").get("/groups").await.status, 403, "a user who manages no group is denied");
 }
 
 /// Guards against a group with thousands of subgroups freezing the browser. A page that listed them all would exceed
@@ -131,11 +131,13 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     let top = page("/groups").await;
     assert!(top.contains_text("2 groups") && top.contains_text("601 groups"), "{}", top.text);
     let level = format!("/groups?below={}", id(1));
-    let opened = page(&level).await;
+    let level_page = page(&level).await;
     assert!(
-        opened.contains_text("600 groups") && opened.contains_text("1–100 of 600") && !opened.contains_text(">deep<"),
+        level_page.contains_text("600 groups")
+            && level_page.contains_text("1–100 of 600")
+            && !level_page.contains_text(">deep<"),
         "{}",
-        opened.text
+        level_page.text
     );
     let last = page(&format!("{level}&from=500")).await;
     assert!(last.contains_text("a group called 0599"), "{}", last.text);
@@ -171,7 +173,7 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     assert!(page.contains_text("Nobody is in this group yet."), "{}", page.text);
     assert!(
         page.contains_text("Change description") && !page.contains_text("Change name"),
-        "managers rename nothing: {}",
+        "managers cannot rename a group: {}",
         page.text
     );
     assert_eq!(browser.get(&format!("/groups/{}/move", id(1))).await.status, 403);
@@ -289,16 +291,16 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
     let (browser, pulsars) = (fixture.browser("ada"), format!("/groups/{}", id(2)));
     let name = || fixture.read_as_system(|reader| reader.full_name(id(2))).unwrap_or_default();
 
-    let named = browser.open_and_submit(&format!("{pulsars}/change"), &[("name", "quasars")]).await;
-    let (to, page) = follow_redirect(&browser, &named).await;
+    let rename_response = browser.open_and_submit(&format!("{pulsars}/change"), &[("name", "quasars")]).await;
+    let (to, page) = follow_redirect(&browser, &rename_response).await;
     assert_eq!(name(), "quasars");
     follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
     assert_eq!(name(), "pulsars");
 
-    let place = format!("{pulsars}/move");
-    let prompt = browser.open_and_submit(&place, &[("parent", "atlas")]).await;
+    let move_path = format!("{pulsars}/move");
+    let prompt = browser.open_and_submit(&move_path, &[("parent", "atlas")]).await;
     assert!(prompt.contains_text("Its member comes into atlas as well"), "{}", prompt.text);
-    follow_redirect(&browser, &browser.submit_form(&place, &prompt, &[]).await).await;
+    follow_redirect(&browser, &browser.submit_form(&move_path, &prompt, &[]).await).await;
     assert_eq!(name(), "atlas/pulsars");
 
     let labels = [("lines-labels", "wlcg.optional-group\r\nx.example/a=b")];

@@ -135,16 +135,16 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         return download(&visitor, &tree_query).await;
     }
     let (lang, call) = (visitor.lang(), &visitor.page.call);
-    let found = visitor.read_listings(tree_query.permission(), |reader, lists| {
-        let found = tree_query.find(lists, pagination::row_range(call));
-        let mut lines = Vec::with_capacity(found.ids.len());
-        for id in found.ids {
+    let results = visitor.read_listings(tree_query.permission(), |reader, lists| {
+        let results = tree_query.find(lists, pagination::row_range(call));
+        let mut lines = Vec::with_capacity(results.ids.len());
+        for id in results.ids {
             lines.extend(build_row(lang, reader, lists, id, tree_query.is_flat())?);
         }
         let title = tree_query.parent.and_then(|level| lists.group_name(&level.0));
-        Ok((found.total, lines, title))
+        Ok((results.total, lines, title))
     });
-    let (total, lines, title) = found.await?;
+    let (total, lines, title) = results.await?;
     let frame = visitor.read(|view| {
         let can_add = visitor
             .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;

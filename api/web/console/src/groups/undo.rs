@@ -30,8 +30,9 @@ pub(crate) fn load_memberships(
     user: UserId,
     caller: &Caller,
 ) -> Result<MembershipPeriods, AbortError> {
-    let all = access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
-    Ok(all.into_iter().map(|item| (item.key.2, (item.row.starts_ms, item.row.ends_ms))).collect())
+    let memberships =
+        access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
+    Ok(memberships.into_iter().map(|item| (item.key.2, (item.row.starts_ms, item.row.ends_ms))).collect())
 }
 
 impl MembershipUndo {
@@ -66,7 +67,7 @@ impl MembershipUndo {
     /// Parses the output of [`encode`](Self::encode). Returns `None` if it is malformed.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let id = |hex: &str| Some(u128::from_str_radix(hex, 16).ok()?.to_be_bytes());
-        let mut all = BTreeMap::new();
+        let mut entries = BTreeMap::new();
         for entry in text.split(',') {
             let (head, users) = entry.split_once(':')?;
             let (group, previous) = match head.split('.').collect::<Vec<_>>().as_slice() {
@@ -78,20 +79,20 @@ impl MembershipUndo {
             for user in users.as_bytes().chunks(32) {
                 ids.push(UserId(id(std::str::from_utf8(user).ok()?)?));
             }
-            all.insert((GroupId(group), previous), ids);
+            entries.insert((GroupId(group), previous), ids);
         }
-        Some(Self(all))
+        Some(Self(entries))
     }
 
     /// Returns each affected user with their previous memberships.
     pub(crate) fn by_user(&self) -> BTreeMap<UserId, Vec<(GroupId, PreviousPeriod)>> {
-        let mut all: BTreeMap<UserId, Vec<(GroupId, PreviousPeriod)>> = BTreeMap::new();
+        let mut by_user: BTreeMap<UserId, Vec<(GroupId, PreviousPeriod)>> = BTreeMap::new();
         for (previous, users) in &self.0 {
             for user in users {
-                all.entry(*user).or_default().push(*previous);
+                by_user.entry(*user).or_default().push(*previous);
             }
         }
-        all
+        by_user
     }
 }
 
@@ -104,7 +105,7 @@ pub(crate) fn restore_memberships(
 ) -> TxResult<(), DomainError> {
     // Parents first: a membership cannot outlast the one in the parent group, and leaving a group also removes the user
     // from its subgroups.
-    let mut all = Vec::with_capacity(previous_periods.len());
+    let mut changes = Vec::with_capacity(previous_periods.len());
     for (group, previous) in previous_periods {
         let reader = access::authorize_read(tx, realm, caller, Permission::ReadGroups)?;
         let name = reader.full_name(*group)?.unwrap_or_default();
@@ -118,11 +119,11 @@ pub(crate) fn restore_memberships(
         // restore.
         let previous =
             previous.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
-        all.push((name.matches('/').count(), *group, previous));
+        changes.push((name.matches('/').count(), *group, previous));
     }
-    all.sort_unstable();
+    changes.sort_unstable();
     transaction_step::run_all(tx, |tx| {
-        for (_, group, previous) in all {
+        for (_, group, previous) in changes {
             match previous {
                 None => remove_member(tx, realm, user, group, caller).into_result()?,
                 Some((starts_ms, ends_ms)) => {

@@ -38,11 +38,11 @@ pub(super) fn resolve(
     if let Some(user) = reader.user_by_name(text)? {
         return Ok(UserMatch::Unique(user.key.1));
     }
-    let mut found = reader.users_by_email(text)?;
-    if let [user] = found.as_slice() {
+    let mut email_matches = reader.users_by_email(text)?;
+    if let [user] = email_matches.as_slice() {
         return Ok(UserMatch::Unique(user.key.1));
     }
-    if found.is_empty() {
+    if email_matches.is_empty() {
         let terms = UserListQuery::parse_terms(text);
         if terms.is_empty() {
             return Ok(UserMatch::NotFound);
@@ -56,11 +56,11 @@ pub(super) fn resolve(
         .fetch_page(&lists.users)
         .ids
         {
-            found.extend(reader.user(UserId(id))?);
+            email_matches.extend(reader.user(UserId(id))?);
         }
     }
-    found.truncate(MAX_CANDIDATES);
-    Ok(if found.is_empty() { UserMatch::NotFound } else { UserMatch::Candidates(found) })
+    email_matches.truncate(MAX_CANDIDATES);
+    Ok(if email_matches.is_empty() { UserMatch::NotFound } else { UserMatch::Candidates(email_matches) })
 }
 
 /// Builds the input for choosing which of these users `text` refers to. Its value is the chosen user's ID.

@@ -49,11 +49,11 @@ pub(super) fn list_links(
     after: Option<&ClientId>,
 ) -> Result<ClientLinks, AbortError> {
     let used = reader.client_access(user)?.clients;
-    let known: BTreeSet<&ClientId> = used.iter().map(|access| &access.client.key.1).collect();
-    let found = reader.clients_with_home_page(after, PAGE_SIZE + 1)?;
+    let used_ids: BTreeSet<&ClientId> = used.iter().map(|access| &access.client.key.1).collect();
+    let clients = reader.clients_with_home_page(after, PAGE_SIZE + 1)?;
     let next =
-        found.get(PAGE_SIZE.saturating_sub(1)).filter(|_| found.len() > PAGE_SIZE).map(|last| last.key.1.clone());
+        clients.get(PAGE_SIZE.saturating_sub(1)).filter(|_| clients.len() > PAGE_SIZE).map(|last| last.key.1.clone());
     let first = used.iter().filter(|_| after.is_none()).filter_map(|access| to_link(&access.client));
-    let others = found.iter().take(PAGE_SIZE).filter(|client| !known.contains(&client.key.1)).filter_map(to_link);
+    let others = clients.iter().take(PAGE_SIZE).filter(|client| !used_ids.contains(&client.key.1)).filter_map(to_link);
     Ok(ClientLinks { all: first.chain(others).collect(), next })
 }

@@ -1,4 +1,4 @@
-//! `GET /home`.
+//! `GET /home`: the signed-in user's start page.
 
 use askama::Template;
 use axum::response::Response;
@@ -43,15 +43,15 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             return Ok(HomePage { shell, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
         }
         let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-        let found = clients::list_links(reader, visitor.user_id(), after.as_ref())?;
+        let client_links = clients::list_links(reader, visitor.user_id(), after.as_ref())?;
         let tasks = if after.is_none() { tasks::list(&visitor, view)? } else { Vec::new() };
-        let (heading, message) = match (tasks.len(), found.all.is_empty()) {
+        let (heading, message) = match (tasks.len(), client_links.all.is_empty()) {
             (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),
             (0, false) => (lang.text("home-where"), String::new()),
             (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };
-        let paging = Pagination::from_cursor(call, found.next.as_ref().map(ClientId::as_str));
-        Ok(HomePage { shell, heading, text: message, needs: tasks, links: found.all, paging })
+        let paging = Pagination::from_cursor(call, client_links.next.as_ref().map(ClientId::as_str));
+        Ok(HomePage { shell, heading, text: message, needs: tasks, links: client_links.all, paging })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

@@ -36,7 +36,7 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
     let user = &visitor.session.user().row;
     let soon = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
-    let mut all = Vec::new();
+    let mut tasks = Vec::new();
     let terms = aup::get(view, &realm.key)?.map(|rules| rules.terms);
     let unsigned = terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|at| !terms.is_current_version(at)));
     if let Some(stop) = terms.and_then(|terms| terms.blocked_from_ms(user)).filter(|stop| unsigned || *stop <= soon) {
@@ -45,14 +45,14 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         } else {
             lang.with("home-aup-text", "day", format_last_day(lang, stop))
         };
-        all.push(UserTask::new(lang.text("home-aup"), message, ("/rules", lang.text("home-aup-go"))));
+        tasks.push(UserTask::new(lang.text("home-aup"), message, ("/rules", lang.text("home-aup-go"))));
     }
     if user.end_time_ms != 0 && user.end_time_ms <= soon {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
         let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
-        all.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
+        tasks.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
     }
-    all.extend(expiring_memberships_task(visitor, reader, soon)?);
+    tasks.extend(expiring_memberships_task(visitor, reader, soon)?);
     let PendingCounts { registrations, group_requests, claims, .. } =
         PendingCounts::count(view, realm, &visitor.caller)?;
     for (count, key, message, href, button) in [
@@ -61,10 +61,10 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         (claims, "home-invitations", "home-invitations-text", "/requests/invitations", "home-invitations-go"),
     ] {
         if count > 0 {
-            all.push(UserTask::new(lang.with(key, "count", count), lang.text(message), (href, lang.text(button))));
+            tasks.push(UserTask::new(lang.with(key, "count", count), lang.text(message), (href, lang.text(button))));
         }
     }
-    Ok(all)
+    Ok(tasks)
 }
 
 /// Builds one task for all memberships that expire soon. A membership that expires together with its parent group's is
@@ -75,8 +75,8 @@ fn expiring_memberships_task(
     soon: u64,
 ) -> Result<Option<UserTask>, AbortError> {
     let lang = visitor.lang();
-    let all = reader.user_memberships(visitor.user_id())?;
-    let expiring: BTreeMap<_, _> = all
+    let memberships = reader.user_memberships(visitor.user_id())?;
+    let expiring: BTreeMap<_, _> = memberships
         .iter()
         .map(|member| (member.key.2, member.row.ends_ms))
         .filter(|(_, ends)| *ends != 0 && *ends <= soon)

@@ -169,8 +169,8 @@ impl InitialSettings {
         let typed = match setting.value_type {
             _ if is_multiline(setting) => InputKind::TextArea,
             SettingType::Switch => InputKind::Checkbox,
-            SettingType::Choice(all) => InputKind::Select(
-                all.iter().map(|item| InputChoice::new(*item, setting_text(lang, "idm-choice-", item))).collect(),
+            SettingType::Choice(choices) => InputKind::Select(
+                choices.iter().map(|item| InputChoice::new(*item, setting_text(lang, "idm-choice-", item))).collect(),
             ),
             SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.

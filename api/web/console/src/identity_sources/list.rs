@@ -1,4 +1,4 @@
-//! `GET /identity-managers`.
+//! `GET /identity-managers`: lists the identity sources.
 
 use askama::Template;
 use axum::response::Response;

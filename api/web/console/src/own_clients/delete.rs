@@ -1,4 +1,4 @@
-//! `POST /account/applications/own/{id}/delete`.
+//! `POST /account/applications/own/{id}/delete`: deletes a client that the user owns.
 
 use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, View};

@@ -68,10 +68,10 @@ async fn render(
         (true, false) => StatusCode::BAD_REQUEST,
         (true, true) => StatusCode::OK,
     };
-    for (field, theirs) in conflicts {
-        errors.push(field, lang.with("field-clash", "theirs", theirs.as_str()));
+    for (field, concurrent_value) in conflicts {
+        errors.push(field, lang.with("field-clash", "theirs", concurrent_value.as_str()));
         for input in inputs.first.iter_mut().chain(&mut inputs.more).filter(|input| input.id == field) {
-            input.was = Some(theirs.clone());
+            input.was = Some(concurrent_value.clone());
         }
     }
     let template = OwnClientPage {

@@ -50,7 +50,7 @@ impl MetadataChanges {
         for (field, current) in fields {
             match FieldChange::from_form(form, field, &current) {
                 FieldChange::Unchanged => {}
-                FieldChange::Conflict(theirs) => changes.conflicts.push((field, theirs)),
+                FieldChange::Conflict(concurrent_value) => changes.conflicts.push((field, concurrent_value)),
                 FieldChange::Updated(text) => {
                     changes.undo.extend([(field.to_owned(), current), (format!("was-{field}"), text.clone())]);
                     changes.set_field(field, text);

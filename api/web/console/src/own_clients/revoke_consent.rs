@@ -23,8 +23,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let id = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
     let id = id.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let access = visitor.read(|view| {
-        let all = visitor.authorize_read(view, Permission::ManageSessions(user_id))?.client_access(user_id)?;
-        Ok(all.clients.into_iter().find(|access| access.client.key.1 == id))
+        let user_access = visitor.authorize_read(view, Permission::ManageSessions(user_id))?.client_access(user_id)?;
+        Ok(user_access.clients.into_iter().find(|access| access.client.key.1 == id))
     });
     // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {

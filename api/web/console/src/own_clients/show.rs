@@ -1,4 +1,4 @@
-//! `GET /account/applications`.
+//! `GET /account/applications`: lists the clients that have access to the user's account, and those the user owns.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -95,21 +95,21 @@ fn list_own_clients(
     visitor: &AuthenticatedRequest,
     reader: ReadAccess<'_, View<'_>>,
 ) -> Result<Vec<OwnClientRow>, AbortError> {
-    let mut all = Vec::new();
+    let mut rows = Vec::new();
     for id in reader.owned_clients(visitor.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
         let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
         let ends = || {
             visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).text)
         };
-        all.push(OwnClientRow {
+        rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             href: client.row.active.then(|| href(&id)),
             ends: (ends_ms != 0).then(ends),
         });
     }
-    all.sort_by_cached_key(|item| item.name.to_lowercase());
-    Ok(all)
+    rows.sort_by_cached_key(|item| item.name.to_lowercase());
+    Ok(rows)
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

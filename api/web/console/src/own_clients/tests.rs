@@ -70,12 +70,12 @@ async fn form_input_is_restored_for_the_user_who_typed_it() {
     let mira = fixture.browser("mira");
     let form = mira.get(NEW).await;
     mira.jar.borrow_mut().clear();
-    let kept = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
-    assert_eq!(kept.status, 403);
-    let back = fixture.browser("mira").submit_form_to(NEW, &kept, NEW, &[]).await;
+    let preserved_form = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
+    assert_eq!(preserved_form.status, 403);
+    let back = fixture.browser("mira").submit_form_to(NEW, &preserved_form, NEW, &[]).await;
     assert_eq!((back.status, back.field_value("name")), (200, "Sky viewer".to_owned()));
     assert!(back.contains_text("https://sky.example/cb"));
-    assert_eq!(fixture.browser("ben").submit_form_to(NEW, &kept, NEW, &[]).await.field_value("name"), "");
+    assert_eq!(fixture.browser("ben").submit_form_to(NEW, &preserved_form, NEW, &[]).await.field_value("name"), "");
     assert!(
         owned_clients(&fixture, MIRA).is_empty() && owned_clients(&fixture, BEN).is_empty(),
         "nothing is saved yet"
@@ -96,7 +96,7 @@ async fn edit_preserves_concurrent_changes_and_can_be_undone() {
     let moved = mira.submit_form_to(&href, &page, &href, &typed("Sky viewer", there)).await;
     assert!(mira.get(moved.location()).await.contains_text("Saved."));
     let now = mira.get(&href).await;
-    assert!(now.field_value("name") == "Stars" && now.contains_text(there), "both stay");
+    assert!(now.field_value("name") == "Stars" && now.contains_text(there), "both changes are preserved");
     let conflict = mira.submit_form_to(&href, &page, &href, &typed("Clouds", there)).await;
     assert_eq!(conflict.status, 409);
     assert!(conflict.contains_text("Somebody else wrote “Stars” here meanwhile."));

@@ -47,7 +47,7 @@ fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
     campaign.group.as_ref().or(campaign.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
 }
 
-fn list_panel(visitor: &AuthenticatedRequest, all: &[AccessReviewView], can_manage: bool) -> Panel {
+fn list_panel(visitor: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
     let row = |campaign: &AccessReviewView| {
         vec![
@@ -56,7 +56,7 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[AccessReviewView], can_mana
             state_label(lang, campaign).into(),
         ]
     };
-    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], all.iter().map(row));
+    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], reviews.iter().map(row));
     if can_manage {
         let inputs = vec![
             required_input(lang, "called", ["column-name", ""], ""),
@@ -101,12 +101,12 @@ fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -
 
 async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
     let (lang, not_found) = (visitor.lang(), || visitor.page.fail(PageErrorKind::NotFound));
-    let all =
+    let reviews =
         panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
     let panel = if id.is_empty() {
-        list_panel(visitor, &all, visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?)
+        list_panel(visitor, &reviews, visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?)
     } else {
-        let campaign = all.iter().find(|campaign| campaign.id.to_string() == id).ok_or_else(not_found)?;
+        let campaign = reviews.iter().find(|campaign| campaign.id.to_string() == id).ok_or_else(not_found)?;
         let mut items = panel::run_report(visitor, "review", &[("review", id)].into_iter().collect())
             .await?
             .map_err(|_| not_found())?;
@@ -217,8 +217,8 @@ async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response,
 async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -> Result<Response, PageError> {
     let (id, lang) = (number.to_string(), visitor.lang());
     if !visitor.has_confirmed(&id) {
-        let all = panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
-        let campaign = all.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
+        let reviews = panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
+        let campaign = reviews.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
         let campaign = campaign.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
         let (title, effect) = if approves {
             (lang.text("reviews-approve"), lang.format("reviews-approve-text", &held_counts(&campaign)))

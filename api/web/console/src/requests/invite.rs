@@ -51,7 +51,12 @@ pub(super) struct InviteForm {
 }
 
 impl InviteForm {
-    pub(super) fn new(visit: &PageRequest, groups: Vec<OfferedGroup>, all: bool, nonce: [u8; 16]) -> Self {
+    pub(super) fn new(
+        visit: &PageRequest,
+        groups: Vec<OfferedGroup>,
+        allow_other_groups: bool,
+        nonce: [u8; 16],
+    ) -> Self {
         let (lang, form) = (visit.lang, &visit.call.form);
         let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let selected = form.get(LANGUAGE).unwrap_or(lang.tag());
@@ -75,7 +80,7 @@ impl InviteForm {
                 ..FormInput::single_line(NAME, lang.text("account-name"), "off")
             },
             groups: groups.into_iter().map(to_checkbox).collect(),
-            further: all.then(|| FormInput {
+            further: allow_other_groups.then(|| FormInput {
                 value: submitted(GROUPS),
                 hint: lang.text("invite-groups-hint"),
                 required: false,
@@ -131,15 +136,15 @@ fn resolve_groups(
 ) -> Result<Result<Vec<GroupId>, String>, AbortError> {
     let checked =
         form.parameters().iter().filter_map(|(name, _)| GroupId::parse(name.strip_prefix(GROUP_FIELD_PREFIX)?).ok());
-    let mut all: Vec<GroupId> = checked.collect();
+    let mut group_ids: Vec<GroupId> = checked.collect();
     let access = access::authorize_read(read, &realm.key, caller, Permission::ReadGroups)?;
     for name in form.get(GROUPS).unwrap_or_default().split(',').map(trim).filter(|name| !name.is_empty()) {
         match access.group_by_full_name(name.trim_matches('/'))? {
-            Some(group) => all.push(group.key.1),
+            Some(group) => group_ids.push(group.key.1),
             None => return Ok(Err(name.to_owned())),
         }
     }
-    Ok(Ok(all))
+    Ok(Ok(group_ids))
 }
 
 /// The reason why an invitation action failed, shown for the whole form or beside the invalid field.

@@ -41,9 +41,9 @@ struct ResultSection {
     all: Option<(String, String)>,
 }
 
-fn build_section(lang: Lang, found: SectionResults) -> ResultSection {
-    let all = found.has_more.then(|| (found.all, lang.text(found.text.all)));
-    ResultSection { heading: lang.text(found.text.heading), links: found.links, all }
+fn build_section(lang: Lang, results: SectionResults) -> ResultSection {
+    let all = results.has_more.then(|| (results.all, lang.text(results.text.all)));
+    ResultSection { heading: lang.text(results.text.heading), links: results.links, all }
 }
 
 /// Renders the search results.
@@ -55,9 +55,9 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
     for entry in shell.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
         entry.here = false;
     }
-    let found = if search.is_empty() { Vec::new() } else { query::search_all(&visitor, search).await? };
-    let found: Vec<SectionResults> = found.into_iter().filter(|found| !found.links.is_empty()).collect();
-    let counts: Vec<String> = found.iter().map(|found| found.count.clone()).collect();
+    let results = if search.is_empty() { Vec::new() } else { query::search_all(&visitor, search).await? };
+    let results: Vec<SectionResults> = results.into_iter().filter(|results| !results.links.is_empty()).collect();
+    let counts: Vec<String> = results.iter().map(|results| results.count.clone()).collect();
     let template = SearchPage {
         shell,
         search: search.to_owned(),
@@ -66,7 +66,7 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
             (_, []) => lang.text("search-none"),
             (_, counts) => lang.format_list(counts),
         },
-        kinds: found.into_iter().map(|found| build_section(lang, found)).collect(),
+        kinds: results.into_iter().map(|results| build_section(lang, results)).collect(),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

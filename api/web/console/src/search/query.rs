@@ -53,18 +53,18 @@ pub(super) async fn search_all(visitor: &AuthenticatedRequest, search: &str) -> 
         Ok((visitor.has_permission(view, find_users)?, visitor.has_permission(view, read_clients)?))
     });
     let (can_find_users, can_read_clients) = allowed.await?;
-    let mut all = Vec::new();
+    let mut sections = Vec::new();
     if can_find_users {
-        all.push(search_users(visitor, search).await?);
+        sections.push(search_users(visitor, search).await?);
     }
     let scope = GroupScope::readable(visitor).await?;
     if scope != GroupScope::Subtrees(Vec::new()) {
-        all.push(search_groups(visitor, &scope, search).await?);
+        sections.push(search_groups(visitor, &scope, search).await?);
     }
     if can_read_clients {
-        all.extend(search_client_section(visitor, search).await?);
+        sections.extend(search_client_section(visitor, search).await?);
     }
-    Ok(all)
+    Ok(sections)
 }
 
 async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
@@ -77,7 +77,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
         page_size: MAX_RESULTS,
         ..UserListQuery::default()
     };
-    let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+    let results = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = UserListQuery { summary_only: reader.is_summary_only(), ..query.clone() };
         let (page, mut links) = (query.fetch_page(&lists.users), Vec::new());
         for id in page.ids {
@@ -91,7 +91,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
         }
         Ok::<_, AbortError>((page.total, links))
     });
-    let (total, links) = found.await?;
+    let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-users", all: "search-all-users" };
     let (count, has_more) = (format_count(visitor.lang(), total), total.is_none_or(|total| total > MAX_RESULTS));
     Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
@@ -102,15 +102,15 @@ async fn search_groups(
     scope: &GroupScope,
     search: &str,
 ) -> Result<SectionResults, PageError> {
-    let found = visitor.read_listings(scope.permission(), |_, lists| {
-        let found = scope.search(lists, search, 0..MAX_RESULTS);
+    let results = visitor.read_listings(scope.permission(), |_, lists| {
+        let results = scope.search(lists, search, 0..MAX_RESULTS);
         let link = |id: &[u8; 16]| {
             let name = lists.group_name(id)?;
             Some(ResultLink { href: format!("/groups/{}", GroupId(*id)), name, text: String::new() })
         };
-        Ok::<_, AbortError>((found.total, found.ids.iter().filter_map(link).collect()))
+        Ok::<_, AbortError>((results.total, results.ids.iter().filter_map(link).collect()))
     });
-    let (total, links) = found.await?;
+    let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
     let count = visitor.lang().format_count("search-groups", total);
     Ok(SectionResults {
@@ -127,7 +127,7 @@ async fn search_client_section(
     visitor: &AuthenticatedRequest,
     search: &str,
 ) -> Result<Option<SectionResults>, PageError> {
-    let found =
+    let matches =
         search_clients(
             visitor,
             search,
@@ -136,11 +136,11 @@ async fn search_client_section(
         )
         .await?;
     let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
-    Ok(found.map(|found| SectionResults {
+    Ok(matches.map(|matches| SectionResults {
         text: keys,
-        count: visitor.lang().format_count("search-applications", found.len()),
-        has_more: found.len() > MAX_RESULTS,
-        links: found
+        count: visitor.lang().format_count("search-applications", matches.len()),
+        has_more: matches.len() > MAX_RESULTS,
+        links: matches
             .into_iter()
             .take(MAX_RESULTS)
             .map(|item| ResultLink { href: href(&item.place.1, ""), name: item.item, text: item.place.1.to_string() })

@@ -41,14 +41,14 @@ async fn users_find_only_what_they_may_open() {
     let fixture = setup();
     assert!(fixture.browser("mira").get("/search?search=mira").await.contains_text("Nothing that you may see"));
     fixture.run_operation(|tx| add_manager(tx, &vo(), GroupId([1; 16]), MIRA, &Caller::system()));
-    for (name, found) in [("mira", "1 person and 1 group"), ("ada", "1 person, 1 group and 1 application")] {
+    for (name, expected) in [("mira", "1 person and 1 group"), ("ada", "1 person, 1 group and 1 application")] {
         let browser = fixture.browser(name);
         let page = browser.get("/search?search=mira").await;
-        assert!(page.contains_text(found), "{name}: {}", page.text);
+        assert!(page.contains_text(expected), "{name}: {}", page.text);
         let links = page.elements().into_iter().filter(|element| element.name == "a");
         let hrefs: Vec<String> = links.filter_map(|link| link.get("href").map(str::to_owned)).collect();
         let range = ["/people/", "/groups/", "/applications/"];
-        for href in hrefs.iter().filter(|href| range.iter().any(|place| href.starts_with(place))) {
+        for href in hrefs.iter().filter(|href| range.iter().any(|prefix| href.starts_with(prefix))) {
             assert_eq!(browser.get(href).await.status, 200, "{name}: {href}");
         }
     }

@@ -48,11 +48,11 @@ struct AupSettingsPage {
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let found = visitor.read(|view| {
+    let page_data = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok((visitor.layout(view, MenuSection::Settings)?, aup::get(view, visitor.realm())?))
     });
-    let (shell, aup) = found.await?;
+    let (shell, aup) = page_data.await?;
     let failed = !errors.is_empty();
     let due = |aup: &AcceptableUsePolicy| {
         lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)

@@ -80,8 +80,8 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
     for FormInput { id, value: current, .. } in stored_inputs(lang, aup) {
         let new = match FieldChange::from_form(form, &id, &current) {
             FieldChange::Unchanged => continue,
-            FieldChange::Conflict(theirs) => {
-                errors.push(id, lang.with("field-clash", "theirs", theirs));
+            FieldChange::Conflict(concurrent_value) => {
+                errors.push(id, lang.with("field-clash", "theirs", concurrent_value));
                 continue;
             }
             FieldChange::Updated(new) => new,

@@ -57,14 +57,14 @@ pub(super) async fn render(
     logo_error: Option<String>,
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let found = visitor.read(|view| {
+    let page_data = visitor.read(|view| {
         let realm = load_realm(view, visitor)?;
         // A caller who may not change these settings gets no form.
         visitor.authorize_read(view, section.required_permission(&realm)?)?;
         let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
         Ok((visitor.layout(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
     });
-    let (shell, stored, logo) = found.await?;
+    let (shell, stored, logo) = page_data.await?;
     let inputs = stored.into_iter().map(|input| {
         let current = input.was.clone();
         let typed = input.with_submitted(visitor.form());
@@ -109,7 +109,9 @@ fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Ve
         match FieldChange::from_form(form, &field, &from) {
             FieldChange::Unchanged => {}
             FieldChange::Updated(to) => changes.push(SettingChange { field, from, to }),
-            FieldChange::Conflict(theirs) => errors.push(field, lang.with("field-clash", "theirs", theirs)),
+            FieldChange::Conflict(concurrent_value) => {
+                errors.push(field, lang.with("field-clash", "theirs", concurrent_value));
+            }
         }
     }
     if errors.is_empty() { Ok(changes) } else { Err(errors) }

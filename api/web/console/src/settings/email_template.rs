@@ -86,17 +86,17 @@ async fn render(
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let found = visitor.read(|view| {
+    let page_data = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
         let (realm, caller) = (load_realm(view, visitor)?, &visitor.caller);
         let Ok(text) = overrides::load(view, &realm.key, template_key, caller)? else { return Ok(None) };
-        let all = overrides::list(view, &realm.key, caller)?;
+        let stored_overrides = overrides::list(view, &realm.key, caller)?;
         let languages: Vec<String> =
-            all.into_iter().filter(|other| other.kind == text.kind).map(|other| other.language).collect();
+            stored_overrides.into_iter().filter(|other| other.kind == text.kind).map(|other| other.language).collect();
         let email = overrides::preview(view, &realm, template_key, form.get(TEXT), caller)?;
         Ok(Some((visitor.layout(view, MenuSection::Settings)?, text, languages, email)))
     });
-    let Some((shell, text, languages, email)) = found.await? else {
+    let Some((shell, text, languages, email)) = page_data.await? else {
         return Err(visitor.page.fail(PageErrorKind::NotFound));
     };
     if let Err(error) = &email {
@@ -174,8 +174,8 @@ pub(super) async fn submit(
         let (current, was_customised) = current.map(|text| (text.source, text.is_custom)).unwrap_or_default();
         let new = match FieldChange::from_form(visitor.form(), TEXT, &current) {
             FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(was_customised))),
-            FieldChange::Conflict(theirs) => {
-                return Ok(TxDecision::NoWrite(Err(lang.with("field-clash", "theirs", theirs))));
+            FieldChange::Conflict(concurrent_value) => {
+                return Ok(TxDecision::NoWrite(Err(lang.with("field-clash", "theirs", concurrent_value))));
             }
             FieldChange::Updated(new) => new,
         };

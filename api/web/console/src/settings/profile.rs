@@ -42,16 +42,16 @@ fn label(lang: Lang, name: &str) -> String {
 /// Returns each built-in field and custom attribute with its requirement: hidden, optional or mandatory.
 fn field_requirements(realm: &Realm) -> Vec<(String, FieldRequirement)> {
     let fields = realm.profile_fields();
-    let mut all: Vec<(String, FieldRequirement)> =
+    let mut requirements: Vec<(String, FieldRequirement)> =
         fields.iter().map(|(field, requirement)| (field.name().to_owned(), requirement)).collect();
     for field in ProfileField::STANDARD {
-        if !all.iter().any(|(name, _)| name == field.name()) {
-            all.push((field.name().to_owned(), FieldRequirement::Hidden));
+        if !requirements.iter().any(|(name, _)| name == field.name()) {
+            requirements.push((field.name().to_owned(), FieldRequirement::Hidden));
         }
     }
-    all.push((NOTES.to_owned(), fields.notes()));
-    all.push((CERTIFICATE.to_owned(), fields.certificate()));
-    all
+    requirements.push((NOTES.to_owned(), fields.notes()));
+    requirements.push((CERTIFICATE.to_owned(), fields.certificate()));
+    requirements
 }
 
 /// Builds a selector for each field that users can be asked for.
@@ -75,11 +75,11 @@ pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
 
 /// Builds the patch that applies these changes to the `profile_fields` setting.
 pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Result<RealmPatch, SettingFormError> {
-    let mut all = field_requirements(realm);
+    let mut requirements = field_requirements(realm);
     for SettingChange { field, to, .. } in changes {
         if field == NEW_ATTRIBUTE {
-            all.push((format!("{ATTRIBUTE_PREFIX}{to}"), FieldRequirement::Optional));
-        } else if let Some((_, requirement)) = all.iter_mut().find(|(name, _)| name == field) {
+            requirements.push((format!("{ATTRIBUTE_PREFIX}{to}"), FieldRequirement::Optional));
+        } else if let Some((_, requirement)) = requirements.iter_mut().find(|(name, _)| name == field) {
             *requirement =
                 FieldRequirement::ALL.into_iter().find(|requirement| requirement.name() == to).unwrap_or(*requirement);
         }
@@ -89,7 +89,7 @@ pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Re
         NOTES => *requirement != defaults.notes(),
         _ => *requirement != FieldRequirement::Hidden,
     };
-    let entries: Vec<String> = all
+    let entries: Vec<String> = requirements
         .iter()
         .filter(differs_from_default)
         .map(|(name, requirement)| format!("{name}={}", requirement.name()))
@@ -113,17 +113,17 @@ fn editable_flags(realm: &Realm) -> Vec<(String, bool)> {
         ("language", EditableField::Language),
         ("gender", EditableField::Gender),
     ];
-    let mut all: Vec<(String, bool)> =
+    let mut flags: Vec<(String, bool)> =
         parts.iter().map(|(name, part)| ((*name).to_owned(), current.contains(part))).collect();
     let fields = realm.profile_fields();
     for field in
         ProfileField::STANDARD.iter().chain(current.profile_fields()).chain(fields.iter().map(|(field, _)| field))
     {
-        if !all.iter().any(|(name, _)| name == field.name()) {
-            all.push((field.name().to_owned(), current.contains(&EditableField::Profile(field.clone()))));
+        if !flags.iter().any(|(name, _)| name == field.name()) {
+            flags.push((field.name().to_owned(), current.contains(&EditableField::Profile(field.clone()))));
         }
     }
-    all
+    flags
 }
 
 const fn checkbox_value(enabled: bool) -> &'static str {
@@ -183,12 +183,12 @@ mod tests {
         assert_eq!(entries(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
         let changed = entries(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
         assert_eq!(changed, "attribute:orcid=mandatory title=optional notes=hidden attribute:badge=optional");
-        assert!(requirements_patch(&before, &[change("attribute", "orcid")]).is_err(), "it is there already");
-        let own = |changes: &[SettingChange]| {
+        assert!(requirements_patch(&before, &[change("attribute", "orcid")]).is_err(), "the attribute already exists");
+        let editable_after = |changes: &[SettingChange]| {
             let text = editable_patch(&before, changes).settings.editable_fields.unwrap();
             (EditableFields::parse(&text).unwrap(), text)
         };
-        assert_eq!(own(&[]).0, EditableFields::parse("name attribute:orcid").unwrap());
-        assert_eq!(own(&[change("name", ""), change("attribute:orcid", "")]).1, "none");
+        assert_eq!(editable_after(&[]).0, EditableFields::parse("name attribute:orcid").unwrap());
+        assert_eq!(editable_after(&[change("name", ""), change("attribute:orcid", "")]).1, "none");
     }
 }

@@ -45,10 +45,10 @@ pub(super) enum SettingKind {
 
 /// Returns all settings of a realm, keyed by their form names.
 fn stored_values(realm: &Realm) -> Result<Map<String, Value>, AbortError> {
-    let all = serde_json::to_value(SettingsPatch::from(&realm.settings()?));
-    let Ok(Value::Object(mut all)) = all else { return Err(AbortError::corrupt("settings")) };
-    all.insert(DISPLAY_NAME.to_owned(), realm.display_name.clone().into());
-    Ok(all)
+    let values = serde_json::to_value(SettingsPatch::from(&realm.settings()?));
+    let Ok(Value::Object(mut values)) = values else { return Err(AbortError::corrupt("settings")) };
+    values.insert(DISPLAY_NAME.to_owned(), realm.display_name.clone().into());
+    Ok(values)
 }
 
 fn to_form_value(value: Option<&Value>) -> String {
@@ -81,20 +81,20 @@ impl RealmSetting {
             SettingKind::Checkbox => InputKind::Checkbox,
             SettingKind::Days => InputKind::SingleLine("numeric"),
             SettingKind::Groups => InputKind::SingleLine("text"),
-            SettingKind::Radio(all) => {
+            SettingKind::Radio(options) => {
                 let choice = |(value, parsed, hint): &(&str, &str, &str)| InputChoice {
                     hint: lang.text(hint),
                     ..InputChoice::new(*value, lang.text(parsed))
                 };
-                InputKind::Radio(all.iter().map(choice).collect())
+                InputKind::Radio(options.iter().map(choice).collect())
             }
             SettingKind::Language => {
-                let known = Lang::ALL.map(|candidate| InputChoice::new(candidate.tag(), candidate.native_name()));
+                let languages = Lang::ALL.map(|candidate| InputChoice::new(candidate.tag(), candidate.native_name()));
                 // Keep a language for which the organisation has its own templates.
-                let other = (!current.is_empty() && !known.iter().any(|candidate| candidate.value == current))
+                let other = (!current.is_empty() && !languages.iter().any(|candidate| candidate.value == current))
                     .then(|| InputChoice::new(current, current));
                 let none = InputChoice::new("", lang.text("settings-no-language"));
-                InputKind::Select([none].into_iter().chain(known).chain(other).collect())
+                InputKind::Select([none].into_iter().chain(languages).chain(other).collect())
             }
         }
     }
@@ -105,10 +105,10 @@ pub(super) fn required_permission(
     realm: &StoredRecord<Realms>,
     settings: &[RealmSetting],
 ) -> Result<Permission, AbortError> {
-    let mut all = stored_values(&realm.row)?;
-    all.retain(|name, _| name != DISPLAY_NAME && settings.iter().any(|setting| setting.name == name));
+    let mut values = stored_values(&realm.row)?;
+    values.retain(|name, _| name != DISPLAY_NAME && settings.iter().any(|setting| setting.name == name));
     let selected: SettingsPatch =
-        serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
+        serde_json::from_value(Value::Object(values)).map_err(|_| AbortError::corrupt("settings"))?;
     Ok(selected.required_permission())
 }
 
@@ -119,9 +119,9 @@ pub(super) fn build_inputs(
     realm: &StoredRecord<Realms>,
     settings: &[RealmSetting],
 ) -> Result<Vec<FormInput>, AbortError> {
-    let all = stored_values(&with_group_names(read, realm)?)?;
+    let values = stored_values(&with_group_names(read, realm)?)?;
     let input = |setting: &RealmSetting| {
-        let current = to_form_value(all.get(setting.name));
+        let current = to_form_value(values.get(setting.name));
         FormInput {
             typed: setting.input_type(lang, &current),
             hint: if setting.hint.is_empty() { String::new() } else { lang.text(setting.hint) },

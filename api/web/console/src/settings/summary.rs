@@ -52,12 +52,12 @@ fn describe_second_factor(lang: Lang, row: &Realm) -> Result<String, AbortError>
 }
 
 fn describe_lifecycle(lang: Lang, row: &Realm) -> String {
-    let all = [
+    let periods = [
         (row.membership_days, "settings-membership-now"),
         (row.unused_account_days, "settings-unused-now"),
         (row.removal_days, "settings-removal-now"),
     ];
-    let set = all.into_iter().filter(|(days, _)| *days != 0).map(|(days, key)| lang.with(key, "days", days));
+    let set = periods.into_iter().filter(|(days, _)| *days != 0).map(|(days, key)| lang.with(key, "days", days));
     let sentences: Vec<String> = set.collect();
     if sentences.is_empty() { lang.text("settings-leaving-none") } else { sentences.join(" ") }
 }
@@ -93,7 +93,7 @@ pub(super) fn describe_operator_settings(
         ClientRegistrationPolicy::Anyone => "settings-clients-anyone",
     };
     let idle_timeout = format_duration(lang, row.session_idle_seconds.into());
-    let mut all = vec![
+    let mut sections = vec![
         (
             "settings-signing-in",
             vec![
@@ -107,7 +107,7 @@ pub(super) fn describe_operator_settings(
     let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm.key);
     let vos: Vec<String> = vos.map(|vo| format!("{}: {}:{}", vo.key.1, vo.row.host, vo.row.port)).collect();
     if !vos.is_empty() {
-        all.push(("settings-voms", vos));
+        sections.push(("settings-voms", vos));
     }
-    Ok(all.into_iter().map(|(key, sentences)| (lang.text(key), sentences)).collect())
+    Ok(sections.into_iter().map(|(key, sentences)| (lang.text(key), sentences)).collect())
 }

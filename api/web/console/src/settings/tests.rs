@@ -156,7 +156,7 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     let browser = fixture.browser("ada");
     let aup = || fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap();
     let path = "/settings/rules";
-    assert_eq!(browser.open_and_submit(path, &[]).await.status, 400, "rules that say nothing");
+    assert_eq!(browser.open_and_submit(path, &[]).await.status, 400, "an empty AUP is rejected");
     let question = browser.open_and_submit(path, &[("lines-text", "Be <kind>.\r\n\r\nAlways.")]).await;
     assert!(question.contains_text("3 people are asked to sign by 29 January 2027, 08:00 UTC."), "{}", question.text);
     assert!(question.contains_text("<p>Be <kind>.</p>") && aup().is_none(), "{}", question.text);
@@ -164,8 +164,8 @@ async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     let first = aup().unwrap();
     assert_eq!(first.document.text, "Be <kind>.\n\nAlways.");
 
-    let mended = browser.open_and_submit(path, &[("lines-text", "Be kind."), ("renewal", "stay")]).await;
-    follow_redirect(&browser, &mended).await;
+    let corrected = browser.open_and_submit(path, &[("lines-text", "Be kind."), ("renewal", "stay")]).await;
+    follow_redirect(&browser, &corrected).await;
     assert_eq!((aup().unwrap().document.text.as_str(), aup().unwrap().terms), ("Be kind.", first.terms));
 
     let question = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
@@ -238,14 +238,14 @@ async fn form_input_survives_session_expiry() {
     let browser = fixture.browser("ada");
     let open = browser.get("/settings/help").await;
     browser.jar.borrow_mut().clear();
-    let kept = browser
+    let preserved_form = browser
         .submit_form_to("/settings/help", &open, "/settings/help", &[("support_mail", "help@example.org")])
         .await;
-    assert_eq!(kept.status, 403);
+    assert_eq!(preserved_form.status, 403);
     let again = fixture.browser("ada");
-    let form = again.submit_form("/settings/help", &kept, &[]).await;
+    let form = again.submit_form("/settings/help", &preserved_form, &[]).await;
     assert_eq!((form.status, form.field_value("support_mail").as_str()), (200, "help@example.org"));
-    assert_eq!(load_realm(&fixture).support_mail, "", "it is not saved yet");
+    assert_eq!(load_realm(&fixture).support_mail, "", "the setting is not saved yet");
     assert_eq!(
         again
             .submit_form_to("/settings/help", &form, "/settings/help", &[("support_mail", "help@example.org")])

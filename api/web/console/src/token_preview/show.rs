@@ -92,7 +92,7 @@ fn build_page(
         )?),
         Err(_) => None,
     };
-    let all = [
+    let claim_sets = [
         ClaimSetView::from_claims(
             lang,
             "id-token",
@@ -122,7 +122,7 @@ fn build_page(
         error: preview.error().map(|error| lang.with("token-preview-rejected", "reason", error.to_string())),
         left_out: (!dropped.is_empty()).then(|| lang.with("token-preview-left-out", "scopes", dropped.join(" "))),
         access,
-        claim_sets: all.into_iter().flatten().collect(),
+        claim_sets: claim_sets.into_iter().flatten().collect(),
         scope: FormInput {
             typed: InputKind::SingleLine("url"),
             value: if errors.is_empty() {

@@ -55,7 +55,7 @@ async fn read_batch(
 ) -> Result<(String, Option<PageCursor>), PageError> {
     let query = &visitor.page.call.query;
     let (filter, now_ms) = (UserFilter::from_form(query), super::cluster_time_ms(visitor).await?);
-    let found = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
+    let batch = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
         let user_query = apply_order(filter.to_query(reader, lists, now_ms)?, query);
         let user_query = UserListQuery { after: after.clone(), page_size: BATCH_SIZE, ..user_query };
         let page = user_query.fetch_page(&lists.users);
@@ -66,7 +66,7 @@ async fn read_batch(
         let next = page.next.and_then(|next| PageCursor::parse(user_query.sort_by, user_query.is_reverse, &next));
         Ok::<_, AbortError>((rows, next))
     });
-    found.await
+    batch.await
 }
 
 /// Streams all users who match the query string's filter as CSV.

@@ -14,7 +14,7 @@ use woad_identity::users::user::Authority;
 use woad_ui::i18n::Lang;
 use woad_ui::urls;
 
-/// The number of role records read at once.
+/// The number of role records read per batch.
 const BATCH_SIZE: usize = 500;
 
 /// A predefined subset of users.
@@ -135,16 +135,16 @@ pub(crate) fn format_count(lang: Lang, number: Option<usize>) -> String {
 /// Returns the users who were directly granted a role for the whole organisation. Those who hold one through a group
 /// are listed on that group's page.
 fn users_with_role(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Result<BTreeSet<ResourceId>, AbortError> {
-    let mut all = BTreeSet::new();
+    let mut user_ids = BTreeSet::new();
     for authority in [Authority::Administrator, Authority::Reader] {
-        all.extend(lists.users_with_authority(authority, 0..usize::MAX).ids);
+        user_ids.extend(lists.users_with_authority(authority, 0..usize::MAX).ids);
     }
     let mut after = None;
     loop {
         let batch = reader.role_assignments(after, BATCH_SIZE)?;
-        let Some(last) = batch.last() else { return Ok(all) };
+        let Some(last) = batch.last() else { return Ok(user_ids) };
         after = Some((last.key.1, last.key.2));
-        all.extend(batch.iter().filter_map(|item| match (item.key.1, item.key.2) {
+        user_ids.extend(batch.iter().filter_map(|item| match (item.key.1, item.key.2) {
             (_, Role::Manager(_)) | (RoleHolder::Group(_), _) => None,
             (RoleHolder::User(id), _) => Some(id.0),
         }));

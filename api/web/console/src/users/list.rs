@@ -123,13 +123,14 @@ pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
 }
 
 fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
-    let all = [
+    let actions = [
         (BulkActionKind::AddToGroup, permissions.can_add_to_groups),
         (BulkActionKind::SetExpiry, permissions.changes),
         (BulkActionKind::Suspend, permissions.changes),
         (BulkActionKind::Resume, permissions.changes),
     ];
-    all.into_iter()
+    actions
+        .into_iter()
         .filter(|(_, allowed)| *allowed)
         .map(|(kind, _)| (kind.name(), lang.text(bulk::label_key(kind))))
         .collect()
@@ -163,7 +164,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     } else {
         pagination::page_size(call)
     };
-    let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+    let page_data = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
         let query = UserListQuery {
             search_certificates: permissions.reads,
@@ -184,7 +185,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         Ok::<_, AbortError>((page_rows, page.next, page.total))
     });
-    let (page_rows, next, number) = found.await?;
+    let (page_rows, next, number) = page_data.await?;
     let paging = Pagination::from_cursor(call, next.as_deref());
     let paging = if is_selecting { paging } else { paging.with_sizes(call, page_rows.len()) };
     let sort = call.query.get("sort").unwrap_or_default();

@@ -145,12 +145,12 @@ impl ProfileInput {
 /// administrator vouches for it.
 fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
     let first = user.primary_email().map(|email| email.value.clone());
-    let mut all: Vec<Email> = user.emails.clone();
-    all.retain(|email| Some(&email.value) != first.as_ref() && email.value != value);
+    let mut emails: Vec<Email> = user.emails.clone();
+    emails.retain(|email| Some(&email.value) != first.as_ref() && email.value != value);
     if !value.is_empty() {
-        all.insert(0, Email { value: value.to_owned(), primary: true, verified: true, ..Email::default() });
+        emails.insert(0, Email { value: value.to_owned(), primary: true, verified: true, ..Email::default() });
     }
-    all
+    emails
 }
 
 #[derive(Template)]
@@ -224,7 +224,9 @@ fn build_patch(lang: Lang, form: &Form, user: &User) -> Result<UserPatch, FormEr
     for (field, id, _) in PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS) {
         match FieldChange::from_form(form, id, &field.value(user)) {
             FieldChange::Unchanged => {}
-            FieldChange::Conflict(theirs) => errors.push(id, lang.with("field-clash", "theirs", theirs)),
+            FieldChange::Conflict(concurrent_value) => {
+                errors.push(id, lang.with("field-clash", "theirs", concurrent_value));
+            }
             FieldChange::Updated(value) if field.set(&value, user, &mut patch) => {}
             FieldChange::Updated(_) => errors.push(id, lang.text("register-wrong")),
         }
@@ -244,18 +246,18 @@ fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
     let (field, key) = match error {
         UpdateUserError::NameTaken => ("user-name", "user-name-taken"),
         UpdateUserError::ManagedBySource(owned) => {
-            let found =
+            let matching_field =
                 PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == owned.0);
-            (found.map_or("user-name", |(_, id, _)| id), "source-owned")
+            (matching_field.map_or("user-name", |(_, id, _)| id), "source-owned")
         }
         UpdateUserError::Erased => ("user-name", "user-not-erased"),
         UpdateUserError::EmailTaken => ("email", "user-email-taken"),
         UpdateUserError::Invalid(invalid) => {
-            let found = PRIMARY_FIELDS
+            let matching_field = PRIMARY_FIELDS
                 .into_iter()
                 .chain(COLLAPSED_FIELDS)
                 .find(|(field, ..)| field.scim_name() == invalid.field);
-            (found.map_or("user-name", |(_, id, _)| id), "register-wrong")
+            (matching_field.map_or("user-name", |(_, id, _)| id), "register-wrong")
         }
         UpdateUserError::NotFound | UpdateUserError::RevisionMismatch | UpdateUserError::LastAdministrator => {
             ("user-name", "user-not-possible")

@@ -21,7 +21,7 @@ pub(super) fn label(lang: Lang, role: Role) -> Option<String> {
 }
 
 /// Returns the labels of a user's roles for the whole organisation, without duplicates.
-pub(super) fn realm_role_labels(lang: Lang, held: &[EffectiveRole]) -> Vec<String> {
-    let roles: BTreeSet<Role> = held.iter().map(|held| held.role).collect();
+pub(super) fn realm_role_labels(lang: Lang, effective: &[EffectiveRole]) -> Vec<String> {
+    let roles: BTreeSet<Role> = effective.iter().map(|effective| effective.role).collect();
     roles.into_iter().filter_map(|role| label(lang, role)).collect()
 }

@@ -144,7 +144,7 @@ async fn bulk_action_on_all_matches_is_confirmed_again_when_they_change() {
     assert!(follow_redirect(&ada, &unknown).await.contains_text("Nobody was chosen, and nothing was done."));
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
     assert!(prompt.contains_text("Suspend 12 people?") && prompt.contains_text("with “KAI”"), "{}", prompt.text);
-    assert!(is_active(&fixture, UserId([1; 16])), "nothing happens before the answer");
+    assert!(is_active(&fixture, UserId([1; 16])), "no user is suspended before confirmation");
     create_users(&fixture, 13..14);
     let again = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
     assert!(again.contains_text("Suspend 13 people?") && again.contains_text("The list has changed"), "{}", again.text);
@@ -172,25 +172,26 @@ async fn timed_out_bulk_action_is_reported_and_can_continue() {
 #[tokio::test]
 async fn profile_form_updates_only_changed_fields() {
     let fixture = ConsoleFixture::new();
-    let (one, other, form) = (fixture.browser("ada"), fixture.browser("ada"), format!("{}/profile", user_url(MIRA)));
-    let [first, second, third] = [one.get(&form).await, other.get(&form).await, other.get(&form).await];
-    let all = |given: &'static str, email: &'static str| {
+    let (first_tab, second_tab, form) =
+        (fixture.browser("ada"), fixture.browser("ada"), format!("{}/profile", user_url(MIRA)));
+    let [first, second, third] = [first_tab.get(&form).await, second_tab.get(&form).await, second_tab.get(&form).await];
+    let form_fields = |given: &'static str, email: &'static str| {
         [("given", given), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
     };
-    let named = one.submit_form(&form, &first, &all("Mirabel", "mira@example.org")).await;
-    assert!(follow_redirect(&one, &named).await.contains_text("The details are saved."));
-    let moved = other.submit_form(&form, &second, &all("", "mira@lab.example")).await;
+    let named = first_tab.submit_form(&form, &first, &form_fields("Mirabel", "mira@example.org")).await;
+    assert!(follow_redirect(&first_tab, &named).await.contains_text("The details are saved."));
+    let moved = second_tab.submit_form(&form, &second, &form_fields("", "mira@lab.example")).await;
     assert_eq!(moved.status, 303, "{}", moved.text);
     let row = load_user(&fixture, MIRA);
     assert_eq!((row.name.unwrap().given.as_str(), row.emails[0].value.as_str()), ("Mirabel", "mira@lab.example"));
-    let clash = other.submit_form(&form, &third, &all("Miriam", "mira@example.org")).await;
+    let clash = second_tab.submit_form(&form, &third, &form_fields("Miriam", "mira@example.org")).await;
     assert!(
         clash.status == 400 && clash.contains_text("Somebody else wrote “Mirabel” here meanwhile."),
         "{}",
         clash.text
     );
     assert_eq!(clash.field_value("given"), "Miriam");
-    let kept = other.submit_form(&form, &clash, &all("Miriam", "mira@lab.example")).await;
+    let kept = second_tab.submit_form(&form, &clash, &form_fields("Miriam", "mira@lab.example")).await;
     assert_eq!(kept.status, 303, "{}", kept.text);
     assert_eq!(load_user(&fixture, MIRA).name.unwrap().given, "Miriam");
 }
@@ -226,7 +227,7 @@ async fn user_page_shows_only_that_users_data() {
     let fixture = fixture_with_atlas();
     join_atlas(&fixture, ADA, None);
     let ada = fixture.browser("ada");
-    let (mira, own) = (ada.get(&user_url(MIRA)).await, ada.get(&user_url(ADA)).await);
+    let (mira, own_page) = (ada.get(&user_url(MIRA)).await, ada.get(&user_url(ADA)).await);
     assert!(
         mira.contains_text("mira@example.org")
             && mira.contains_text("In no group.")
@@ -235,11 +236,11 @@ async fn user_page_shows_only_that_users_data() {
         mira.text
     );
     assert!(
-        own.contains_text("ada@example.org")
-            && own.contains_text("Remove from atlas")
-            && own.contains_text("Administrator</bdi>"),
+        own_page.contains_text("ada@example.org")
+            && own_page.contains_text("Remove from atlas")
+            && own_page.contains_text("Administrator</bdi>"),
         "{}",
-        own.text
+        own_page.text
     );
 }
 
@@ -382,9 +383,9 @@ async fn password_links_are_emailed_if_realm_sends_email() {
     let waiting = fixture
         .memory
         .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
-    let mut about: Vec<(String, String)> =
+    let mut queued_emails: Vec<(String, String)> =
         waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.about)).collect();
-    about.sort();
+    queued_emails.sort();
     let expected = [("eva@lab.example", "account-created"), ("mira@example.org", "forgotten-password")];
-    assert_eq!(about, expected.map(|(to, about)| (to.to_owned(), about.to_owned())));
+    assert_eq!(queued_emails, expected.map(|(to, queued_emails)| (to.to_owned(), queued_emails.to_owned())));
 }

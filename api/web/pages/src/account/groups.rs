@@ -73,14 +73,14 @@ fn list_group_rows(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let (lang, id) = (visitor.lang(), visitor.user_id());
     let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
     let managed: BTreeSet<GroupId> = access.managed_groups(id)?.into_iter().collect();
-    let mut all = BTreeMap::new();
+    let mut by_name = BTreeMap::new();
     for group in access.user_groups(id)? {
         let until = (group.ends_ms != 0).then(|| time_format::format_date(lang, group.ends_ms.saturating_sub(1)));
-        all.insert(group.id, (group.full_name, until, true));
+        by_name.insert(group.id, (group.full_name, until, true));
     }
-    for group in managed.iter().filter(|group| !all.contains_key(*group)).copied().collect::<Vec<_>>() {
+    for group in managed.iter().filter(|group| !by_name.contains_key(*group)).copied().collect::<Vec<_>>() {
         if let Some(full_name) = access.full_name(group)? {
-            all.insert(group, (full_name, None, false));
+            by_name.insert(group, (full_name, None, false));
         }
     }
     let to_row = |(id, (full_name, until, is_member)): (GroupId, (String, Option<FormattedTime>, bool))| GroupRow {
@@ -90,7 +90,7 @@ fn list_group_rows(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         until,
         is_member,
     };
-    let mut rows: Vec<GroupRow> = all.into_iter().map(to_row).collect();
+    let mut rows: Vec<GroupRow> = by_name.into_iter().map(to_row).collect();
     rows.sort_by(|item, other| (!item.is_manager, &item.full_name).cmp(&(!other.is_manager, &other.full_name)));
     Ok(rows)
 }

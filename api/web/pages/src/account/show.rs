@@ -1,4 +1,4 @@
-//! `GET /account`.
+//! `GET /account`: the signed-in user's account page.
 
 use askama::Template;
 use askama::filters::Safe;

@@ -71,7 +71,7 @@ async fn render_link_page(
     visit: &PageRequest,
     origin: &ReturnHost,
     session: &LiveSession,
-    found: Result<CertificateIdentity, (StatusCode, CertificateRejection)>,
+    certificate_result: Result<CertificateIdentity, (StatusCode, CertificateRejection)>,
 ) -> Result<Response, PageError> {
     let text = CertificatePageText {
         title: "certificate-link-title",
@@ -85,5 +85,5 @@ async fn render_link_page(
         is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(MenuSection::Account))).transpose()
     });
     let menu = menu.await?;
-    render(visit, origin, menu, None, found.as_ref().map_err(Clone::clone), text).await
+    render(visit, origin, menu, None, certificate_result.as_ref().map_err(Clone::clone), text).await
 }

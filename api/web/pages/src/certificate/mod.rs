@@ -74,13 +74,13 @@ async fn render(
     origin: &ReturnHost,
     menu: Option<Menu>,
     continuation: Option<&str>,
-    found: Result<&CertificateIdentity, (StatusCode, CertificateRejection)>,
+    certificate_result: Result<&CertificateIdentity, (StatusCode, CertificateRejection)>,
     text: CertificatePageText,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let binding = visit.bind_csrf().await?;
     let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
-    let (status, certificate, rejection) = match found {
+    let (status, certificate, rejection) = match certificate_result {
         Ok(certificate) => (StatusCode::OK, Some(certificate), None),
         Err((status, rejection)) => (status, None, Some(rejection)),
     };

@@ -27,8 +27,8 @@ type CertificateResult = Result<CertificateIdentity, (StatusCode, CertificateRej
 
 /// Returns the connection's certificate, unless the user's identity source no longer lists the user.
 async fn confirmed_certificate(visit: &PageRequest) -> Result<CertificateResult, PageError> {
-    let found = validate_presented(visit)?;
-    if let Ok(certificate) = &found
+    let certificate_result = validate_presented(visit)?;
+    if let Ok(certificate) = &certificate_result
         && !confirm_user(visit, PresentedCredential::Certificate(certificate)).await?
     {
         let reason = CertificateSignInError::UserBlocked(AccessBlocker::Unconfirmed);
@@ -37,7 +37,7 @@ async fn confirmed_certificate(visit: &PageRequest) -> Result<CertificateResult,
             CertificateRejection::from_sign_in_denial(visit.lang, reason, certificate),
         )));
     }
-    Ok(found)
+    Ok(certificate_result)
 }
 
 /// Handles `GET /login/certificate`: shows which user the certificate would sign in.
@@ -51,7 +51,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         Err(redirect) => return Ok(redirect),
     };
     let return_target = load_return_target(&mut visit, |call| call.query.get("continue")).await?;
-    let (found, user_name) = match confirmed_certificate(&visit).await? {
+    let (certificate_result, user_name) = match confirmed_certificate(&visit).await? {
         Ok(certificate) => {
             let realm = &visit.call.realm.key;
             let owner = visit
@@ -70,7 +70,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         Err(rejected) => (Err(rejected), String::new()),
     };
-    render_sign_in_page(&visit, &origin, return_target.as_ref(), found, &user_name).await
+    render_sign_in_page(&visit, &origin, return_target.as_ref(), certificate_result, &user_name).await
 }
 
 /// Handles `POST /login/certificate`: creates a session.
@@ -128,10 +128,10 @@ async fn render_sign_in_page(
     visit: &PageRequest,
     origin: &ReturnHost,
     return_target: Option<&ReturnTarget>,
-    found: CertificateResult,
+    certificate_result: CertificateResult,
     user_name: &str,
 ) -> Result<Response, PageError> {
-    if let Err((_, rejection)) = &found {
+    if let Err((_, rejection)) = &certificate_result {
         tracing::info!(
             "@type" = AUTH_FAILURE_EVENT,
             category = "AUTHENTICATION",
@@ -150,5 +150,5 @@ async fn render_sign_in_page(
         other: (login, "certificate-sign-in-other"),
     };
     let text = return_target.map(ReturnTarget::continuation);
-    render(visit, origin, None, text, found.as_ref().map_err(Clone::clone), expected).await
+    render(visit, origin, None, text, certificate_result.as_ref().map_err(Clone::clone), expected).await
 }

@@ -80,11 +80,11 @@ pub(crate) async fn open(
     let secret = path.secret.as_str();
     let next_token = OpaqueToken::from_random(&visit.random()?);
     if let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) {
-        let opened = visit.transact(|tx| {
+        let transaction = visit.transact(|tx| {
             let realm = reload_realm(&visit, tx)?;
             required_action::confirm_email(tx, &realm, &token, secret, next_token.hash())
         });
-        if opened.await?.is_ok() {
+        if transaction.await?.is_ok() {
             return Ok(login::redirect_after_login(
                 &visit,
                 &next_token,

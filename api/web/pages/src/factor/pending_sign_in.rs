@@ -31,7 +31,7 @@ impl PendingFactorStep {
         let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) else {
             return Err(PageError::from_response(sign_in_expired()));
         };
-        let found = visit.view(Freshness::Linearizable, |view| {
+        let lookup = visit.view(Freshness::Linearizable, |view| {
             let realm = reload_realm(visit, view)?;
             let Ok(pending) = required_action::validate(view, &realm.key, &token)? else { return Ok(None) };
             Ok(Some(Self {
@@ -43,7 +43,7 @@ impl PendingFactorStep {
                 pending,
             }))
         });
-        let sign_in = found.await?.ok_or_else(|| PageError::from_response(sign_in_expired()))?;
+        let sign_in = lookup.await?.ok_or_else(|| PageError::from_response(sign_in_expired()))?;
         match sign_in.pending.required_action {
             Some(missing) if missing == step => {}
             Some(other) => return Err(PageError::from_response(page::see_other(login::required_action_path(other)))),

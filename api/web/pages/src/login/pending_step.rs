@@ -26,20 +26,20 @@ impl<T: Send> PendingStep<T> {
     ) -> Result<Option<Self>, PageError> {
         let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
         let Some(token) = presented else { return Ok(None) };
-        let found = visit
+        let lookup = visit
             .view(Freshness::Linearizable, |view| {
                 let Ok(pending) = required_action::validate(view, &visit.call.realm.key, &token)? else {
                     return Ok(None);
                 };
                 let Some(details) = load_details(view, visit, &pending)? else { return Ok(None) };
                 // An expired return target does not invalidate the sign-in.
-                let onwards = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
-                Ok(Some(Self { token, pending, next: onwards, details }))
+                let next_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
+                Ok(Some(Self { token, pending, next: next_target, details }))
             })
             .await?;
-        if let Some(return_target) = found.as_ref().and_then(|step| step.next.as_ref()) {
+        if let Some(return_target) = lookup.as_ref().and_then(|step| step.next.as_ref()) {
             visit.set_language(return_target.ui_locales());
         }
-        Ok(found)
+        Ok(lookup)
     }
 }

@@ -1,4 +1,4 @@
-//! `GET /login`.
+//! `GET /login`: the sign-in page.
 
 use axum::response::Response;
 use raft_store_core::{Freshness, View};
@@ -36,7 +36,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         }
         None => None,
     };
-    let done = visit.call.query.get("done").map(str::to_owned);
+    let completed_action = visit.call.query.get("done").map(str::to_owned);
     if let Some(return_target) = &return_target {
         visit.set_language(return_target.ui_locales());
     }
@@ -52,13 +52,13 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         (Some(to_provider), _) => return Ok(to_provider),
         (None, error) => error,
     };
-    if return_target.is_none() && done.is_none() && error.is_none() {
+    if return_target.is_none() && completed_action.is_none() && error.is_none() {
         let session = visit.view(Freshness::Local, |view| visit.session(view)).await?;
         if session.is_some() {
             return Ok(page::see_other("/home"));
         }
     }
-    let notice = match done.as_deref() {
+    let notice = match completed_action.as_deref() {
         Some("logout") => Some("login-signed-out"),
         Some("password") => Some("login-password-set"),
         Some("again") => Some("login-again"),

@@ -1,4 +1,4 @@
-//! `POST /login`.
+//! `POST /login`: handles the sign-in form.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -50,10 +50,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visit, return_target, LoginPageState { status: StatusCode::FORBIDDEN, error, ..state }).await;
     }
     if visit.call.form.has("find") {
-        let found = visit
+        let domain_match = visit
             .view(Freshness::Local, |view| organisation::find_by_domain(view, &visit.call.realm.key, &username))
             .await?;
-        if found.is_some() && username.contains('@') {
+        if domain_match.is_some() && username.contains('@') {
             return render(&visit, return_target, state).await;
         }
         let errors = FormErrors::single("username", lang.text("login-no-organisation"));

@@ -131,14 +131,14 @@ pub(super) fn build_inputs(
     prefill: &RegistrationPrefill,
 ) -> Vec<FormInput> {
     let value = |name: &str, default: &str| form.get(name).unwrap_or(default).to_owned();
-    let (given, family) = prefill.name.rsplit_once(' ').unwrap_or((&prefill.name, ""));
-    let mut all = vec![
+    let (given_name, family_name) = prefill.name.rsplit_once(' ').unwrap_or((&prefill.name, ""));
+    let mut form_inputs = vec![
         FormInput {
-            value: value(GIVEN_NAME, given),
+            value: value(GIVEN_NAME, given_name),
             ..FormInput::single_line(GIVEN_NAME, lang.text("register-given-name"), "given-name")
         },
         FormInput {
-            value: value(FAMILY_NAME, family),
+            value: value(FAMILY_NAME, family_name),
             ..FormInput::single_line(FAMILY_NAME, lang.text("register-family-name"), "family-name")
         },
         FormInput {
@@ -154,8 +154,8 @@ pub(super) fn build_inputs(
         },
     ];
     let submitted = |field: &ProfileField| form.get(field.name()).unwrap_or_default().to_owned();
-    all.extend(profile_inputs::build_inputs(lang, &spec.fields, submitted));
-    all
+    form_inputs.extend(profile_inputs::build_inputs(lang, &spec.fields, submitted));
+    form_inputs
 }
 
 pub(super) fn build_notes_input(lang: Lang, spec: &RegistrationFormSpec, value: String) -> Option<FormInput> {

@@ -1,4 +1,4 @@
-//! `GET /register`.
+//! `GET /register`: the registration form.
 
 use axum::response::Response;
 use http::StatusCode;

@@ -1,4 +1,4 @@
-# Die eigene Seite einer Person.
+# The user's account page.
 account-title = Ihr Konto
 account-user-name = Benutzername
 account-name = Name

@@ -1,6 +1,6 @@
-# Was in der Organisation geschah, und wer es getan hat.
+# Audit log: event descriptions and the audit page.
 
-# People.
+# User events.
 audit-user-create = { $user } hat ein Konto bekommen
 audit-user-delete = Das Konto von { $user } wurde gelöscht
 audit-user-erase = Die Daten von { $user } werden gelöscht
@@ -40,7 +40,7 @@ audit-ending-stage-account = Das Konto von { $user } läuft aus
 audit-ending-stage-client = { $client } läuft aus
 audit-ending-approve = Abgelaufene Konten und Anwendungen dürfen gesperrt oder entfernt werden
 
-# Joining.
+# Registration and invitation events.
 audit-registration-apply = Jemand hat ein Konto beantragt
 audit-registration-confirm = Jemand hat die E-Mail-Adresse zum Antrag bestätigt
 audit-registration-approve = { $user } hat ein Konto beantragt und bekommen
@@ -59,7 +59,7 @@ audit-group-request-approve = { $user } wurde auf Anfrage in die Gruppe { $group
 audit-group-request-reject = { $user } wurde nicht in die Gruppe { $group } aufgenommen
 audit-group-request-revoke = { $user } möchte nicht mehr in die Gruppe { $group }
 
-# Groups.
+# Group events.
 audit-group-add-member = { $user } ist jetzt in der Gruppe { $group }
 audit-group-remove-member = { $user } ist nicht mehr in der Gruppe { $group }
 audit-group-create = Die Gruppe { $group } wurde angelegt
@@ -71,7 +71,7 @@ audit-group-remove-manager = { $user } verwaltet die Gruppe { $group } nicht meh
 audit-group-grant-role = Alle in der Gruppe { $group } haben eine Rolle bekommen: { $role }
 audit-group-revoke-role = Die Gruppe { $group } gibt ihren Mitgliedern eine Rolle nicht mehr: { $role }
 
-# Applications.
+# Client events.
 audit-client-create = Die Anwendung { $client } wurde hinzugefügt
 audit-client-register = Die Anwendung { $client } wurde angemeldet
 audit-client-update = Die Anwendung { $client } wurde geändert
@@ -85,7 +85,7 @@ audit-client-expire = Anwendungen wurden entfernt, die niemand genutzt hat
 audit-client-add-owner = { $user } kümmert sich um die Anwendung { $client }
 audit-client-remove-owner = { $user } kümmert sich nicht mehr um die Anwendung { $client }
 
-# Signing in, and access.
+# Sign-in and access events.
 audit-session-start = { $user } hat sich angemeldet
 audit-session-sign-out = { $user } hat sich abgemeldet
 audit-session-end = { $user } wurde an einer Stelle abgemeldet
@@ -103,7 +103,7 @@ audit-refresh-reuse = { $client } hat einen Zugriff verloren, weil ein altes Tok
 audit-refresh-revoke = Ein Zugriff von { $client } wurde beendet
 audit-token-revoke = Ein Zugriffstoken wurde beendet
 
-# Access rules.
+# Scope and policy events.
 audit-scope-create = Die Berechtigung { $text } wurde hinzugefügt
 audit-scope-update = Die Berechtigung { $text } wurde geändert
 audit-scope-delete = Die Berechtigung { $text } wurde gelöscht
@@ -113,7 +113,7 @@ audit-scope-policy-delete = Eine Zugriffsregel wurde gelöscht
 audit-exchange-policy-create = Eine Regel zum Tausch von Token wurde hinzugefügt
 audit-exchange-policy-delete = Eine Regel zum Tausch von Token wurde gelöscht
 
-# Rules of use.
+# Acceptable use policy (AUP) events.
 audit-aup-create = Es gibt jetzt Nutzungsregeln
 audit-aup-update = Die Nutzungsregeln wurden geändert
 audit-aup-touch = Alle müssen die Nutzungsregeln neu unterschreiben
@@ -122,7 +122,7 @@ audit-aup-sign = { $user } hat die Nutzungsregeln unterschrieben
 audit-aup-sign-for = Eine Unterschrift von { $user } unter die Nutzungsregeln wurde eingetragen
 audit-aup-ask-again = { $user } muss die Nutzungsregeln neu unterschreiben
 
-# The organisation.
+# Realm events.
 audit-realm-create = Die Organisation wurde eingerichtet
 audit-realm-restore = Die Organisation wurde aus einem Backup wiederhergestellt
 audit-realm-update = Die Einstellungen wurden geändert
@@ -149,7 +149,7 @@ audit-restore-repeat = Eine Änderung wurde wiederholt, die ein eingespieltes Ba
 audit-restore-signing-keys = Nach dem Einspielen eines Backups sind wieder die neuesten Signaturschlüssel im Einsatz
 audit-restore-vo-signer = Nach dem Einspielen eines Backups hat die VO { $text } wieder ihr neuestes Zertifikat
 
-# Rollen, wie diese Sätze sie nennen.
+# Role names, as used in the event descriptions.
 audit-role-administrator = Administration
 audit-role-reader = Einsicht
 audit-role-auditor = Prüfung
@@ -157,11 +157,11 @@ audit-role-user-administrator = Verwaltung der Personen
 audit-role-clients = Verwaltung der Anwendungen
 audit-role-manager = Verwaltung von { $group }
 
-# Ein Ereignis ohne eigenen Satz, und eines, dessen Text gelöscht wurde.
+# Fallbacks for an event that has no description, and for an erased entry.
 audit-event = { $event }: { $object }
 audit-erased = Der Text dieses Eintrags wurde gelöscht
 
-# Wer es war.
+# The actor of an event.
 audit-by = { $name }
 audit-by-unknown = Nicht mehr bekannt
 audit-by-you = Sie
@@ -169,7 +169,7 @@ audit-by-operator = { $name } (Betrieb)
 audit-by-anonymous = Jemand ohne Anmeldung
 audit-by-itself = Automatisch
 
-# Die Seite.
+# The audit log page.
 audit-title = Verlauf
 audit-filter = Anzeigen
 audit-all = Alles

@@ -1,4 +1,4 @@
-# Die Nutzungsregeln: Man liest und unterschreibt sie.
+# Pages for reading and signing the acceptable use policy (AUP).
 aup-title = Nutzungsregeln
 aup-since = Diese Fassung gilt seit dem { $day }.
 aup-there = Die Regeln finden Sie unter { $address }

@@ -1,4 +1,4 @@
-# Seiten, die das Zertifikat eines Browsers ansehen.
+# Pages that use the browser's client certificate.
 certificate-sign-in-title = Mit einem Zertifikat anmelden
 certificate-sign-in-text = Ihr Browser zeigt dieses Zertifikat. Es meldet Sie als { $user } an.
 certificate-sign-in-other = Anders anmelden

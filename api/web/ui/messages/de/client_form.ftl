@@ -1,4 +1,4 @@
-# Die Fragen zu einer Anwendung, und ihr neues Geheimnis.
+# The client form, and the page that shows a new client secret.
 client-form-name = Wie heißt sie?
 client-form-name-hint = Diesen Namen lesen alle, die sich dort anmelden.
 client-form-kind = Was ist sie?

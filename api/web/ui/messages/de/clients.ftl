@@ -1,4 +1,4 @@
-# Die Anwendungen einer Organisation.
+# Client administration.
 clients-add = Anwendung hinzufügen
 clients-search = Name, Kennung oder Adresse
 clients-filter = Welche Anwendungen

@@ -1,4 +1,4 @@
-# Die Seite, die fragt, ob eine Anwendung für jemanden handeln darf.
+# The consent page.
 consent-title = Zugriff erlauben?
 consent-allow-client = Zugriff für { $client } erlauben?
 consent-details = Einzelheiten

@@ -1,4 +1,4 @@
-# Die erste Seite für alle, die sich um die Organisation kümmern.
+# The admin dashboard.
 overview-title =
     { $count ->
         [0] Heute wartet nichts auf Sie
@@ -11,7 +11,7 @@ overview-title =
        *[other] { $count } Dinge warten auf Sie
     }
 
-# Was jemanden braucht, mit seinem Knopf.
+# Pending tasks and their buttons.
 overview-registrations =
     { $count ->
         [one] Eine Person bittet um ein Konto
@@ -55,7 +55,7 @@ overview-aup = Neue Personen stimmen keinen Nutzungsregeln zu
 overview-aup-detail = Sie können um ein Konto bitten, aber es gibt noch keine Regeln.
 overview-write = Schreiben
 
-# Wie viel die Organisation genutzt wurde. Jede Zahl steht vor ihren Worten.
+# Usage statistics. Each label is shown after its number.
 overview-figures = Die letzten zwei Wochen
 overview-sign-ins =
     { $count ->
@@ -78,7 +78,7 @@ overview-times =
        *[other] { $times }-mal so viele wie davor
     }
 
-# Was zuletzt geschah.
+# Recent changes.
 overview-changes = Was sich geändert hat
 overview-history = Ganzer Verlauf
 overview-what = Was
@@ -86,7 +86,7 @@ overview-by = Durch
 overview-when = Wann
 overview-ago = vor { $duration }
 
-# Der Cluster, in einer Zeile.
+# One-line cluster status.
 overview-nodes =
     { $count ->
         [one] Der Server läuft.
@@ -97,7 +97,7 @@ overview-nodes-some = { $answering } von { $count } Servern laufen.
 overview-backup = Die letzte Sicherung ist { $duration } alt.
 overview-no-backup = Es gibt noch keine Sicherung.
 
-# Viele Konten oder Anwendungen, die auf einmal enden.
+# Approval of a mass expiry of accounts or clients.
 overview-ends-title =
     { $count ->
         [0] Niemand wartet auf Ihre Zustimmung

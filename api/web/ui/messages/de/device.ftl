@@ -1,4 +1,4 @@
-# Die Seiten, auf denen jemand einem Gerät, das einen Code zeigt, den Zugriff erlaubt oder verweigert.
+# Device flow: pages for allowing or denying access to a device.
 device-title = Gerät verbinden
 device-code = Code, den das Gerät zeigt
 device-code-hint = Acht Buchstaben. Großschreibung, Leerzeichen und Bindestriche sind egal.

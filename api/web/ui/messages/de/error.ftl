@@ -1,4 +1,4 @@
-# Seiten, die sagen, was schiefging: ein Titel, und was es heißt und was zu tun ist.
+# Error pages. Each has a title and a text that explains the error and what to do.
 error-reference = Kennung:
 error-again = Noch einmal versuchen
 error-home = Zu Ihrem Konto

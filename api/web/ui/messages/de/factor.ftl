@@ -1,4 +1,4 @@
-# Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
+# Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
 factor-heading = Zweiter Faktor
 factor-title = Bestätigen Sie, dass Sie es sind
 factor-text = Das Konto { $user } hat einen zweiten Faktor.

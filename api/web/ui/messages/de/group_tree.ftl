@@ -1,4 +1,4 @@
-# Gruppen: der Baum, die Seite über eine, und das Feld, mit dem eine Seite nach einer fragt.
+# The group tree, the group detail page and the group picker.
 tree-title = Gruppen
 tree-above = Gruppen darüber
 tree-below-title = Gruppen unter { $group }

@@ -1,4 +1,4 @@
-# In Gruppen aufgenommen werden: die Seite für Mitglieder, und die für alle, die entscheiden.
+# Group membership requests: the pages for members and for approvers.
 groups-none = Sie sind noch in keiner Gruppe.
 groups-managed = Sie verwalten sie
 groups-until = Letzter Tag

@@ -1,4 +1,4 @@
-# Wo man nach der Anmeldung beginnt.
+# The start page after sign-in.
 home-tab = Sie sind wieder angemeldet
 home-tab-text = Was Sie eingegeben haben, wartet im anderen Tab. Diesen können Sie schließen.
 home-where = Wohin möchten Sie?

@@ -1,4 +1,4 @@
-# Die Seite, zu der eine Einladung führt.
+# The page for accepting an invitation.
 invitation-title = Sie sind eingeladen
 invitation-from = { $inviter } lädt Sie zu { $organisation } ein.
 invitation-text = Sie sind zu { $organisation } eingeladen.
@@ -12,7 +12,7 @@ invitation-member = Sie haben hier ein Konto?
 invitation-submit = Mitmachen
 invitation-known = Mit dieser Adresse gibt es schon ein Konto. Melden Sie sich damit an und nehmen Sie die Einladung dort an.
 
-# Die Seite, auf der Leute eingeladen werden.
+# The page for sending invitations.
 invite-title = Jemanden einladen
 invite-text = Die Person bekommt eine Mail mit einem Link, der sieben Tage gilt. Wer neu ist, braucht keine weitere Zustimmung.
 invite-name-hint = Für die Anrede.
@@ -43,7 +43,7 @@ invite-done-revoked = Die Einladung ist zurückgenommen.
 invite-done-allowed = Die Person ist aufgenommen und bekommt eine Mail darüber.
 invite-done-turned-down = Die Person wird nicht aufgenommen. Wer eingeladen war, kann den Link weiter nutzen.
 
-# Was aus Mails wurde.
+# Email delivery status.
 email-failed = Die Mail kam nicht an: { $answer }
 email-late = Die Mail kam noch nicht an und wird wieder versucht: { $answer }
 email-in-doubt = Es ist nicht bekannt, ob die Mail ankam: { $answer }

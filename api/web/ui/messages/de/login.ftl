@@ -1,4 +1,4 @@
-# Die Seiten zum An- und Abmelden.
+# The sign-in and sign-out pages.
 login-title = Anmelden
 login-for = weiter zu { $client }
 login-username = Benutzername oder E-Mail-Adresse

@@ -1,4 +1,4 @@
-# The frame of pages for people who are signed in.
+# Navigation and layout for signed-in users.
 menu = Menü
 menu-skip = Zur Seite
 menu-of-all = Organisation
@@ -33,7 +33,7 @@ paging-next = Weiter
 paging-rows = { $count } Zeilen
 paging-csv = Als CSV herunterladen
 
-# Between groups of three digits.
+# Thousands separator.
 number-separator = .
 
 field-more = Weitere Einstellungen

@@ -1,4 +1,4 @@
-# Was Anwendungen im Namen von jemandem tun dürfen, und die Anwendungen, die jemand registriert hat.
+# Clients that have access to the user's account, and clients that the user registered.
 own-applications-title = Ihre Anwendungen
 own-applications-count =
     { $count ->

@@ -1,4 +1,4 @@
-# Ein neues Passwort per Mail.
+# Password reset by email.
 forgotten-link = Passwort vergessen?
 forgotten-title = Passwort vergessen?
 forgotten-text = Sagen Sie, welches Konto Ihres ist. Sie bekommen eine Mail mit einem Link, über den Sie ein neues Passwort wählen.

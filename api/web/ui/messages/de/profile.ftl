@@ -1,4 +1,4 @@
-# Was Menschen in ihrem eigenen Profil ausfüllen.
+# The form in which users edit their own profile.
 profile-title = Ihre Angaben
 profile-text = Bei { $organisation } ändern Sie diese Angaben selbst. Anwendungen, die Sie nutzen, zeigen sie vielleicht.
 profile-save = Speichern

@@ -1,4 +1,4 @@
-# Die Seiten, auf denen sich Leute um ein Konto bewerben.
+# The registration pages.
 register-title = Mitmachen bei { $organisation }
 register-course-approval = Füllen Sie dieses Formular aus. Sie bekommen dann eine Mail, um Ihre Adresse zu bestätigen, und jemand entscheidet über Ihren Antrag.
 register-course-open = Füllen Sie dieses Formular aus. Sie bekommen dann eine Mail, um Ihre Adresse zu bestätigen, und können Ihr Passwort wählen.
@@ -57,7 +57,7 @@ confirm-not-merged = Ihr Konto kann diese E-Mail-Adresse nicht haben. Fragen Sie
 confirm-rejected-title = Ihr Antrag wurde nicht angenommen
 confirm-rejected = Wenn Sie das für einen Irrtum halten, fragen Sie die Administration von { $organisation }.
 
-# Wonach Organisationen fragen.
+# Profile fields that a realm can request.
 field-affiliation = Institut
 field-phone = Telefonnummer
 field-address = Postanschrift

@@ -1,4 +1,4 @@
-# Die Seiten, auf denen über Anträge entschieden wird.
+# Pages for approving or rejecting registration requests.
 requests-pages = Anträge
 requests-registrations = Konten
 requests-groups = Gruppen

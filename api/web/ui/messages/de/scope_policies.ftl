@@ -1,4 +1,4 @@
-# Wer welche Berechtigung bekommt, in Sätzen: Regeln, Berechtigungen, Token-Tausch, und warum jemand eine bekommt.
+# Scope policies, scopes, token exchange policies and the explanation of scope decisions.
 policy-title = Wer was nutzen darf
 policy-pages = Zugriffsregeln
 policy-tab-rules = Regeln
@@ -17,7 +17,7 @@ policy-search = Person, Gruppe oder Berechtigung
 policy-none = Es gibt noch keine Regel: Anwendungen erfahren, wer jemand ist, und sonst nichts.
 policy-file = zugriffsregeln
 
-# Was eine Regel sagt. $what sind Berechtigungen.
+# Scope policy summaries. $what is a list of scopes.
 policy-all-may = Alle dürfen { $what } nutzen.
 policy-all-may-any = Alle dürfen jede Berechtigung nutzen.
 policy-all-not = Niemand darf { $what } nutzen.
@@ -37,7 +37,7 @@ policy-any-path = { $scope } mit jedem Pfad
 policy-like = Berechtigungen nach dem Muster { $pattern }
 policy-more-scopes = { $number } weitere
 
-# Die Seite über eine Regel, und ihr Formular.
+# The scope policy detail page and form.
 policy-back = Alle Regeln
 policy-changed-on = Geändert am { $day }
 policy-new-title = Was soll die Regel sagen?
@@ -83,7 +83,7 @@ policy-done = Ab jetzt gilt: { $rule }
 policy-done-deleted = Gelöscht: { $rule }
 policy-gone = Das war schon gelöscht.
 
-# Bevor eine Regel gelöscht wird.
+# Confirmation before a scope policy is deleted.
 policy-delete-title = Diese Regel löschen?
 policy-loses =
     { $count ->
@@ -98,7 +98,7 @@ policy-gains =
 policy-more-than = Mehr als { $number }
 policy-last = Dann erlaubt keine Regel mehr etwas: Anwendungen erfahren, wer jemand ist, und sonst nichts.
 
-# Berechtigungen.
+# Scopes.
 policy-scopes-title = Worum Anwendungen bitten können
 policy-scopes-intro = Das lesen alle, wenn eine Anwendung um die Berechtigung bittet.
 policy-scopes-add = Berechtigung hinzufügen
@@ -136,7 +136,7 @@ policy-scope-too-many = Mehr Berechtigungen kann es nicht geben. Löschen Sie zu
 policy-scope-done = Gespeichert: { $scope }
 policy-scope-done-deleted = Gelöscht: { $scope }
 
-# Token-Tausch.
+# Token exchange policies.
 policy-exchange-title = Wer Token tauschen darf
 policy-exchange-intro = Ein Dienst, dem ein Token geschickt wurde, kann es gegen ein eigenes tauschen und so für dieselbe Person weitermachen. Ohne Regel kann das niemand. Es gilt die Regel, die beide Anwendungen am genauesten nennt; von zwei gleichen die, die verbietet.
 policy-exchange-all-may = Jede Anwendung darf Token von { $from } tauschen.
@@ -161,7 +161,7 @@ policy-exchange-denied = Eine Regel, die verbietet, gilt für alle Berechtigunge
 policy-exchange-delete-may = Dann gibt es dort keine Token mehr im Tausch, wenn es keine andere Regel erlaubt. Was schon getauscht ist, bleibt.
 policy-exchange-delete-not = Dann werden dort Token getauscht, wenn es eine andere Regel erlaubt.
 
-# Warum jemand eine Berechtigung bekommt.
+# The page that explains why a user gets a scope.
 policy-explain-title = Warum bekäme jemand eine Berechtigung?
 policy-explain-user = Wer?
 policy-explain-user-hint = Ein Benutzername oder eine E-Mail-Adresse. Leer: Die Anwendung bittet für sich selbst.

@@ -1,4 +1,4 @@
-# Was der Zugriff bedeutet, in Sätzen.
+# Descriptions of the access that a client is granted.
 learns = Die Anwendung erfährt { $things }.
 learns-who = Die Anwendung erfährt, wer Sie hier sind.
 learns-name = Ihren Namen
@@ -30,7 +30,7 @@ can-jobs-start = starten
 can-jobs-change = ändern
 can-jobs-stop = abbrechen
 
-# Was jede Berechtigung erlaubt. Jede setzt „Die Anwendung kann“ fort.
+# Scope descriptions. Each completes the sentence "It can …".
 scope-openid = wissen, wer Sie hier sind
 scope-thing = { $thing } sehen
 scope-profile = Ihren Namen und Ihr Profil sehen

@@ -1,4 +1,4 @@
-# Die Suche im Kopf jeder Seite.
+# The search box in the page header, and its results.
 search-title = Jemanden oder etwas finden
 search-text = Name, Adresse oder Gruppe
 search-none = Nichts, was Sie sehen dürfen, hat diese Wörter im Namen.

@@ -1,4 +1,4 @@
-# Die Einstellungen der Organisation: Aussehen, Beitritt und Ausscheiden, Nutzungsregeln, E-Mails.
+# Realm settings: appearance, registration, account lifecycle, AUP and email templates.
 settings-title = Einstellungen
 settings-operator = Das legt Ihr Betrieb fest
 settings-saved = Gespeichert: { $title }.
@@ -173,7 +173,7 @@ settings-clients-anyone = Programme können sich selbst anmelden.
 settings-address = Adresse für Anwendungen
 settings-voms = VOMS
 
-# Arten von E-Mails.
+# Email template names.
 settings-template-forgotten-password = Neues Passwort
 settings-template-external-sign-in = Das Konto hat hier kein Passwort
 settings-template-password-changed = Das Passwort wurde geändert

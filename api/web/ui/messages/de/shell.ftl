@@ -1,4 +1,4 @@
-# Um jede Seite herum.
+# The layout shared by all pages.
 shell-logo = Logo von { $organisation }
 shell-errors = Bitte prüfen Sie:
 shell-try-later = Zu viele Versuche. Versuchen Sie es in { $duration } noch einmal.

@@ -1,4 +1,4 @@
-# Zeitpunkte und Zeitspannen.
+# Dates, times and durations.
 time-day = { $day }. { $month } { $year }
 time-minute = { $day }. { $month } { $year }, { $time } Uhr (UTC)
 time-month =
@@ -17,7 +17,7 @@ time-month =
        *[12] Dezember
     }
 
-# Jede setzt „in …“ und „vor …“ fort.
+# Durations. Each is inserted into "in …" and "… ago".
 duration-seconds =
     { $count ->
         [one] 1 Sekunde

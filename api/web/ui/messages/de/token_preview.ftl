@@ -1,4 +1,4 @@
-# Was eine Anwendung erfahren würde, wenn sich jemand jetzt dort anmeldet.
+# Token preview: the claims that a client would receive if the user signed in now.
 token-preview-title = Ausprobieren
 token-preview-heading = Was eine Anwendung erfährt, wenn Sie sich anmelden
 token-preview-heading-of = Was { $name } erfährt, wenn Sie sich anmelden

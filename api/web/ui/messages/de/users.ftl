@@ -1,4 +1,4 @@
-# Alle Personen, und was mit mehreren von ihnen geschieht.
+# The user list and bulk actions.
 users-title = Personen
 users-new = Person hinzufügen
 users-search = Name, Benutzername, Adresse oder Zertifikat
@@ -8,7 +8,7 @@ users-only-all = Alle
 users-only-suspended = Gesperrt
 users-only-role = Mit einer Rolle
 users-only-ending = Enden bald
-# Mit Kommas verbunden: „12 Personen, gesperrt, mit „vogt““.
+# Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
 users-count =
     { $count ->
         [0] Niemand
@@ -142,7 +142,7 @@ users-not-back =
        *[other] { $count } Personen konnten nicht zurückgebracht werden.
     }
 
-# Die Seite einer Person.
+# The user detail page.
 user-edit = Angaben ändern
 user-suspended = Gesperrt seit { $day }.
 user-ended = Das Konto endete am { $day }.
@@ -220,7 +220,7 @@ user-set-attribute = Attribut setzen
 user-set-label = Etikett setzen
 user-history = Was mit diesem Konto geschehen ist
 
-# Fragen dazu.
+# Forms and confirmation prompts on the user detail page.
 user-add = Hinzufügen
 user-give = Geben
 user-revoke = Entziehen
@@ -282,7 +282,7 @@ user-note-name = Name
 user-note-value = Wert
 user-label-hint = Zum Beispiel site, oder mit einem Präfix: example.org/site
 
-# Was daraus wurde.
+# Results of actions on a user.
 user-done-profile = Die Angaben sind gespeichert.
 user-done-added = Es gehört jetzt zum Konto.
 user-done-unlinked = Es ist getrennt.
@@ -312,14 +312,14 @@ user-link-title = Ein Link für { $name }
 user-link-text = Wer ihn öffnet, wählt das Passwort dieses Kontos. Er gilt einmal, bis { $until }, und wird nur jetzt gezeigt.
 user-link-done = Fertig
 
-# Angaben zur Person.
+# The profile form.
 user-details = Weitere Angaben
 user-shown-name = Angezeigter Name
 user-language = Sprache
 user-external-id = Kennung anderswo
 user-program = Dies ist das Konto eines Programms
 
-# Ein neues Konto.
+# The form for creating a user.
 user-new-submit = Konto anlegen
 user-new-user-name-hint = Lassen Sie das Feld leer, um ihn aus der Adresse zu bilden.
 user-new-need-user-name = Die Adresse ergibt keinen Benutzernamen. Bitte wählen Sie einen.

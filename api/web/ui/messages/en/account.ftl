@@ -1,4 +1,4 @@
-# A person's own page.
+# The user's account page.
 account-title = Your account
 account-user-name = User name
 account-name = Name

@@ -1,6 +1,6 @@
-# What happened in the organisation, and who did it.
+# Audit log: event descriptions and the audit page.
 
-# People.
+# User events.
 audit-user-create = { $user } got an account
 audit-user-delete = The account of { $user } was deleted
 audit-user-erase = The data of { $user } is being erased
@@ -40,7 +40,7 @@ audit-ending-stage-account = The account of { $user } is coming to its end
 audit-ending-stage-client = { $client } is coming to its end
 audit-ending-approve = Accounts and applications that had ended may be suspended or removed
 
-# Joining.
+# Registration and invitation events.
 audit-registration-apply = Somebody asked for an account
 audit-registration-confirm = An applicant confirmed their e-mail address
 audit-registration-approve = { $user } asked for an account and was accepted
@@ -59,7 +59,7 @@ audit-group-request-approve = { $user } asked to join { $group } and was accepte
 audit-group-request-reject = { $user } asked to join { $group } and was refused
 audit-group-request-revoke = { $user } no longer asks to join { $group }
 
-# Groups.
+# Group events.
 audit-group-add-member = { $user } joined { $group }
 audit-group-remove-member = { $user } left { $group }
 audit-group-create = The group { $group } was made
@@ -71,7 +71,7 @@ audit-group-remove-manager = { $user } no longer manages { $group }
 audit-group-grant-role = Everybody in { $group } was given a role: { $role }
 audit-group-revoke-role = { $group } no longer gives its members a role: { $role }
 
-# Applications.
+# Client events.
 audit-client-create = The application { $client } was added
 audit-client-register = The application { $client } was registered
 audit-client-update = The application { $client } was changed
@@ -85,7 +85,7 @@ audit-client-expire = Applications were removed that nobody had used
 audit-client-add-owner = { $user } looks after the application { $client }
 audit-client-remove-owner = { $user } no longer looks after the application { $client }
 
-# Signing in, and access.
+# Sign-in and access events.
 audit-session-start = { $user } signed in
 audit-session-sign-out = { $user } signed out
 audit-session-end = { $user } was signed out at one place
@@ -103,7 +103,7 @@ audit-refresh-reuse = { $client } lost an access, because an old token was used 
 audit-refresh-revoke = An access of { $client } was ended
 audit-token-revoke = An access token was ended
 
-# Access rules.
+# Scope and policy events.
 audit-scope-create = The scope { $text } was added
 audit-scope-update = The scope { $text } was changed
 audit-scope-delete = The scope { $text } was deleted
@@ -113,7 +113,7 @@ audit-scope-policy-delete = An access rule was deleted
 audit-exchange-policy-create = A rule for exchanging tokens was added
 audit-exchange-policy-delete = A rule for exchanging tokens was deleted
 
-# Rules of use.
+# Acceptable use policy (AUP) events.
 audit-aup-create = There are rules of use
 audit-aup-update = The rules of use were changed
 audit-aup-touch = Everybody has to sign the rules of use again
@@ -122,7 +122,7 @@ audit-aup-sign = { $user } signed the rules of use
 audit-aup-sign-for = A signature of { $user } under the rules of use was noted
 audit-aup-ask-again = { $user } has to sign the rules of use again
 
-# The organisation.
+# Realm events.
 audit-realm-create = The organisation was set up
 audit-realm-restore = The organisation was restored from a backup
 audit-realm-update = The settings were changed
@@ -149,7 +149,7 @@ audit-restore-repeat = A change was made again that a restored backup had undone
 audit-restore-signing-keys = The newest signing keys are in use again after a restore
 audit-restore-vo-signer = The VO { $text } has its newest certificate again after a restore
 
-# Roles, as these sentences name them.
+# Role names, as used in the event descriptions.
 audit-role-administrator = administrator
 audit-role-reader = reader
 audit-role-auditor = auditor
@@ -157,11 +157,11 @@ audit-role-user-administrator = people's administrator
 audit-role-clients = applications' administrator
 audit-role-manager = manager of { $group }
 
-# An event without a sentence of its own, and one whose text was erased.
+# Fallbacks for an event that has no description, and for an erased entry.
 audit-event = { $event }: { $object }
 audit-erased = The text of this entry was erased
 
-# Who did it.
+# The actor of an event.
 audit-by = { $name }
 audit-by-unknown = Not known any more
 audit-by-you = You
@@ -169,7 +169,7 @@ audit-by-operator = { $name } (operator)
 audit-by-anonymous = Somebody who was not signed in
 audit-by-itself = Automatic
 
-# The page.
+# The audit log page.
 audit-title = History
 audit-filter = Show
 audit-all = Everything

@@ -1,4 +1,4 @@
-# The rules of use: people read and sign them.
+# Pages for reading and signing the acceptable use policy (AUP).
 aup-title = Rules of use
 aup-since = In force since { $day }.
 aup-there = You find the rules at { $address }

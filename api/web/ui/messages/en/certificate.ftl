@@ -1,4 +1,4 @@
-# Pages that look at the certificate of a browser.
+# Pages that use the browser's client certificate.
 certificate-sign-in-title = Sign in with a certificate
 certificate-sign-in-text = Your browser shows this certificate. It signs you in as { $user }.
 certificate-sign-in-other = Sign in otherwise

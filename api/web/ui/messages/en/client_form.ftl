@@ -1,4 +1,4 @@
-# The questions about an application, and its new secret.
+# The client form, and the page that shows a new client secret.
 client-form-name = What is it called?
 client-form-name-hint = People read this name when they sign in.
 client-form-kind = What is it?

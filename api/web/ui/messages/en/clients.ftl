@@ -1,4 +1,4 @@
-# The applications of an organisation.
+# Client administration.
 clients-add = Add an application
 clients-search = Name, id or address
 clients-filter = Which applications

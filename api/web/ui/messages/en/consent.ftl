@@ -1,4 +1,4 @@
-# The page that asks whether a client may act for a person.
+# The consent page.
 consent-title = Allow access?
 consent-allow-client = Allow access for { $client }?
 consent-details = Details

@@ -1,4 +1,4 @@
-# The first page of whoever looks after the organisation.
+# The admin dashboard.
 overview-title =
     { $count ->
         [0] Nothing needs you today
@@ -11,7 +11,7 @@ overview-title =
        *[other] { $count } things need you
     }
 
-# What needs somebody, with its button.
+# Pending tasks and their buttons.
 overview-registrations =
     { $count ->
         [one] One person asks for an account
@@ -55,7 +55,7 @@ overview-aup = New people agree to no rules of use
 overview-aup-detail = They can ask for an account, but there are no rules yet.
 overview-write = Write them
 
-# How much the organisation was used. Each number stands before its words.
+# Usage statistics. Each label is shown after its number.
 overview-figures = The last two weeks
 overview-sign-ins =
     { $count ->
@@ -78,7 +78,7 @@ overview-times =
        *[other] { $times } times as many as before
     }
 
-# What happened last.
+# Recent changes.
 overview-changes = What changed
 overview-history = Whole history
 overview-what = What
@@ -86,7 +86,7 @@ overview-by = By
 overview-when = When
 overview-ago = { $duration } ago
 
-# The cluster, in a line.
+# One-line cluster status.
 overview-nodes =
     { $count ->
         [one] The node is up.
@@ -97,7 +97,7 @@ overview-nodes-some = { $answering } of { $count } nodes are up.
 overview-backup = The last backup is { $duration } old.
 overview-no-backup = There is no backup yet.
 
-# Many accounts or applications that end at once.
+# Approval of a mass expiry of accounts or clients.
 overview-ends-title =
     { $count ->
         [0] Nobody waits for your agreement

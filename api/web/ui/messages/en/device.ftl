@@ -1,4 +1,4 @@
-# The pages on which people allow or deny access to a device that shows a code.
+# Device flow: pages for allowing or denying access to a device.
 device-title = Connect a device
 device-code = Code that the device shows
 device-code-hint = Eight letters. Capitals, blanks and hyphens do not matter.

@@ -1,4 +1,4 @@
-# Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
+# Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
 factor-heading = Second factor
 factor-title = Confirm that it is you
 factor-text = The account { $user } has a second factor.

@@ -1,4 +1,4 @@
-# Joining groups: the page for members, and the one for those who decide.
+# Group membership requests: the pages for members and for approvers.
 groups-none = You are in no group yet.
 groups-managed = You manage it
 groups-until = Last day

@@ -1,4 +1,4 @@
-# Where people begin after signing in.
+# The start page after sign-in.
 home-tab = You are signed in again
 home-tab-text = What you typed waits in the other tab. You can close this one.
 home-where = Where do you want to go?

@@ -1,4 +1,4 @@
-# The page that an invitation leads to.
+# The page for accepting an invitation.
 invitation-title = You are invited
 invitation-from = { $inviter } invites you to join { $organisation }.
 invitation-text = You are invited to join { $organisation }.
@@ -12,7 +12,7 @@ invitation-member = You have an account here?
 invitation-submit = Join
 invitation-known = There is an account with this address already. Sign in to it, and accept the invitation there.
 
-# The page on which people are invited.
+# The page for sending invitations.
 invite-title = Invite somebody
 invite-text = They get an email with a link that works for seven days. New users need no further approval.
 invite-name-hint = For the greeting.
@@ -43,7 +43,7 @@ invite-done-revoked = The invitation is withdrawn.
 invite-done-allowed = They have joined, and get a mail about it.
 invite-done-turned-down = They do not join. The invited person can still use the link.
 
-# What became of mails.
+# Email delivery status.
 email-failed = The mail did not arrive: { $answer }
 email-late = The mail has not arrived yet, and is tried again: { $answer }
 email-in-doubt = It is not known whether the mail arrived: { $answer }

@@ -1,4 +1,4 @@
-# The frame of pages for people who are signed in.
+# Navigation and layout for signed-in users.
 menu = Menu
 menu-skip = To the page
 menu-of-all = Organisation
@@ -33,7 +33,7 @@ paging-next = Next
 paging-rows = { $count } rows
 paging-csv = Download as CSV
 
-# Between groups of three digits.
+# Thousands separator.
 number-separator = ,
 
 field-more = More settings

@@ -1,4 +1,4 @@
-# A new password by mail.
+# Password reset by email.
 forgotten-link = Forgot your password?
 forgotten-title = Forgot your password?
 forgotten-text = Say which account is yours. You get a mail with a link, by which you choose a new password.

@@ -1,4 +1,4 @@
-# What people fill in of their own profile.
+# The form in which users edit their own profile.
 profile-title = Your details
 profile-text = { $organisation } lets you change these yourself. Applications that you use may show them.
 profile-save = Save

@@ -1,4 +1,4 @@
-# The pages on which people apply for an account.
+# The registration pages.
 register-title = Join { $organisation }
 register-course-approval = Fill in this form. You then get a mail to confirm your address, and somebody decides on your application.
 register-course-open = Fill in this form. You then get a mail to confirm your address, and can choose your password.
@@ -57,7 +57,7 @@ confirm-not-merged = Your account cannot have this e-mail address. Ask an admini
 confirm-rejected-title = Your application was not accepted
 confirm-rejected = If you think that this is a mistake, ask an administrator of { $organisation }.
 
-# What organisations ask people for.
+# Profile fields that a realm can request.
 field-affiliation = Institute
 field-phone = Telephone number
 field-address = Postal address

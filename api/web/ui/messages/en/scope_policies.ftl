@@ -1,4 +1,4 @@
-# Who gets which scope, as sentences: rules, scopes, token exchange, and why somebody gets a scope.
+# Scope policies, scopes, token exchange policies and the explanation of scope decisions.
 policy-title = Who may use what
 policy-pages = Access rules
 policy-tab-rules = Rules
@@ -17,7 +17,7 @@ policy-search = Person, group or scope
 policy-none = There is no rule yet: applications learn who somebody is, and nothing else.
 policy-file = access-rules
 
-# What a rule says. $what are scopes.
+# Scope policy summaries. $what is a list of scopes.
 policy-all-may = Everybody may use { $what }.
 policy-all-may-any = Everybody may use every scope.
 policy-all-not = Nobody may use { $what }.
@@ -37,7 +37,7 @@ policy-any-path = { $scope } with any path
 policy-like = scopes that fit { $pattern }
 policy-more-scopes = { $number } more
 
-# The page about a rule, and its form.
+# The scope policy detail page and form.
 policy-back = All rules
 policy-changed-on = Changed on { $day }
 policy-new-title = What should the rule say?
@@ -83,7 +83,7 @@ policy-done = It counts from now on: { $rule }
 policy-done-deleted = Deleted: { $rule }
 policy-gone = It was deleted already.
 
-# Before a rule is deleted.
+# Confirmation before a scope policy is deleted.
 policy-delete-title = Delete this rule?
 policy-loses =
     { $count ->
@@ -136,7 +136,7 @@ policy-scope-too-many = There are as many scopes as there can be. Delete one fir
 policy-scope-done = Saved: { $scope }
 policy-scope-done-deleted = Deleted: { $scope }
 
-# Token exchange.
+# Token exchange policies.
 policy-exchange-title = Who may exchange tokens
 policy-exchange-intro = A service that was sent a token can exchange it for one of its own, and so go on for the same person. Nobody can without a rule. The rule that names both applications most closely counts; of two that are alike, the one that forbids.
 policy-exchange-all-may = Every application may exchange tokens of { $from }.
@@ -161,7 +161,7 @@ policy-exchange-denied = A rule that forbids is about all scopes: leave this emp
 policy-exchange-delete-may = From then on it gets no tokens in exchange, unless another rule allows it. Those that it has stay.
 policy-exchange-delete-not = From then on tokens are exchanged there if another rule allows it.
 
-# Why somebody gets a scope.
+# The page that explains why a user gets a scope.
 policy-explain-title = Why would somebody get a scope?
 policy-explain-user = Who?
 policy-explain-user-hint = A user name or e-mail address. Empty: the application asks for itself.

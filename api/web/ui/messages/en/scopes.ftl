@@ -1,4 +1,4 @@
-# What access means, in sentences.
+# Descriptions of the access that a client is granted.
 learns = It learns your { $things }.
 learns-who = It learns who you are here.
 learns-name = name
@@ -30,7 +30,7 @@ can-jobs-start = start
 can-jobs-change = change
 can-jobs-stop = stop
 
-# What each scope permits. Each completes "It can".
+# Scope descriptions. Each completes the sentence "It can …".
 scope-openid = know who you are here
 scope-thing = see your { $thing }
 scope-profile = see your name and profile

@@ -1,4 +1,4 @@
-# The search in the head of every page.
+# The search box in the page header, and its results.
 search-title = Find somebody or something
 search-text = Name, address or group
 search-none = Nothing that you may see has these words in its name.

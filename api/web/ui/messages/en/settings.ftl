@@ -1,4 +1,4 @@
-# The organisation's settings: its looks, how people join and leave, what they sign, what mails say.
+# Realm settings: appearance, registration, account lifecycle, AUP and email templates.
 settings-title = Settings
 settings-operator = Your operator sets this
 settings-saved = Saved: { $title }.
@@ -173,7 +173,7 @@ settings-clients-anyone = Programs can register themselves.
 settings-address = Address for applications
 settings-voms = VOMS
 
-# Kinds of mail.
+# Email template names.
 settings-template-forgotten-password = New password
 settings-template-external-sign-in = The account has no password here
 settings-template-password-changed = The password was changed

@@ -1,4 +1,4 @@
-# Around every page.
+# The layout shared by all pages.
 shell-logo = Logo of { $organisation }
 shell-errors = Please check this:
 shell-try-later = Too many attempts. Try again in { $duration }.

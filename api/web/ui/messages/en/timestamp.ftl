@@ -1,4 +1,4 @@
-# Times, and spans of time.
+# Dates, times and durations.
 time-day = { $day } { $month } { $year }
 time-minute = { $day } { $month } { $year }, { $time } UTC
 time-month =
@@ -17,7 +17,7 @@ time-month =
        *[12] December
     }
 
-# Each completes "in …" and "… ago".
+# Durations. Each is inserted into "in …" and "… ago".
 duration-seconds =
     { $count ->
         [one] 1 second

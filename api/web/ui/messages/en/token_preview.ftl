@@ -1,4 +1,4 @@
-# What an application would be told if somebody signed in there now.
+# Token preview: the claims that a client would receive if the user signed in now.
 token-preview-title = Try it
 token-preview-heading = What an application learns when you sign in
 token-preview-heading-of = What { $name } learns when you sign in

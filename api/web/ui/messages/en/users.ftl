@@ -1,4 +1,4 @@
-# Everybody, and what is done with several people.
+# The user list and bulk actions.
 users-title = People
 users-new = Add somebody
 users-search = Name, user name, address or certificate
@@ -8,7 +8,7 @@ users-only-all = All
 users-only-suspended = Suspended
 users-only-role = With a role
 users-only-ending = Ending soon
-# Joined by commas: "12 people, suspended, with “vogt”".
+# Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
 users-count =
     { $count ->
         [0] Nobody
@@ -142,7 +142,7 @@ users-not-back =
        *[other] { $count } people could not be brought back.
     }
 
-# A person's page.
+# The user detail page.
 user-edit = Change details
 user-suspended = Suspended since { $day }.
 user-ended = The account ended on { $day }.
@@ -220,7 +220,7 @@ user-set-attribute = Set an attribute
 user-set-label = Set a label
 user-history = What happened with this account
 
-# Questions on it.
+# Forms and confirmation prompts on the user detail page.
 user-add = Add
 user-give = Give
 user-revoke = Withdraw
@@ -282,7 +282,7 @@ user-note-name = Name
 user-note-value = Value
 user-label-hint = As site, or with a prefix: example.org/site
 
-# What became of it.
+# Results of actions on a user.
 user-done-profile = The details are saved.
 user-done-added = It belongs to the account now.
 user-done-unlinked = It is unlinked.
@@ -312,14 +312,14 @@ user-link-title = A link for { $name }
 user-link-text = Whoever opens it chooses the password of this account. It works once, until { $until }, and is shown only now.
 user-link-done = Done
 
-# Their details.
+# The profile form.
 user-details = More details
 user-shown-name = Name to show
 user-language = Language
 user-external-id = Id elsewhere
 user-program = This is the account of a program
 
-# A new account.
+# The form for creating a user.
 user-new-submit = Create the account
 user-new-user-name-hint = Leave it empty to take it from the address.
 user-new-need-user-name = The address makes no user name. Please choose one.

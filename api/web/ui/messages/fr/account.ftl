@@ -1,4 +1,4 @@
-# A person's own page.
+# The user's account page.
 account-title = Votre compte
 account-user-name = Nom d’utilisateur
 account-name = Nom

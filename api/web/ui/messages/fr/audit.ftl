@@ -1,6 +1,6 @@
-# What happened in the organisation, and who did it.
+# Audit log: event descriptions and the audit page.
 
-# People.
+# User events.
 audit-user-create = { $user } a maintenant un compte
 audit-user-delete = { $user } : compte supprimé
 audit-user-erase = { $user } : effacement des données en cours
@@ -40,7 +40,7 @@ audit-ending-stage-account = { $user } : le compte arrive à sa fin
 audit-ending-stage-client = { $client } arrive à sa fin
 audit-ending-approve = Des comptes et applications arrivés à leur fin peuvent être suspendus ou supprimés
 
-# Joining.
+# Registration and invitation events.
 audit-registration-apply = Quelqu’un a demandé un compte
 audit-registration-confirm = L’adresse e-mail d’une demande de compte a été confirmée
 audit-registration-approve = { $user } : demande de compte acceptée
@@ -59,7 +59,7 @@ audit-group-request-approve = { $user } : demande acceptée pour le groupe { $
 audit-group-request-reject = { $user } : demande refusée pour le groupe { $group }
 audit-group-request-revoke = { $user } ne demande plus à rejoindre { $group }
 
-# Groups.
+# Group events.
 audit-group-add-member = { $user } a rejoint { $group }
 audit-group-remove-member = { $user } a quitté { $group }
 audit-group-create = Le groupe { $group } a été créé
@@ -71,7 +71,7 @@ audit-group-remove-manager = { $user } ne gère plus { $group }
 audit-group-grant-role = Tous les membres du groupe { $group } ont reçu un rôle : { $role }
 audit-group-revoke-role = Le groupe { $group } ne donne plus à ses membres le rôle : { $role }
 
-# Applications.
+# Client events.
 audit-client-create = L’application { $client } a été ajoutée
 audit-client-register = L’application { $client } a été déclarée
 audit-client-update = L’application { $client } a été modifiée
@@ -85,7 +85,7 @@ audit-client-expire = Des applications que personne n’avait utilisées ont ét
 audit-client-add-owner = { $user } gère l’application { $client }
 audit-client-remove-owner = { $user } ne gère plus l’application { $client }
 
-# Signing in, and access.
+# Sign-in and access events.
 audit-session-start = { $user } a ouvert une session
 audit-session-sign-out = { $user } a fermé sa session
 audit-session-end = { $user } : une session a été fermée
@@ -103,7 +103,7 @@ audit-refresh-reuse = { $client } a perdu un accès, car un ancien jeton a été
 audit-refresh-revoke = { $client } : un accès a pris fin
 audit-token-revoke = Un jeton d’accès a été révoqué
 
-# Access rules.
+# Scope and policy events.
 audit-scope-create = Le scope { $text } a été ajouté
 audit-scope-update = Le scope { $text } a été modifié
 audit-scope-delete = Le scope { $text } a été supprimé
@@ -113,7 +113,7 @@ audit-scope-policy-delete = Une règle d’accès a été supprimée
 audit-exchange-policy-create = Une règle d’échange de jetons a été ajoutée
 audit-exchange-policy-delete = Une règle d’échange de jetons a été supprimée
 
-# Rules of use.
+# Acceptable use policy (AUP) events.
 audit-aup-create = Il y a maintenant une charte d’utilisation
 audit-aup-update = La charte d’utilisation a été modifiée
 audit-aup-touch = Tout le monde doit signer de nouveau la charte d’utilisation
@@ -122,7 +122,7 @@ audit-aup-sign = { $user } a signé la charte d’utilisation
 audit-aup-sign-for = { $user } : signature de la charte d’utilisation notée
 audit-aup-ask-again = { $user } doit signer de nouveau la charte d’utilisation
 
-# The organisation.
+# Realm events.
 audit-realm-create = L’organisation a été créée
 audit-realm-restore = L’organisation a été restaurée à partir d’une sauvegarde
 audit-realm-update = Les réglages ont été modifiés
@@ -149,7 +149,7 @@ audit-restore-repeat = Une modification annulée par une restauration a été re
 audit-restore-signing-keys = Les clés de signature les plus récentes sont de nouveau utilisées après une restauration
 audit-restore-vo-signer = La VO { $text } a retrouvé son certificat le plus récent après une restauration
 
-# Roles, as these sentences name them.
+# Role names, as used in the event descriptions.
 audit-role-administrator = administration
 audit-role-reader = lecture
 audit-role-auditor = audit
@@ -157,11 +157,11 @@ audit-role-user-administrator = administration des personnes
 audit-role-clients = administration des applications
 audit-role-manager = responsable du groupe { $group }
 
-# An event without a sentence of its own, and one whose text was erased.
+# Fallbacks for an event that has no description, and for an erased entry.
 audit-event = { $event } : { $object }
 audit-erased = Le texte de cette entrée a été effacé
 
-# Who did it.
+# The actor of an event.
 audit-by = { $name }
 audit-by-unknown = Inconnu désormais
 audit-by-you = Vous
@@ -169,7 +169,7 @@ audit-by-operator = { $name } (exploitant)
 audit-by-anonymous = Quelqu’un sans session
 audit-by-itself = Automatique
 
-# The page.
+# The audit log page.
 audit-title = Historique
 audit-filter = Afficher
 audit-all = Tout

@@ -1,4 +1,4 @@
-# The rules of use: people read and sign them.
+# Pages for reading and signing the acceptable use policy (AUP).
 aup-title = Charte d’utilisation
 aup-since = En vigueur depuis le { $day }.
 aup-there = Vous trouverez la charte à l’adresse { $address }

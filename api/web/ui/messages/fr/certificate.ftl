@@ -1,4 +1,4 @@
-# Pages that look at the certificate of a browser.
+# Pages that use the browser's client certificate.
 certificate-sign-in-title = Se connecter avec un certificat
 certificate-sign-in-text = Votre navigateur présente ce certificat. Il ouvre le compte { $user }.
 certificate-sign-in-other = Se connecter autrement

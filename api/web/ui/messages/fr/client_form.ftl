@@ -1,4 +1,4 @@
-# The questions about an application, and its new secret.
+# The client form, and the page that shows a new client secret.
 client-form-name = Comment s’appelle-t-elle ?
 client-form-name-hint = Ce nom s’affiche à la connexion.
 client-form-kind = Qu’est-ce que c’est ?

@@ -1,4 +1,4 @@
-# The applications of an organisation.
+# Client administration.
 clients-add = Ajouter une application
 clients-search = Nom, identifiant ou adresse
 clients-filter = Quelles applications

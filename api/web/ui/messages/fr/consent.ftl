@@ -1,4 +1,4 @@
-# The page that asks whether a client may act for a person.
+# The consent page.
 consent-title = Autoriser l’accès ?
 consent-allow-client = Autoriser { $client } à accéder à votre compte ?
 consent-details = Détails

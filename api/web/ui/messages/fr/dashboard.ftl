@@ -1,4 +1,4 @@
-# The first page of whoever looks after the organisation.
+# The admin dashboard.
 overview-title =
     { $count ->
         [0] Rien à faire aujourd’hui
@@ -11,7 +11,7 @@ overview-title =
        *[other] { $count } choses à faire
     }
 
-# What needs somebody, with its button.
+# Pending tasks and their buttons.
 overview-registrations =
     { $count ->
         [1] Une personne demande un compte
@@ -55,7 +55,7 @@ overview-aup = Les nouveaux membres n’ont aucune charte à accepter
 overview-aup-detail = On peut demander un compte, mais il n’y a pas encore de charte d’utilisation.
 overview-write = La rédiger
 
-# How much the organisation was used. Each number stands before its words.
+# Usage statistics. Each label is shown after its number.
 overview-figures = Les deux dernières semaines
 overview-sign-ins =
     { $count ->
@@ -78,7 +78,7 @@ overview-times =
        *[other] { $times } fois plus qu’avant
     }
 
-# What happened last.
+# Recent changes.
 overview-changes = Derniers changements
 overview-history = Tout l’historique
 overview-what = Quoi
@@ -86,7 +86,7 @@ overview-by = Par
 overview-when = Quand
 overview-ago = il y a { $duration }
 
-# The cluster, in a line.
+# One-line cluster status.
 overview-nodes =
     { $count ->
         [1] Le nœud fonctionne.
@@ -97,7 +97,7 @@ overview-nodes-some = { $answering } nœuds sur { $count } fonctionnent.
 overview-backup = La dernière sauvegarde date d’il y a { $duration }.
 overview-no-backup = Il n’y a pas encore de sauvegarde.
 
-# Many accounts or applications that end at once.
+# Approval of a mass expiry of accounts or clients.
 overview-ends-title =
     { $count ->
         [0] Rien n’attend votre accord

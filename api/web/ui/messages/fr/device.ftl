@@ -1,4 +1,4 @@
-# The pages on which people allow or deny access to a device that shows a code.
+# Device flow: pages for allowing or denying access to a device.
 device-title = Connecter un appareil
 device-code = Code affiché par l’appareil
 device-code-hint = Huit lettres. Les majuscules, les espaces et les tirets ne comptent pas.

@@ -1,4 +1,4 @@
-# Pages that say what went wrong: a title, and what it means and what to do.
+# Error pages. Each has a title and a text that explains the error and what to do.
 error-reference = Référence :
 error-again = Réessayer
 error-home = Aller à votre compte

@@ -1,4 +1,4 @@
-# Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
+# Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
 factor-heading = Second facteur
 factor-title = Confirmez que c’est bien vous
 factor-text = Le compte { $user } a un second facteur.

@@ -1,4 +1,4 @@
-# Joining groups: the page for members, and the one for those who decide.
+# Group membership requests: the pages for members and for approvers.
 groups-none = Vous n’êtes encore dans aucun groupe.
 groups-managed = Vous le gérez
 groups-until = Dernier jour

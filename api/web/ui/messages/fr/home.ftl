@@ -1,4 +1,4 @@
-# Where people begin after signing in.
+# The start page after sign-in.
 home-tab = Votre session est de nouveau ouverte
 home-tab-text = Votre saisie vous attend dans l’autre onglet. Vous pouvez fermer celui-ci.
 home-where = Où voulez-vous aller ?

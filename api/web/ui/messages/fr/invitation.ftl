@@ -1,4 +1,4 @@
-# The page that an invitation leads to.
+# The page for accepting an invitation.
 invitation-title = Vous avez une invitation
 invitation-from = { $inviter } vous invite à rejoindre { $organisation }.
 invitation-text = On vous invite à rejoindre { $organisation }.
@@ -12,7 +12,7 @@ invitation-member = Vous avez déjà un compte ici ?
 invitation-submit = Rejoindre
 invitation-known = Un compte existe déjà avec cette adresse. Connectez-vous avec ce compte pour accepter l’invitation.
 
-# The page on which people are invited.
+# The page for sending invitations.
 invite-title = Inviter quelqu’un
 invite-text = La personne reçoit par e-mail un lien valable sept jours. Un nouveau compte ne demande aucun autre accord.
 invite-name-hint = Pour la formule de salutation.
@@ -43,7 +43,7 @@ invite-done-revoked = L’invitation est retirée.
 invite-done-allowed = Cette personne est maintenant membre. Un message la prévient.
 invite-done-turned-down = Cette personne n’entre pas. L’invitation reste valable pour son destinataire.
 
-# What became of mails.
+# Email delivery status.
 email-failed = Le message n’est pas arrivé : { $answer }
 email-late = Le message n’est pas encore arrivé ; un nouvel envoi sera tenté : { $answer }
 email-in-doubt = On ne sait pas si le message est arrivé : { $answer }

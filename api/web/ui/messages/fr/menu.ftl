@@ -1,4 +1,4 @@
-# The frame of pages for people who are signed in.
+# Navigation and layout for signed-in users.
 menu = Menu
 menu-skip = Aller au contenu
 menu-of-all = Organisation
@@ -33,7 +33,7 @@ paging-next = Suivant
 paging-rows = { $count } lignes
 paging-csv = Télécharger en CSV
 
-# Between groups of three digits.
+# Thousands separator.
 number-separator = { "\u202F" }
 
 field-more = Autres réglages

@@ -1,4 +1,4 @@
-# What applications may do in somebody's name, and the applications that somebody registered.
+# Clients that have access to the user's account, and clients that the user registered.
 own-applications-title = Vos applications
 own-applications-count =
     { $count ->

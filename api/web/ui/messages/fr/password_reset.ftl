@@ -1,4 +1,4 @@
-# A new password by mail.
+# Password reset by email.
 forgotten-link = Mot de passe oublié ?
 forgotten-title = Mot de passe oublié ?
 forgotten-text = Indiquez votre compte. Vous recevrez par e-mail un lien pour choisir un nouveau mot de passe.

@@ -1,4 +1,4 @@
-# What people fill in of their own profile.
+# The form in which users edit their own profile.
 profile-title = Vos informations
 profile-text = Vous pouvez modifier vous-même ces informations chez { $organisation }. Les applications que vous utilisez peuvent les afficher.
 profile-save = Enregistrer

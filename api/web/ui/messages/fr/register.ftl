@@ -1,4 +1,4 @@
-# The pages on which people apply for an account.
+# The registration pages.
 register-title = Rejoindre { $organisation }
 register-course-approval = Remplissez ce formulaire. Vous recevrez un message pour confirmer votre adresse, puis votre demande sera examinée.
 register-course-open = Remplissez ce formulaire. Vous recevrez un message pour confirmer votre adresse, puis vous choisirez votre mot de passe.
@@ -57,7 +57,7 @@ confirm-not-merged = Votre compte ne peut pas recevoir cette adresse e-mail. Adr
 confirm-rejected-title = Votre demande n’a pas été acceptée
 confirm-rejected = Si vous pensez qu’il s’agit d’une erreur, adressez-vous à un administrateur chez { $organisation }.
 
-# What organisations ask people for.
+# Profile fields that a realm can request.
 field-affiliation = Établissement
 field-phone = Numéro de téléphone
 field-address = Adresse postale

@@ -1,4 +1,4 @@
-# Who gets which scope, as sentences: rules, scopes, token exchange, and why somebody gets a scope.
+# Scope policies, scopes, token exchange policies and the explanation of scope decisions.
 policy-title = Qui peut utiliser quoi
 policy-pages = Règles d’accès
 policy-tab-rules = Règles
@@ -17,7 +17,7 @@ policy-search = Personne, groupe ou scope
 policy-none = Il n’y a pas encore de règle : les applications apprennent qui est la personne, et rien d’autre.
 policy-file = regles-acces
 
-# What a rule says. $what are scopes.
+# Scope policy summaries. $what is a list of scopes.
 policy-all-may = Tout le monde peut utiliser { $what }.
 policy-all-may-any = Tout le monde peut utiliser tous les scopes.
 policy-all-not = Personne ne peut utiliser { $what }.
@@ -37,7 +37,7 @@ policy-any-path = { $scope } avec n’importe quel chemin
 policy-like = les scopes conformes à { $pattern }
 policy-more-scopes = { $number } autres
 
-# The page about a rule, and its form.
+# The scope policy detail page and form.
 policy-back = Toutes les règles
 policy-changed-on = Modifiée le { $day }
 policy-new-title = Que doit dire la règle ?
@@ -83,7 +83,7 @@ policy-done = Cette règle s’applique désormais : { $rule }
 policy-done-deleted = Règle supprimée : { $rule }
 policy-gone = Elle était déjà supprimée.
 
-# Before a rule is deleted.
+# Confirmation before a scope policy is deleted.
 policy-delete-title = Supprimer cette règle ?
 policy-loses =
     { $count ->
@@ -136,7 +136,7 @@ policy-scope-too-many = Le nombre maximal de scopes est atteint. Supprimez-en d�
 policy-scope-done = Enregistré : { $scope }
 policy-scope-done-deleted = Supprimé : { $scope }
 
-# Token exchange.
+# Token exchange policies.
 policy-exchange-title = Qui peut échanger des jetons
 policy-exchange-intro = Un service qui reçoit un jeton peut l’échanger contre un jeton à lui, et continuer ainsi à travailler pour la même personne. Sans règle, personne ne le peut. La règle qui désigne le plus précisément les deux applications l’emporte ; à égalité, c’est celle qui interdit.
 policy-exchange-all-may = Toutes les applications peuvent échanger les jetons émis pour { $from }.
@@ -161,7 +161,7 @@ policy-exchange-denied = Une règle qui interdit vaut pour tous les scopes : l
 policy-exchange-delete-may = L’application n’obtiendra plus de jetons en échange, sauf si une autre règle l’autorise. Ceux qu’elle a déjà restent valables.
 policy-exchange-delete-not = Les jetons pourront alors y être échangés, si une autre règle l’autorise.
 
-# Why somebody gets a scope.
+# The page that explains why a user gets a scope.
 policy-explain-title = Pourquoi quelqu’un obtiendrait-il un scope ?
 policy-explain-user = Qui ?
 policy-explain-user-hint = Un nom d’utilisateur ou une adresse e-mail. Vide : l’application demande pour elle-même.

@@ -1,4 +1,4 @@
-# What access means, in sentences.
+# Descriptions of the access that a client is granted.
 learns = L’application voit { $things }.
 learns-who = L’application sait qui vous êtes ici.
 learns-name = votre nom
@@ -30,7 +30,7 @@ can-jobs-start = lancer
 can-jobs-change = modifier
 can-jobs-stop = arrêter
 
-# What each scope permits. Each completes "It can".
+# Scope descriptions. Each completes the sentence "It can …".
 scope-openid = savoir qui vous êtes ici
 scope-thing = voir { $thing }
 scope-profile = voir votre nom et votre profil

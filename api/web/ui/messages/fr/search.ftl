@@ -1,4 +1,4 @@
-# The search in the head of every page.
+# The search box in the page header, and its results.
 search-title = Chercher
 search-text = Nom, adresse ou groupe
 search-none = Rien de ce que vous pouvez voir n’a ces mots dans son nom.

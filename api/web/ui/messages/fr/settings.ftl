@@ -1,4 +1,4 @@
-# The organisation's settings: its looks, how people join and leave, what they sign, what mails say.
+# Realm settings: appearance, registration, account lifecycle, AUP and email templates.
 settings-title = Réglages
 settings-operator = Fixé par votre exploitant
 settings-saved = Enregistré : { $title }.
@@ -173,7 +173,7 @@ settings-clients-anyone = Les programmes peuvent se déclarer eux-mêmes.
 settings-address = Adresse pour les applications
 settings-voms = VOMS
 
-# Kinds of mail.
+# Email template names.
 settings-template-forgotten-password = Nouveau mot de passe
 settings-template-external-sign-in = Le compte n’a pas de mot de passe ici
 settings-template-password-changed = Le mot de passe a été modifié

@@ -1,4 +1,4 @@
-# Around every page.
+# The layout shared by all pages.
 shell-logo = Logo : { $organisation }
 shell-errors = À vérifier :
 shell-try-later = Trop de tentatives. Réessayez dans { $duration }.

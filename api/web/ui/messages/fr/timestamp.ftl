@@ -1,4 +1,4 @@
-# Times, and spans of time.
+# Dates, times and durations.
 time-day =
     { $day ->
         [1] 1er { $month } { $year }
@@ -25,7 +25,7 @@ time-month =
        *[12] décembre
     }
 
-# Each completes "in …" and "… ago".
+# Durations. Each is inserted into "in …" and "… ago".
 duration-seconds =
     { $count ->
         [one] { $count } seconde

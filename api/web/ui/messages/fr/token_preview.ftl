@@ -1,4 +1,4 @@
-# What an application would be told if somebody signed in there now.
+# Token preview: the claims that a client would receive if the user signed in now.
 token-preview-title = Essayer
 token-preview-heading = Ce qu’une application apprend quand vous vous connectez
 token-preview-heading-of = Ce que { $name } apprend quand vous vous connectez

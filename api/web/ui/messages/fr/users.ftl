@@ -1,4 +1,4 @@
-# Everybody, and what is done with several people.
+# The user list and bulk actions.
 users-title = Personnes
 users-new = Ajouter une personne
 users-search = Nom, nom d’utilisateur, adresse ou certificat
@@ -8,7 +8,7 @@ users-only-all = Toutes
 users-only-suspended = Suspendues
 users-only-role = Avec un rôle
 users-only-ending = Fin prochaine
-# Joined by commas: "12 people, suspended, with “vogt”".
+# Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
 users-count =
     { $count ->
         [0] Personne
@@ -142,7 +142,7 @@ users-not-back =
        *[other] { $count } personnes n’ont pas pu être rétablies.
     }
 
-# A person's page.
+# The user detail page.
 user-edit = Modifier les informations
 user-suspended = Compte suspendu depuis le { $day }.
 user-ended = Le compte a pris fin le { $day }.
@@ -220,7 +220,7 @@ user-set-attribute = Définir un attribut
 user-set-label = Définir une étiquette
 user-history = Historique de ce compte
 
-# Questions on it.
+# Forms and confirmation prompts on the user detail page.
 user-add = Ajouter
 user-give = Donner
 user-revoke = Retirer
@@ -282,7 +282,7 @@ user-note-name = Nom
 user-note-value = Valeur
 user-label-hint = Par exemple site, ou avec un préfixe : example.org/site
 
-# What became of it.
+# Results of actions on a user.
 user-done-profile = Les informations sont enregistrées.
 user-done-added = L’élément est maintenant associé au compte.
 user-done-unlinked = L’élément est dissocié du compte.
@@ -312,14 +312,14 @@ user-link-title = Un lien pour { $name }
 user-link-text = Quiconque l’ouvre choisit le mot de passe de ce compte. Il sert une seule fois, jusqu’au { $until }, et n’est affiché que maintenant.
 user-link-done = Terminé
 
-# Their details.
+# The profile form.
 user-details = Autres informations
 user-shown-name = Nom affiché
 user-language = Langue
 user-external-id = Identifiant externe
 user-program = C’est le compte d’un programme
 
-# A new account.
+# The form for creating a user.
 user-new-submit = Créer le compte
 user-new-user-name-hint = Laissez vide pour le tirer de l’adresse.
 user-new-need-user-name = L’adresse ne donne pas de nom d’utilisateur. Merci d’en choisir un.

@@ -1,4 +1,4 @@
-# A person's own page.
+# The user's account page.
 account-title = Il Suo account
 account-user-name = Nome utente
 account-name = Nome

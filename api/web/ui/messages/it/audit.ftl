@@ -1,6 +1,6 @@
-# What happened in the organisation, and who did it.
+# Audit log: event descriptions and the audit page.
 
-# People.
+# User events.
 audit-user-create = { $user } ha ora un account
 audit-user-delete = L’account di { $user } è stato eliminato
 audit-user-erase = I dati di { $user } sono in corso di cancellazione
@@ -40,7 +40,7 @@ audit-ending-stage-account = L’account di { $user } sta per scadere
 audit-ending-stage-client = { $client } sta per scadere
 audit-ending-approve = Account e applicazioni scaduti possono essere sospesi o eliminati
 
-# Joining.
+# Registration and invitation events.
 audit-registration-apply = Qualcuno ha richiesto un account
 audit-registration-confirm = È stato confermato l’indirizzo e-mail di una richiesta di account
 audit-registration-approve = La richiesta di account di { $user } è stata approvata
@@ -59,7 +59,7 @@ audit-group-request-approve = La richiesta di { $user } di entrare in { $group }
 audit-group-request-reject = La richiesta di { $user } di entrare in { $group } è stata rifiutata
 audit-group-request-revoke = { $user } non chiede più di entrare in { $group }
 
-# Groups.
+# Group events.
 audit-group-add-member = { $user } fa ora parte di { $group }
 audit-group-remove-member = { $user } ha lasciato { $group }
 audit-group-create = Il gruppo { $group } è stato creato
@@ -71,7 +71,7 @@ audit-group-remove-manager = { $user } non gestisce più { $group }
 audit-group-grant-role = Tutti i membri di { $group } hanno ricevuto un ruolo: { $role }
 audit-group-revoke-role = { $group } non dà più ai suoi membri il ruolo: { $role }
 
-# Applications.
+# Client events.
 audit-client-create = L’applicazione { $client } è stata aggiunta
 audit-client-register = L’applicazione { $client } è stata registrata
 audit-client-update = L’applicazione { $client } è stata modificata
@@ -85,7 +85,7 @@ audit-client-expire = Sono state eliminate applicazioni che nessuno aveva usato
 audit-client-add-owner = { $user } gestisce l’applicazione { $client }
 audit-client-remove-owner = { $user } non gestisce più l’applicazione { $client }
 
-# Signing in, and access.
+# Sign-in and access events.
 audit-session-start = { $user } ha effettuato l’accesso
 audit-session-sign-out = { $user } ha chiuso la sessione
 audit-session-end = Una sessione di { $user } è stata chiusa
@@ -103,7 +103,7 @@ audit-refresh-reuse = { $client } ha perso un accesso, perché un vecchio token 
 audit-refresh-revoke = Un accesso di { $client } è stato revocato
 audit-token-revoke = Un access token è stato revocato
 
-# Access rules.
+# Scope and policy events.
 audit-scope-create = Lo scope { $text } è stato aggiunto
 audit-scope-update = Lo scope { $text } è stato modificato
 audit-scope-delete = Lo scope { $text } è stato eliminato
@@ -113,7 +113,7 @@ audit-scope-policy-delete = È stata eliminata una regola di accesso
 audit-exchange-policy-create = È stata aggiunta una regola per lo scambio di token
 audit-exchange-policy-delete = È stata eliminata una regola per lo scambio di token
 
-# Rules of use.
+# Acceptable use policy (AUP) events.
 audit-aup-create = Ora ci sono regole d’uso
 audit-aup-update = Le regole d’uso sono state modificate
 audit-aup-touch = Tutti devono firmare di nuovo le regole d’uso
@@ -122,7 +122,7 @@ audit-aup-sign = { $user } ha firmato le regole d’uso
 audit-aup-sign-for = È stata annotata la firma di { $user } sotto le regole d’uso
 audit-aup-ask-again = { $user } deve firmare di nuovo le regole d’uso
 
-# The organisation.
+# Realm events.
 audit-realm-create = L’organizzazione è stata creata
 audit-realm-restore = L’organizzazione è stata ripristinata da un backup
 audit-realm-update = Le impostazioni sono state modificate
@@ -149,7 +149,7 @@ audit-restore-repeat = È stata ripetuta una modifica che il ripristino di un ba
 audit-restore-signing-keys = Dopo un ripristino sono di nuovo in uso le chiavi di firma più recenti
 audit-restore-vo-signer = Dopo un ripristino la VO { $text } ha di nuovo il certificato più recente
 
-# Roles, as these sentences name them.
+# Role names, as used in the event descriptions.
 audit-role-administrator = amministrazione
 audit-role-reader = lettura
 audit-role-auditor = audit
@@ -157,11 +157,11 @@ audit-role-user-administrator = amministrazione delle persone
 audit-role-clients = amministrazione delle applicazioni
 audit-role-manager = responsabile di { $group }
 
-# An event without a sentence of its own, and one whose text was erased.
+# Fallbacks for an event that has no description, and for an erased entry.
 audit-event = { $event }: { $object }
 audit-erased = Il testo di questa voce è stato cancellato
 
-# Who did it.
+# The actor of an event.
 audit-by = { $name }
 audit-by-unknown = Non più noto
 audit-by-you = Lei
@@ -169,7 +169,7 @@ audit-by-operator = { $name } (gestore)
 audit-by-anonymous = Qualcuno senza sessione
 audit-by-itself = Automatico
 
-# The page.
+# The audit log page.
 audit-title = Cronologia
 audit-filter = Mostra
 audit-all = Tutto

@@ -1,4 +1,4 @@
-# The rules of use: people read and sign them.
+# Pages for reading and signing the acceptable use policy (AUP).
 aup-title = Regole d’uso
 aup-since = In vigore dal giorno { $day }.
 aup-there = Le regole si trovano all’indirizzo { $address }

@@ -1,4 +1,4 @@
-# Pages that look at the certificate of a browser.
+# Pages that use the browser's client certificate.
 certificate-sign-in-title = Accedi con un certificato
 certificate-sign-in-text = Il Suo browser presenta questo certificato. Con esso accede all’account { $user }.
 certificate-sign-in-other = Accedi in altro modo

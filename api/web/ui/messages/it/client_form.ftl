@@ -1,4 +1,4 @@
-# The questions about an application, and its new secret.
+# The client form, and the page that shows a new client secret.
 client-form-name = Come si chiama?
 client-form-name-hint = Le persone leggono questo nome quando accedono.
 client-form-kind = Che cos’è?

@@ -1,4 +1,4 @@
-# The applications of an organisation.
+# Client administration.
 clients-add = Aggiungi un’applicazione
 clients-search = Nome, ID o indirizzo
 clients-filter = Quali applicazioni

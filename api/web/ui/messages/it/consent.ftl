@@ -1,4 +1,4 @@
-# The page that asks whether a client may act for a person.
+# The consent page.
 consent-title = Consentire l’accesso?
 consent-allow-client = Consentire a { $client } di accedere al Suo account?
 consent-details = Dettagli

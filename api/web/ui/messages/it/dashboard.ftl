@@ -1,4 +1,4 @@
-# The first page of whoever looks after the organisation.
+# The admin dashboard.
 overview-title =
     { $count ->
         [0] Oggi non c’è nulla da fare
@@ -11,7 +11,7 @@ overview-title =
        *[other] { $count } cose da fare
     }
 
-# What needs somebody, with its button.
+# Pending tasks and their buttons.
 overview-registrations =
     { $count ->
         [one] Una persona chiede un account
@@ -55,7 +55,7 @@ overview-aup = I nuovi membri non accettano regole d’uso
 overview-aup-detail = È possibile richiedere un account, ma non ci sono ancora regole.
 overview-write = Scrivile
 
-# How much the organisation was used. Each number stands before its words.
+# Usage statistics. Each label is shown after its number.
 overview-figures = Le ultime due settimane
 overview-sign-ins =
     { $count ->
@@ -78,7 +78,7 @@ overview-times =
        *[other] { $times } volte quanto prima
     }
 
-# What happened last.
+# Recent changes.
 overview-changes = Ultime modifiche
 overview-history = Tutta la cronologia
 overview-what = Che cosa
@@ -86,7 +86,7 @@ overview-by = Da chi
 overview-when = Quando
 overview-ago = { $duration } fa
 
-# The cluster, in a line.
+# One-line cluster status.
 overview-nodes =
     { $count ->
         [one] Il nodo è attivo.
@@ -97,7 +97,7 @@ overview-nodes-some = { $answering } nodi su { $count } sono attivi.
 overview-backup = L’ultimo backup è di { $duration } fa.
 overview-no-backup = Non c’è ancora alcun backup.
 
-# Many accounts or applications that end at once.
+# Approval of a mass expiry of accounts or clients.
 overview-ends-title =
     { $count ->
         [0] Nulla attende il Suo consenso

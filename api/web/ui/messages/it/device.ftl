@@ -1,4 +1,4 @@
-# The pages on which people allow or deny access to a device that shows a code.
+# Device flow: pages for allowing or denying access to a device.
 device-title = Collega un dispositivo
 device-code = Codice mostrato dal dispositivo
 device-code-hint = Otto lettere. Maiuscole, spazi e trattini non contano.

@@ -1,4 +1,4 @@
-# Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
+# Multi-factor authentication: verification, setup, passkeys, recovery codes and the account's list of factors.
 factor-heading = Secondo fattore
 factor-title = Confermi la Sua identità
 factor-text = L’account { $user } ha un secondo fattore.

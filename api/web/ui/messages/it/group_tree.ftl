@@ -1,4 +1,4 @@
-# Groups: the tree, the page about one, and the field by which a page asks for one.
+# The group tree, the group detail page and the group picker.
 tree-title = Gruppi
 tree-above = Gruppi superiori
 tree-below-title = Sottogruppi di { $group }

@@ -1,4 +1,4 @@
-# Joining groups: the page for members, and the one for those who decide.
+# Group membership requests: the pages for members and for approvers.
 groups-none = Non fa ancora parte di alcun gruppo.
 groups-managed = Lo gestisce Lei
 groups-until = Ultimo giorno

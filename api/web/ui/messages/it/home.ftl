@@ -1,4 +1,4 @@
-# Where people begin after signing in.
+# The start page after sign-in.
 home-tab = La Sua sessione è di nuovo aperta
 home-tab-text = Ciò che ha scritto La attende nell’altra scheda. Può chiudere questa.
 home-where = Dove vuole andare?

@@ -1,4 +1,4 @@
-# The page that an invitation leads to.
+# The page for accepting an invitation.
 invitation-title = Ha ricevuto un invito
 invitation-from = { $inviter } La invita a entrare in { $organisation }.
 invitation-text = La invitiamo a entrare in { $organisation }.
@@ -12,7 +12,7 @@ invitation-member = Ha già un account qui?
 invitation-submit = Entra
 invitation-known = Esiste già un account con questo indirizzo. Acceda con quello e accetti lì l’invito.
 
-# The page on which people are invited.
+# The page for sending invitations.
 invite-title = Invita qualcuno
 invite-text = La persona riceve un’e-mail con un link valido sette giorni. Per un nuovo account non serve altra approvazione.
 invite-name-hint = Per il saluto.
@@ -43,7 +43,7 @@ invite-done-revoked = L’invito è stato ritirato.
 invite-done-allowed = Ora questa persona è membro e riceverà un’e-mail.
 invite-done-turned-down = Questa persona non entra. L’invito resta valido per il suo destinatario.
 
-# What became of mails.
+# Email delivery status.
 email-failed = L’e-mail non è arrivata: { $answer }
 email-late = L’e-mail non è ancora arrivata e sarà inviata di nuovo: { $answer }
 email-in-doubt = Non si sa se l’e-mail sia arrivata: { $answer }

@@ -1,4 +1,4 @@
-# The frame of pages for people who are signed in.
+# Navigation and layout for signed-in users.
 menu = Menu
 menu-skip = Vai al contenuto
 menu-of-all = Organizzazione
@@ -33,7 +33,7 @@ paging-next = Avanti
 paging-rows = { $count } righe
 paging-csv = Scarica in formato CSV
 
-# Between groups of three digits.
+# Thousands separator.
 number-separator = .
 
 field-more = Altre impostazioni

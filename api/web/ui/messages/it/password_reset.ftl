@@ -1,4 +1,4 @@
-# A new password by mail.
+# Password reset by email.
 forgotten-link = Password dimenticata?
 forgotten-title = Password dimenticata?
 forgotten-text = Indichi il Suo account. Riceverà un’e-mail con un link per scegliere una nuova password.

@@ -1,4 +1,4 @@
-# What people fill in of their own profile.
+# The form in which users edit their own profile.
 profile-title = I Suoi dati
 profile-text = { $organisation } Le permette di modificare questi dati. Le applicazioni che usa possono mostrarli.
 profile-save = Salva

@@ -1,4 +1,4 @@
-# The pages on which people apply for an account.
+# The registration pages.
 register-title = Entra in { $organisation }
 register-course-approval = Compili questo modulo. Riceverà un’e-mail per confermare l’indirizzo, poi la Sua richiesta sarà esaminata.
 register-course-open = Compili questo modulo. Riceverà un’e-mail per confermare l’indirizzo, poi potrà scegliere la password.
@@ -57,7 +57,7 @@ confirm-not-merged = Il Suo account non può ricevere questo indirizzo e-mail. S
 confirm-rejected-title = La Sua richiesta non è stata accettata
 confirm-rejected = Se pensa che si tratti di un errore, si rivolga a un amministratore di { $organisation }.
 
-# What organisations ask people for.
+# Profile fields that a realm can request.
 field-affiliation = Istituto
 field-phone = Numero di telefono
 field-address = Indirizzo postale

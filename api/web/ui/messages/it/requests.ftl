@@ -1,4 +1,4 @@
-# The pages on which registrations are decided on.
+# Pages for approving or rejecting registration requests.
 requests-pages = Richieste
 requests-registrations = Account
 requests-groups = Gruppi

@@ -1,4 +1,4 @@
-# Who gets which scope, as sentences: rules, scopes, token exchange, and why somebody gets a scope.
+# Scope policies, scopes, token exchange policies and the explanation of scope decisions.
 policy-title = Chi può usare che cosa
 policy-pages = Regole di accesso
 policy-tab-rules = Regole
@@ -17,7 +17,7 @@ policy-search = Persona, gruppo o scope
 policy-none = Non c’è ancora nessuna regola: le applicazioni vengono a sapere chi è la persona, e nient’altro.
 policy-file = regole-accesso
 
-# What a rule says. $what are scopes.
+# Scope policy summaries. $what is a list of scopes.
 policy-all-may = Tutti possono usare { $what }.
 policy-all-may-any = Tutti possono usare tutti gli scope.
 policy-all-not = Nessuno può usare { $what }.
@@ -37,7 +37,7 @@ policy-any-path = { $scope } con qualsiasi percorso
 policy-like = gli scope conformi a { $pattern }
 policy-more-scopes = altri { $number }
 
-# The page about a rule, and its form.
+# The scope policy detail page and form.
 policy-back = Tutte le regole
 policy-changed-on = Ultima modifica: { $day }
 policy-new-title = Che cosa deve dire la regola?
@@ -83,7 +83,7 @@ policy-done = Questa regola vale da ora: { $rule }
 policy-done-deleted = Regola eliminata: { $rule }
 policy-gone = Era già stata eliminata.
 
-# Before a rule is deleted.
+# Confirmation before a scope policy is deleted.
 policy-delete-title = Eliminare questa regola?
 policy-loses =
     { $count ->
@@ -136,7 +136,7 @@ policy-scope-too-many = È stato raggiunto il numero massimo di scope. Ne elimin
 policy-scope-done = Salvato: { $scope }
 policy-scope-done-deleted = Eliminato: { $scope }
 
-# Token exchange.
+# Token exchange policies.
 policy-exchange-title = Chi può scambiare token
 policy-exchange-intro = Un servizio che riceve un token può scambiarlo con uno proprio, e continuare così a lavorare per la stessa persona. Senza una regola nessuno può farlo. Prevale la regola che indica con più precisione le due applicazioni; a parità, quella che vieta.
 policy-exchange-all-may = Tutte le applicazioni possono scambiare i token di { $from }.
@@ -161,7 +161,7 @@ policy-exchange-denied = Una regola che vieta riguarda tutti gli scope: lasci vu
 policy-exchange-delete-may = Da quel momento non otterrà più token in cambio, a meno che un’altra regola lo consenta. Quelli che ha restano validi.
 policy-exchange-delete-not = Da quel momento i token si potranno scambiare, se un’altra regola lo consente.
 
-# Why somebody gets a scope.
+# The page that explains why a user gets a scope.
 policy-explain-title = Perché qualcuno otterrebbe uno scope?
 policy-explain-user = Chi?
 policy-explain-user-hint = Un nome utente o un indirizzo e-mail. Vuoto: l’applicazione chiede per sé stessa.

@@ -1,4 +1,4 @@
-# What access means, in sentences.
+# Descriptions of the access that a client is granted.
 learns = L’applicazione vede { $things }.
 learns-who = L’applicazione sa chi è Lei qui.
 learns-name = il Suo nome
@@ -30,7 +30,7 @@ can-jobs-start = avviare
 can-jobs-change = modificare
 can-jobs-stop = interrompere
 
-# What each scope permits. Each completes "It can".
+# Scope descriptions. Each completes the sentence "It can …".
 scope-openid = sapere chi è Lei qui
 scope-thing = vedere { $thing }
 scope-profile = vedere il Suo nome e il Suo profilo

@@ -1,4 +1,4 @@
-# The search in the head of every page.
+# The search box in the page header, and its results.
 search-title = Cerca
 search-text = Nome, indirizzo o gruppo
 search-none = Nulla di ciò che può vedere ha queste parole nel nome.

@@ -1,4 +1,4 @@
-# The organisation's settings: its looks, how people join and leave, what they sign, what mails say.
+# Realm settings: appearance, registration, account lifecycle, AUP and email templates.
 settings-title = Impostazioni
 settings-operator = Deciso dal Suo gestore
 settings-saved = Salvato: { $title }.
@@ -173,7 +173,7 @@ settings-clients-anyone = I programmi possono registrarsi da soli.
 settings-address = Indirizzo per le applicazioni
 settings-voms = VOMS
 
-# Kinds of mail.
+# Email template names.
 settings-template-forgotten-password = Nuova password
 settings-template-external-sign-in = L’account non ha una password qui
 settings-template-password-changed = La password è stata cambiata

@@ -1,4 +1,4 @@
-# Around every page.
+# The layout shared by all pages.
 shell-logo = Logo di { $organisation }
 shell-errors = Da controllare:
 shell-try-later = Troppi tentativi. Riprovi tra { $duration }.

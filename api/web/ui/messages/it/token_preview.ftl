@@ -1,4 +1,4 @@
-# What an application would be told if somebody signed in there now.
+# Token preview: the claims that a client would receive if the user signed in now.
 token-preview-title = Prova
 token-preview-heading = Che cosa viene a sapere un’applicazione quando Lei accede
 token-preview-heading-of = Che cosa viene a sapere { $name } quando Lei accede

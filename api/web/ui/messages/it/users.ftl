@@ -1,4 +1,4 @@
-# Everybody, and what is done with several people.
+# The user list and bulk actions.
 users-title = Persone
 users-new = Aggiungi una persona
 users-search = Nome, nome utente, indirizzo o certificato
@@ -8,7 +8,7 @@ users-only-all = Tutte
 users-only-suspended = Sospese
 users-only-role = Con un ruolo
 users-only-ending = In scadenza
-# Joined by commas: "12 people, suspended, with “vogt”".
+# Parts of the result summary, joined by commas: "12 people, suspended, with “vogt”".
 users-count =
     { $count ->
         [0] Nessuno
@@ -142,7 +142,7 @@ users-not-back =
        *[other] Non è stato possibile ripristinare { $count } persone.
     }
 
-# A person's page.
+# The user detail page.
 user-edit = Modifica i dati
 user-suspended = Account sospeso dal giorno { $day }.
 user-ended = L’account è scaduto il giorno { $day }.
@@ -217,7 +217,7 @@ user-set-attribute = Imposta un attributo
 user-set-label = Imposta un’etichetta
 user-history = Cronologia di questo account
 
-# Questions on it.
+# Forms and confirmation prompts on the user detail page.
 user-add = Aggiungi
 user-give = Assegna
 user-revoke = Revoca
@@ -279,7 +279,7 @@ user-note-name = Nome
 user-note-value = Valore
 user-label-hint = Per esempio site, o con un prefisso: example.org/site
 
-# What became of it.
+# Results of actions on a user.
 user-done-profile = I dati sono stati salvati.
 user-done-added = Ora è collegato all’account.
 user-done-unlinked = È stato scollegato.
@@ -309,14 +309,14 @@ user-link-title = Un link per { $name }
 user-link-text = Chi lo apre sceglie la password di questo account. Vale una sola volta, fino a: { $until }. Viene mostrato solo ora.
 user-link-done = Fatto
 
-# Their details.
+# The profile form.
 user-details = Altri dati
 user-shown-name = Nome visualizzato
 user-language = Lingua
 user-external-id = ID esterno
 user-program = È l’account di un programma
 
-# A new account.
+# The form for creating a user.
 user-new-submit = Crea l’account
 user-new-user-name-hint = Lasci vuoto per ricavarlo dall’indirizzo.
 user-new-need-user-name = Dall’indirizzo non si ricava un nome utente. Ne scelga uno.

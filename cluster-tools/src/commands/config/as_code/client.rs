@@ -120,13 +120,13 @@ impl ConfigClient<'_> {
     /// Returns the files' items, followed by deletions of the stored items that their sections lack. Items that others
     /// may depend on are deleted last.
     pub(super) async fn list_items_with_deletions(&self, files: &ConfigFiles) -> Result<Vec<DesiredItem>, CliError> {
-        let mut all: Vec<DesiredItem> = files.sections.values().flat_map(BTreeMap::values).cloned().collect();
+        let mut desired: Vec<DesiredItem> = files.sections.values().flat_map(BTreeMap::values).cloned().collect();
         for (&section, items) in
             files.sections.iter().rev().filter(|(section, _)| section.format() == SectionFormat::Named)
         {
             let surplus =
                 self.fetch_section(section).await?.0.into_keys().rev().filter(|name| !items.contains_key(name));
-            all.extend(surplus.map(|name| DesiredItem {
+            desired.extend(surplus.map(|name| DesiredItem {
                 section,
                 name,
                 fields: None,
@@ -134,7 +134,7 @@ impl ConfigClient<'_> {
                 seen: None,
             }));
         }
-        Ok(all)
+        Ok(desired)
     }
 
     /// Compares each item with the stored state.
@@ -195,9 +195,10 @@ impl ConfigClient<'_> {
 
     /// Applies the items, retrying those that depend on others. Nothing is deleted until everything else has succeeded.
     pub(super) async fn apply(&self, mut items: Vec<DesiredItem>, steps: &[PlanStep]) -> Result<(), CliError> {
-        let seen: BTreeMap<_, _> = steps.iter().map(|step| ((step.section, step.name.as_str()), &step.seen)).collect();
+        let planned_states: BTreeMap<_, _> =
+            steps.iter().map(|step| ((step.section, step.name.as_str()), &step.seen)).collect();
         for item in &mut items {
-            item.seen = seen.get(&(item.section, item.name.as_str())).map(|seen| (*seen).clone());
+            item.seen = planned_states.get(&(item.section, item.name.as_str())).map(|seen| (*seen).clone());
         }
         let (upserts, deletions) = items.into_iter().partition(|item| item.fields.is_some());
         for mut remaining in [upserts, deletions] {

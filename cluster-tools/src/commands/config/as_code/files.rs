@@ -46,7 +46,7 @@ fn yaml_to_json(yaml: Yaml) -> Result<Value, String> {
     };
     match yaml {
         Yaml::Mapping(entries) => entries.into_iter().map(entry).collect::<Result<ItemFields, _>>().map(Value::Object),
-        Yaml::Sequence(all) => all.into_iter().map(yaml_to_json).collect(),
+        Yaml::Sequence(items) => items.into_iter().map(yaml_to_json).collect(),
         Yaml::Tagged(tagged) => Err(format!("the tag {} is not supported", tagged.tag)),
         plain => serde_json::to_value(plain).map_err(|error| error.to_string()),
     }
@@ -76,9 +76,9 @@ fn resolve_reference(value: &Value, dir: &Path) -> Result<Option<Zeroizing<Strin
     text.map(|text| Some(text.into())).ok_or_else(|| CliError::Usage(format!("the variable {name} is not set")))
 }
 
-fn build_item(section: ConfigSection, name: &str, given: ItemFields, dir: &Path) -> Result<DesiredItem, CliError> {
+fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &Path) -> Result<DesiredItem, CliError> {
     let (mut fields, mut secrets) = (ItemFields::new(), BTreeMap::new());
-    for (field, value) in given {
+    for (field, value) in raw_fields {
         match resolve_reference(&value, dir)? {
             Some(text) if matches!(section, ConfigSection::Clients | ConfigSection::IdentityManagers) => {
                 secrets.insert(field, Secret(text.trim_end_matches(['\r', '\n']).to_owned().into()));
@@ -94,7 +94,7 @@ fn build_item(section: ConfigSection, name: &str, given: ItemFields, dir: &Path)
 /// Returns the items of a section, with their names.
 fn parse_section(section: ConfigSection, value: Value) -> Result<Vec<(String, ItemFields)>, String> {
     let is_empty = value.as_array().is_some_and(Vec::is_empty) || value.as_object().is_some_and(ItemFields::is_empty);
-    let list = |all| ItemFields::from_iter([(LIST.to_owned(), Value::Array(all))]);
+    let list = |entries| ItemFields::from_iter([(LIST.to_owned(), Value::Array(entries))]);
     let named_item = |(name, fields): (String, Value)| match fields {
         Value::Object(fields) => Ok((name, fields)),
         Value::Null => Ok((name, ItemFields::new())),
@@ -105,9 +105,9 @@ fn parse_section(section: ConfigSection, value: Value) -> Result<Vec<(String, It
         (SectionFormat::Named, _) if is_empty => Ok(Vec::new()),
         (SectionFormat::Single, _) if is_empty => Ok(vec![(String::new(), ItemFields::new())]),
         (SectionFormat::List, _) if is_empty => Ok(vec![(String::new(), list(Vec::new()))]),
-        (SectionFormat::Named, Value::Object(all)) => all.into_iter().map(named_item).collect(),
+        (SectionFormat::Named, Value::Object(items)) => items.into_iter().map(named_item).collect(),
         (SectionFormat::Single, Value::Object(fields)) => Ok(vec![(String::new(), fields)]),
-        (SectionFormat::List, Value::Array(all)) => Ok(vec![(String::new(), list(all))]),
+        (SectionFormat::List, Value::Array(entries)) => Ok(vec![(String::new(), list(entries))]),
         (SectionFormat::List, _) => Err(format!("{} must be a list", section.name())),
         (SectionFormat::Named | SectionFormat::Single, _) => Err(format!("{} must be a mapping", section.name())),
     }
@@ -127,10 +127,10 @@ impl ConfigFiles {
                 let section_names = ConfigSection::ALL.map(|(_, name, _)| name).join(", ");
                 let section = ConfigSection::from_name(&key)
                     .ok_or_else(|| invalid(format!("unknown section {key}; the sections are {section_names}")))?;
-                let all = files.sections.entry(section).or_default();
+                let items = files.sections.entry(section).or_default();
                 for (name, fields) in parse_section(section, value).map_err(invalid)? {
                     let item = build_item(section, &name, fields, path.parent().unwrap_or(Path::new(".")))?;
-                    if all.insert(name.clone(), item).is_some() {
+                    if items.insert(name.clone(), item).is_some() {
                         return Err(invalid(format!(
                             "{} is already defined in an earlier file",
                             format_item_name(section, &name)

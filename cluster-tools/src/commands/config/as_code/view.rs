@@ -12,19 +12,19 @@ pub(super) fn format_item_name(section: ConfigSection, name: &str) -> String {
 
 /// Returns a digest of a plan's changes and of the state that it starts from.
 pub(super) fn plan_id(steps: &[PlanStep]) -> String {
-    let all: Vec<_> = steps
+    let summaries: Vec<_> = steps
         .iter()
         .map(|step| json!([step.section, step.name, step.action, step.changes, step.secrets, step.seen]))
         .collect();
-    let hash = digest(&SHA256, json!(all).to_string().as_bytes());
+    let hash = digest(&SHA256, json!(summaries).to_string().as_bytes());
     format!("{:016x}", hash.as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes))
 }
 
 fn render_difference(form: SectionFormat, FieldDifference { field, from, to }: &FieldDifference) -> Vec<String> {
     let lines = |value: &Value| value.as_str().unwrap_or_default().lines().map(str::to_owned).collect::<Vec<_>>();
     let (old, new) = (lines(from), lines(to));
-    let missing_from = |sign, all: &[String], other: &[String]| -> Vec<String> {
-        all.iter().filter(|line| !other.contains(line)).map(|line| format!("  {sign} {line}")).collect()
+    let missing_from = |sign, source: &[String], other: &[String]| -> Vec<String> {
+        source.iter().filter(|line| !other.contains(line)).map(|line| format!("  {sign} {line}")).collect()
     };
     match (from, to) {
         (Value::Null, entry) if form == SectionFormat::List => vec![format!("+ {entry}")],

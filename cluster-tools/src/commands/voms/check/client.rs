@@ -80,7 +80,7 @@ pub(super) fn send_request(
     let addresses = (server.host.as_str(), server.port).to_socket_addrs().map_err(map_io_error)?;
     let name = ServerName::try_from(server.host.clone()).map_err(|error| unreachable(error.to_string()))?;
     let config = build_tls_config(credential).map_err(|error| {
-        CliError::Usage(format!("the certificate can't be used for TLS client authentication: {error}"))
+        CliError::Usage(format!("the certificate cannot be used for TLS client authentication: {error}"))
     })?;
     let tls =
         connect_to_first_responsive(addresses, &name, &Arc::new(config), CONNECT_TIMEOUT).map_err(map_io_error)?;

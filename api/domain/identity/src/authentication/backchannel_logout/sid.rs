@@ -20,8 +20,10 @@ pub fn client_sid(
 ) -> Result<String, AbortError> {
     let (realm, id) = &client.key;
     let participants = get(read, &(realm.clone(), user))?;
-    if let Some(known) = participants.iter().find(|candidate| candidate.sid == sid && candidate.client == id.as_str()) {
-        return Ok(known.client_sid().to_owned());
+    if let Some(participant) =
+        participants.iter().find(|candidate| candidate.sid == sid && candidate.client == id.as_str())
+    {
+        return Ok(participant.client_sid().to_owned());
     }
     let sector = if client.row.saml.is_some() { format!("saml {id}") } else { client.row.pairwise_sector.clone() };
     // Nodes of release 0.3 would put the session's own `sid` into logout messages.

@@ -47,16 +47,17 @@ fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
         let random = flow.unique_bytes();
         store.run(|tx| enqueue_notifications(tx, &key, random)).unwrap();
     }
-    let all = store.with_view(|view| {
+    let contents = store.with_view(|view| {
         let waiting = outbox::list(view, MessageKind::Webhook, &[MessageState::Waiting], 99, &root())?;
         waiting.iter().map(|message| Ok(outbox::load_entry(view, &message.key, &root())?.unwrap().content)).collect()
     });
-    let all: Vec<Option<MessageContent>> = all.unwrap();
-    let logout =
-        |content| if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("no logout") };
-    let mut all: Vec<LogoutContent> = all.into_iter().map(logout).collect();
-    all.sort_by(|message, other| (&message.client, &message.sid).cmp(&(&other.client, &other.sid)));
-    all
+    let contents: Vec<Option<MessageContent>> = contents.unwrap();
+    let logout = |content| {
+        if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("expected a logout message") }
+    };
+    let mut logouts: Vec<LogoutContent> = contents.into_iter().map(logout).collect();
+    logouts.sort_by(|message, other| (&message.client, &message.sid).cmp(&(&other.client, &other.sid)));
+    logouts
 }
 
 fn notified_clients(flow: &FlowFixture) -> Vec<String> {

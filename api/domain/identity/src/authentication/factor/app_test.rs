@@ -29,7 +29,7 @@ fn lg11_time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
     let code = current_code(&fixture, &app);
     assert!(
         fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)),
-        "two nodes can't both accept it"
+        "two nodes cannot both accept the code"
     );
     assert_eq!(enter_code(&fixture, &code), Ok(()));
     assert_eq!(

@@ -1,7 +1,7 @@
 //! The challenges that passkeys sign.
 //!
 //! A challenge is a [continuation](crate::authentication::continuation) bound to one browser, so issuing one writes nothing. A
-//! challenge is stored only once it has been answered, for as long as it would be accepted.
+//! challenge is stored only once it has been used, for as long as it would be accepted.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::tables;
 /// How long a challenge is valid, in ms.
 const LIFETIME_MS: u64 = 10 * 60 * 1000;
 
-/// The record of a challenge that has been answered.
+/// The record of a challenge that has been used.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct UsedChallenge {
     /// When the record expires, by which time the challenge is too old anyway; cluster time in ms.

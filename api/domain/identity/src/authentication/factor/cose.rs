@@ -25,7 +25,8 @@ impl PublicKey {
         else {
             return None;
         };
-        let value = |label| key.params.iter().find(|(known, _)| *known == Label::Int(label)).map(|(_, value)| value);
+        let value =
+            |label| key.params.iter().find(|(candidate, _)| *candidate == Label::Int(label)).map(|(_, value)| value);
         let bytes = |label| value(label)?.as_bytes().map(Vec::as_slice);
         let has_curve = |curve: EllipticCurve| value(-1) == Some(&Value::from(curve as i64));
         match (kind, algorithm) {

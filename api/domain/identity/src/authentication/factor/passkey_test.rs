@@ -70,7 +70,7 @@ fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     assert_eq!(fixture.transact(|tx| at(tx, TokenHash::digest(b"another"), b"1")), gone);
     assert!(
         fixture.has_conflict(|tx| at(tx, browser(), b"1"), |tx| at(tx, browser(), b"2")),
-        "two nodes can't both accept it"
+        "two nodes cannot both accept the challenge"
     );
     assert!(sign_in(&fixture, &response).is_ok());
     assert_eq!(sign_in(&fixture, &response), gone);
@@ -84,10 +84,11 @@ fn c13_counter_regression_and_backup_flag_change_are_audited_but_accepted() {
     let fixture = setup();
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
     let mut changes = |change: fn(&mut Device)| {
-        let known = fixture.events().len();
+        let event_count = fixture.events().len();
         change(&mut passkey);
         sign_in(&fixture, &sign_challenge(&fixture, &mut passkey)).unwrap();
-        let events = fixture.events().into_iter().skip(known).filter(|event| event["what"] == "user.passkey_changed");
+        let events =
+            fixture.events().into_iter().skip(event_count).filter(|event| event["what"] == "user.passkey_changed");
         events.map(|event| event["changes"]["kind"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert!(changes(|device| device.counter = 7).is_empty());

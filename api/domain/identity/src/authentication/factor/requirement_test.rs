@@ -62,16 +62,16 @@ fn each_requirement_applies_to_the_right_users() {
         if let Some(role) = role {
             grant(&fixture, role, ANNA);
         }
-        let found = ["nobody", "administrators", "roles", "everybody"].map(|of| {
-            require_mfa(&fixture, of, "").unwrap();
+        let outcomes = ["nobody", "administrators", "roles", "everybody"].map(|setting| {
+            require_mfa(&fixture, setting, "").unwrap();
             needs_factor(&fixture, ANNA)
         });
-        assert_eq!(found, expected, "{role:?}");
+        assert_eq!(outcomes, expected, "{role:?}");
         let (realm, patch) = (fixture.realm(), UserPatch { service_account: Some(true), ..UserPatch::default() });
         fixture
             .transact(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root()))
             .unwrap();
-        assert_eq!(needs_factor(&fixture, ANNA), role.is_some(), "the account of a program, {role:?}");
+        assert_eq!(needs_factor(&fixture, ANNA), role.is_some(), "a service account, {role:?}");
     }
 }
 

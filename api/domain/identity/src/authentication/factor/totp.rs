@@ -57,7 +57,7 @@ impl TotpSecret {
         let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &self.0);
         let tag = hmac::sign(&key, &step.to_be_bytes());
         let offset = usize::from(tag.as_ref().last().copied().unwrap_or_default() & 0x0f);
-        let number = tag.as_ref().iter().skip(offset).take(4).fold(0_u32, |all, byte| all << 8 | u32::from(*byte));
+        let number = tag.as_ref().iter().skip(offset).take(4).fold(0_u32, |sum, byte| sum << 8 | u32::from(*byte));
         format!("{:0DIGITS$}", (number & 0x7fff_ffff) % 1_000_000)
     }
 
@@ -93,8 +93,9 @@ mod tests {
     #[test]
     fn code_is_accepted_one_step_before_and_after_its_own() {
         let secret = TotpSecret::from_random(&[7; 20]);
-        let found = [98, 99, 100, 101, 102].map(|step| secret.find_step(&secret.code(step), Timestamp(100 * STEP_MS)));
-        assert_eq!(found, [None, Some(99), Some(100), Some(101), None]);
+        let matched_steps =
+            [98, 99, 100, 101, 102].map(|step| secret.find_step(&secret.code(step), Timestamp(100 * STEP_MS)));
+        assert_eq!(matched_steps, [None, Some(99), Some(100), Some(101), None]);
     }
 
     #[test]

@@ -151,7 +151,8 @@ impl Attestation {
     /// Verifies the registration response, and returns its content and the new passkey.
     pub(super) fn verify(&self, party: &RelyingParty) -> Result<(AuthenticatorResponse, Passkey), PasskeyError> {
         let (object, _) = read_cbor_value(&self.object).ok_or(PasskeyError::Malformed)?;
-        let entry = object.as_map().and_then(|all| all.iter().find(|(name, _)| name.as_text() == Some("authData")));
+        let entry =
+            object.as_map().and_then(|entries| entries.iter().find(|(name, _)| name.as_text() == Some("authData")));
         let data = entry.and_then(|(_, data)| data.as_bytes()).ok_or(PasskeyError::Malformed)?;
         let (authenticator_response, flags, rest) =
             verify_common("webauthn.create", (&party.origin, &party.id), &self.client_data, data)?;

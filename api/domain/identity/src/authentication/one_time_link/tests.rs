@@ -84,7 +84,7 @@ fn link_is_invalidated_when_its_users_access_is_revoked() {
         create_link(&fixture, name, LIFETIME).unwrap();
     }
     redeem_link(&fixture, "one").unwrap();
-    assert_eq!(redeem_link(&fixture, "two"), Err(InvalidLinkError), "another link was used");
+    assert_eq!(redeem_link(&fixture, "two"), Err(InvalidLinkError), "using one link invalidates the other");
     create_link(&fixture, "four", LIFETIME).unwrap();
     set_active(&fixture, ANNA, false);
     assert_eq!(redeem_link(&fixture, "four"), Err(InvalidLinkError), "suspended");

@@ -22,7 +22,7 @@ mod tests {
     fn the_list_is_folded_sorted_and_long_enough() {
         let lines: Vec<&str> = TEXT.lines().collect();
         assert!(lines.len() >= 3000, "{}", lines.len());
-        assert!(lines.is_sorted_by(|one, next| one < next), "sorted, none twice");
+        assert!(lines.is_sorted_by(|one, next| one < next), "the list must be sorted and have no duplicates");
         for line in lines {
             assert_eq!(fold::word(line), line);
             assert!(line.chars().count() >= 8, "{line} is already rejected as too short");

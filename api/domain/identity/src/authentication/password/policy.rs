@@ -172,7 +172,7 @@ mod tests {
         assert_eq!(
             check_for_alice(&anchored, "tea-pot at 5"),
             Err(PasswordError::PatternMismatch),
-            "the whole must match"
+            "the whole password must match the pattern"
         );
     }
 }

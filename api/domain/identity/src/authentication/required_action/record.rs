@@ -66,8 +66,9 @@ impl PendingSignIn {
     /// # Errors
     /// When the record holds a value this version does not know.
     pub fn purpose(&self) -> Result<SignInPurpose, AbortError> {
-        let all = [SignInPurpose::Session, SignInPurpose::SecondFactor, SignInPurpose::NewFactor];
-        all.into_iter()
+        let purposes = [SignInPurpose::Session, SignInPurpose::SecondFactor, SignInPurpose::NewFactor];
+        purposes
+            .into_iter()
             .find(|purpose| purpose.stored() == self.purpose)
             .ok_or_else(|| AbortError::corrupt("pending sign-in"))
     }

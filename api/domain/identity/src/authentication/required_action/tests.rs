@@ -68,16 +68,16 @@ fn user_replaces_a_temporary_password_and_gets_a_session() {
     assert_eq!(fixture.events().last().unwrap()["changes"], json!({"missing": "temporary-password", "amr": ["pwd"]}));
     assert!(
         fixture.store.with_view(|view| session::validate(view, &vo(), &token)).unwrap().is_err(),
-        "it is no session"
+        "a pending sign-in's token is not a session token"
     );
     assert_eq!(finish_sign_in(&fixture, &token), Ok(SignInProgress::ActionRequired(AccessBlocker::TemporaryPassword)));
 
     fixture.advance_seconds(60);
     let next = TokenHash::digest(b"next");
     choose_new_password(&fixture, &token, next).unwrap();
-    assert_eq!(validate_pending(&fixture, &token), Err(InvalidPendingSignInError), "each step has a token of its own");
+    assert_eq!(validate_pending(&fixture, &token), Err(InvalidPendingSignInError), "each step has its own token");
     let Ok(SignInProgress::SignedIn(signed_in)) = finish_sign_in(&fixture, &next) else { panic!("not signed in") };
-    assert_eq!(finish_sign_in(&fixture, &next), Err(InvalidPendingSignInError), "used up");
+    assert_eq!(finish_sign_in(&fixture, &next), Err(InvalidPendingSignInError), "the token can be used only once");
     let live =
         fixture.store.with_view(|view| session::validate(view, &vo(), signed_in.session.hash())).unwrap().unwrap();
     // The password was verified a minute ago.

@@ -67,8 +67,8 @@ pub fn terminate(
     caller: &Caller,
 ) -> TxResult<(), SessionNotFoundError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
-    let found = list(tx, realm, user)?.into_iter().find(|session| SessionId::from_hash(&session.key.1) == id);
-    match found {
+    let stored = list(tx, realm, user)?.into_iter().find(|session| SessionId::from_hash(&session.key.1) == id);
+    match stored {
         Some(session) => remove(tx, &session, "session.end", &allowed),
         None => reject(SessionNotFoundError),
     }

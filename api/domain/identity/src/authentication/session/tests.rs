@@ -63,8 +63,8 @@ fn touch_session(fixture: &TestRealm, number: u32) -> bool {
 }
 
 fn list_hashes(fixture: &TestRealm, user: UserId) -> Vec<TokenHash> {
-    let all = fixture.store.with_view(|view| list(view, &vo(), user)).unwrap();
-    all.iter().map(|StoredRecord { key, .. }| key.1).collect()
+    let sessions = fixture.store.with_view(|view| list(view, &vo(), user)).unwrap();
+    sessions.iter().map(|StoredRecord { key, .. }| key.1).collect()
 }
 
 #[test]
@@ -119,8 +119,8 @@ fn session_use_is_recorded_only_at_intervals() {
     assert!(touch_session(&fixture, 1));
     assert!(!touch_session(&fixture, 1));
     let realm = fixture.realm();
-    let done = fixture.transact(|tx| touch(tx, &realm, &token_hash(9)));
-    assert_eq!(done, Err(InvalidSessionError::NotFound));
+    let result = fixture.transact(|tx| touch(tx, &realm, &token_hash(9)));
+    assert_eq!(result, Err(InvalidSessionError::NotFound));
 }
 
 #[test]
@@ -135,12 +135,20 @@ fn session_is_invalidated_when_its_users_access_is_revoked() {
         Some(InvalidSessionError::UserAccessRevoked | InvalidSessionError::UserBlocked(_))
     ));
     set_active(&fixture, ANNA, true);
-    assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::UserAccessRevoked), "restoring revives nothing");
+    assert_eq!(
+        invalid_reason(&fixture, 1),
+        Some(InvalidSessionError::UserAccessRevoked),
+        "resuming a user does not restore their sessions"
+    );
 
     let hash = password::dummy_hash();
     fixture.transact(|tx| password::set(tx, &vo(), BEN, &hash, &root())).unwrap();
-    assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::UserAccessRevoked), "another password");
-    assert_eq!(list_hashes(&fixture, BEN), [], "what is dead is not listed");
+    assert_eq!(
+        invalid_reason(&fixture, 2),
+        Some(InvalidSessionError::UserAccessRevoked),
+        "changing the password revokes the session"
+    );
+    assert_eq!(list_hashes(&fixture, BEN), [], "revoked sessions are not listed");
 
     begin_session(&fixture, BEN, 3, None);
     assert_eq!(invalid_reason(&fixture, 3), None);
@@ -164,7 +172,7 @@ fn sessions_are_terminated_by_token_by_id_or_all_at_once() {
     assert_eq!(
         fixture.transact(|tx| terminate(tx, &vo(), ANNA, other, &root())),
         Err(SessionNotFoundError),
-        "not theirs"
+        "the session belongs to another user"
     );
     fixture.transact(|tx| terminate(tx, &vo(), ANNA, SessionId::from_hash(&token_hash(2)), &root())).unwrap();
     assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound));
@@ -256,5 +264,5 @@ fn session_reports_the_latest_authentication_and_keeps_all_evidence() {
     row.set_evidence(both.clone());
     assert_eq!((row.auth_time_ms, row.amr().unwrap()), (9_000, vec![Amr::Password, Amr::Certificate]));
     assert_eq!(row.evidence(), both);
-    assert_eq!(Acr::from_methods(&row.amr().unwrap()), None, "no class says more than was proved");
+    assert_eq!(Acr::from_methods(&row.amr().unwrap()), None, "the ACR must not claim more than was verified");
 }

@@ -56,14 +56,14 @@ fn a_linked_certificate_signs_its_owner_in_while_they_are_active() {
 fn the_latest_certificate_is_kept_with_its_label() {
     let (fixture, presented) = (setup(), certificate());
     link_certificate(&fixture, CertificateIdentity { pem: String::new(), ..presented.clone() });
-    let kept = || {
+    let stored_certificate = || {
         let user = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap();
-        let [one] = user.row.certificates.as_slice() else { panic!("not one") };
-        (one.label.clone(), one.not_after())
+        let [only_certificate] = user.row.certificates.as_slice() else { panic!("expected exactly one certificate") };
+        (only_certificate.label.clone(), only_certificate.not_after())
     };
-    assert_eq!(kept(), ("Grid".into(), None));
+    assert_eq!(stored_certificate(), ("Grid".into(), None));
     sign_in(&fixture, &presented).unwrap();
-    assert_eq!(kept(), ("Grid".into(), presented.not_after()));
+    assert_eq!(stored_certificate(), ("Grid".into(), presented.not_after()));
     assert!(presented.not_after().is_some());
     let revision = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().revision;
     sign_in(&fixture, &presented).unwrap();

@@ -47,7 +47,7 @@ fn invalid_logins_are_rejected_at_the_same_hashing_cost() {
     let fixture = setup();
     let dummy = password::dummy_hash();
     for (login, reason) in [
-        ("nobody", PasswordSignInError::UserNotFound),
+        ("unknown", PasswordSignInError::UserNotFound),
         ("", PasswordSignInError::UserNotFound),
         ("anna@example.com", PasswordSignInError::UserNotFound),
         ("idle", PasswordSignInError::PasswordNotSet),
@@ -125,16 +125,16 @@ fn attempt_can_be_completed_only_in_its_own_realm() {
 fn device_cookie_is_valid_only_for_its_user_and_until_it_expires() {
     let fixture = setup();
     let device = sign_in(&fixture, HOME_IP, None).unwrap();
-    let known = |text: &str| {
+    let verify_device = |text: &str| {
         fixture.store.with_view(|view| device_cookie::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap()
     };
     let other = crate::ids::UserId([2; 16]);
-    assert!(known(&device).is_some());
+    assert!(verify_device(&device).is_some());
     assert_eq!(fixture.store.with_view(|view| DeviceToken::verify(view, &vo(), other, &device)).unwrap(), None);
-    assert_eq!(known("x"), None);
+    assert_eq!(verify_device("x"), None);
     fixture.advance_seconds(DEVICE_COOKIE_LIFETIME.as_secs() / 2);
     let renewed = sign_in(&fixture, HOME_IP, Some(&device)).unwrap();
     fixture.advance_seconds(DEVICE_COOKIE_LIFETIME.as_secs() / 2 + 1);
-    assert_eq!(known(&device), None);
-    assert!(known(&renewed).is_some());
+    assert_eq!(verify_device(&device), None);
+    assert!(verify_device(&renewed).is_some());
 }

@@ -136,15 +136,15 @@ fn account_allows_at_most_a_hundred_guesses_in_twelve_hours() {
 #[test]
 fn a_second_name_is_worth_a_second_network() {
     for networks in [1, 2, 10, 100] {
-        let (one, both) = (setup(), setup());
-        let by_one = attack(&one, 2 * networks, COUNTER_LIFETIME_MS / 1000, &["anna"]);
-        let by_both = attack(&both, networks, COUNTER_LIFETIME_MS / 1000, &["anna", "anna@example.org"]);
+        let (one_name, two_names) = (setup(), setup());
+        let by_one = attack(&one_name, 2 * networks, COUNTER_LIFETIME_MS / 1000, &["anna"]);
+        let by_both = attack(&two_names, networks, COUNTER_LIFETIME_MS / 1000, &["anna", "anna@example.org"]);
         assert!(by_both <= by_one && by_both <= 100, "{networks} networks: {by_both}; twice as many: {by_one}");
     }
-    let (one, both) = (setup(), setup());
-    let at_once = |fixture: &TestRealm, logins: &[&str]| attack(fixture, 1, 1, logins);
-    let by_both = at_once(&both, &["anna", "anna@example.org"]);
-    assert_eq!(by_both, at_once(&one, &["anna"]) + FREE_ATTEMPTS_PER_NAME_AND_NETWORK + 1);
+    let (one_name, two_names) = (setup(), setup());
+    let attack_briefly = |fixture: &TestRealm, logins: &[&str]| attack(fixture, 1, 1, logins);
+    let by_both = attack_briefly(&two_names, &["anna", "anna@example.org"]);
+    assert_eq!(by_both, attack_briefly(&one_name, &["anna"]) + FREE_ATTEMPTS_PER_NAME_AND_NETWORK + 1);
 }
 
 /// Simulates a list of stolen passwords that is tried from one network.
@@ -160,7 +160,7 @@ fn one_network_can_try_only_a_few_accounts() {
     }
     let an_hour = u64::try_from(next - 500).unwrap();
     assert!(an_hour <= HOUR * 1000 / NETWORK_DECAY_MS + 10, "{an_hour}");
-    assert!(sign_in(&fixture, HOME_IP, None).is_ok(), "others are not concerned");
+    assert!(sign_in(&fixture, HOME_IP, None).is_ok(), "other networks are not affected");
 }
 
 #[test]
@@ -176,10 +176,10 @@ fn typing_errors_from_a_shared_network_cause_no_delay() {
 fn unknown_names_are_throttled_like_existing_ones() {
     let fixture = setup();
     let count = |login: &str| (0..100).take_while(|_| guess(&fixture, login, ATTACKER_IP)).count();
-    assert_eq!(count("anna"), count("nobody"));
-    assert_eq!(delay_seconds(&fixture, "anna", ATTACKER_IP), delay_seconds(&fixture, "nobody", ATTACKER_IP));
+    assert_eq!(count("anna"), count("missing"));
+    assert_eq!(delay_seconds(&fixture, "anna", ATTACKER_IP), delay_seconds(&fixture, "missing", ATTACKER_IP));
     // All spellings of a name share one counter.
-    for same in ["ANNA", "\u{ff41}nna", "NOBODY"] {
+    for same in ["ANNA", "\u{ff41}nna", "MISSING"] {
         assert!(!guess(&fixture, same, ATTACKER_IP), "{same}");
     }
 }
@@ -194,7 +194,7 @@ fn delays_do_not_link_an_email_address_to_a_user_name() {
             let accepted = (0..100).take_while(|_| guess(&fixture, second, ATTACKER_IP)).count();
             (accepted, delay_seconds(&fixture, second, ATTACKER_IP))
         };
-        assert_eq!(counts(second), counts("nobody@example.org"), "{first}, then {second}");
+        assert_eq!(counts(second), counts("missing@example.org"), "{first}, then {second}");
         assert_eq!(counts(second).0, usize::try_from(FREE_ATTEMPTS_PER_NAME_AND_NETWORK).unwrap() + 1);
     }
 }
@@ -272,18 +272,21 @@ fn unverified_attempt_is_refunded() {
 fn delay_is_audited_once() {
     let fixture = setup();
     attack(&fixture, 1, 2 * HOUR, &["anna"]);
-    attack(&fixture, 1, HOUR, &["nobody"]);
+    attack(&fixture, 1, HOUR, &["missing"]);
     let delay_events: Vec<_> =
         fixture.events().into_iter().filter(|event| event["what"] == "sign_in.delayed").collect();
-    let about: Vec<_> =
+    let summaries: Vec<_> =
         delay_events.iter().map(|event| (event["object"].clone(), event["changes"]["counts"].clone())).collect();
     let anna = ANNA.to_string();
     for expected in [(&*anna, "name and network"), (&*anna, "account"), ("unknown", "name and network")] {
         let times =
-            about.iter().filter(|(object, counts)| (object, counts) == (&expected.0.into(), &expected.1.into()));
-        assert_eq!(times.count(), 1, "{expected:?}: {about:?}");
+            summaries.iter().filter(|(object, counts)| (object, counts) == (&expected.0.into(), &expected.1.into()));
+        assert_eq!(times.count(), 1, "{expected:?}: {summaries:?}");
     }
-    assert!(!serde_json::to_string(&delay_events).unwrap().contains("nobody"), "what was typed is not repeated");
+    assert!(
+        !serde_json::to_string(&delay_events).unwrap().contains("missing"),
+        "the entered user name is not in the audit log"
+    );
 }
 
 #[test]
@@ -304,7 +307,7 @@ proptest! {
         let fixture = setup();
         for (network, login, pause) in steps {
             let address = Ipv4Addr::new(203, 0, 113, network).to_string();
-            let login = ["anna", "nobody", "idle"][usize::from(login)];
+            let login = ["anna", "missing", "idle"][usize::from(login)];
             if let Err(throttled) = begin_attempt(&fixture, login, &address, None) {
                 prop_assert!(throttled.retry_after.as_millis() <= u128::from(MAX_DELAY_MS));
             }

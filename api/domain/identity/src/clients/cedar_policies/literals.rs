@@ -119,9 +119,9 @@ mod tests {
             ("a.json", r#"[{"context": {"groups": ["a"], "subject": {"groups": ["b"]}}}]"#, ""),
             ("a.cedarschema", r#"entity Group enum ["a"]; entity Size enum ["b"];"#, "Group:a"),
         ] {
-            let found: Vec<_> =
+            let literals: Vec<_> =
                 entity_literals(file, text).iter().map(|item| format!("{}:{}", item.kind, item.id)).collect();
-            assert_eq!(found.join(" "), expected, "{text}");
+            assert_eq!(literals.join(" "), expected, "{text}");
         }
     }
 }

@@ -170,7 +170,7 @@ fn an_assertion_of_each_algorithm_authenticates_only_once() {
             Ok(alg.method()),
             "{alg:?}"
         );
-        assert!(fixture.login("robot").is_err(), "a secret is no assertion");
+        assert!(fixture.login("robot").is_err(), "a secret is not accepted instead of an assertion");
         // An algorithm other than the registered one.
         let other = AssertionAlg::ALL.iter().find(|other| *other != alg && other.method() == alg.method()).unwrap();
         fixture.update_robot(json!({"token_endpoint_auth_signing_alg": other.name()})).unwrap();
@@ -289,13 +289,13 @@ fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
 
 #[test]
 fn a_key_is_found_by_its_id() {
-    let named = |kid: &str, key: usize| {
+    let key_with_id = |kid: &str, key: usize| {
         let mut key = jwks()[key].clone();
         key["kid"] = kid.into();
         key
     };
     let other = json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[2; 32])});
-    let (mine, unnamed) = (named("mine", 1), jwks()[1].clone());
+    let (mine, unnamed) = (key_with_id("mine", 1), jwks()[1].clone());
     let wrong = Err(ClientAuthError::WrongKey);
     let correct = Ok(AuthMethod::PrivateKeyJwt);
     let set_alg = |mut key: Value, alg: &str| {
@@ -311,7 +311,7 @@ fn a_key_is_found_by_its_id() {
         (vec![mine.clone()], Some("../../dev/null"), wrong),
         (vec![mine.clone()], None, correct),
         (vec![unnamed.clone()], Some("mine"), correct),
-        (vec![named("mine", 4), named("new", 1)], Some("mine"), wrong),
+        (vec![key_with_id("mine", 4), key_with_id("new", 1)], Some("mine"), wrong),
         (vec![other, mine.clone()], None, correct),
         (vec![set_alg(mine.clone(), "ES256")], None, correct),
         (vec![set_alg(mine.clone(), "ES384"), jwks()[0].clone()], None, wrong),
@@ -335,9 +335,13 @@ fn only_one_of_two_replicas_accepts_an_assertion() {
     let realm = fixture.realm();
     let takes =
         |tx: &mut raft_store_core::Tx<'_>| Ok(TxDecision::Commit(authenticate_once(tx, &realm, &presented)?.unwrap()));
-    assert!(fixture.has_conflict(takes, takes), "the second one is evaluated again, and finds it used");
-    let seen = fixture.store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap();
-    assert_eq!(seen, Err(ClientAuthError::AssertionNotAccepted), "its use would not be recorded");
+    assert!(fixture.has_conflict(takes, takes), "the second transaction is retried and finds the assertion used");
+    let result = fixture.store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap();
+    assert_eq!(
+        result,
+        Err(ClientAuthError::AssertionNotAccepted),
+        "a read-only check cannot record the assertion's use"
+    );
 }
 
 /// The record is deleted when the assertion expires, and not earlier.
@@ -362,7 +366,11 @@ fn an_assertion_cannot_be_replayed_after_a_restore() {
     let new = begin_restore(&at_the_point, 1);
     let forgotten = Err(AssertionError::BeforeRestore.into());
     assert_eq!(new.authenticate_with_assertion(&text), forgotten);
-    assert_eq!(new.authenticate_with_assertion(&es256(&json!({"iat": null}))), forgotten, "its issue time is unknown");
+    assert_eq!(
+        new.authenticate_with_assertion(&es256(&json!({"iat": null}))),
+        forgotten,
+        "the assertion's issue time is unknown"
+    );
     let now = new.store.with_view(|view| Ok(view.now())).unwrap().seconds();
     assert!(new.authenticate_with_assertion(&es256(&json!({"iat": now}))).is_ok());
 }
@@ -384,9 +392,12 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
         fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
     }
     for (bad, reason) in [
-        (pem("PRIVATE KEY", &pair.serialize_der()), "public keys only"),
-        (pem("RSA PUBLIC KEY", b"x"), "a JSON Web Key Set, or public keys or certificates in PEM"),
-        ("-----BEGIN PUBLIC KEY-----\n".to_owned(), "a JSON Web Key Set, or public keys or certificates in PEM"),
+        (pem("PRIVATE KEY", &pair.serialize_der()), "must contain only public keys"),
+        (pem("RSA PUBLIC KEY", b"x"), "must be a JSON Web Key Set, or public keys or certificates in PEM"),
+        (
+            "-----BEGIN PUBLIC KEY-----\n".to_owned(),
+            "must be a JSON Web Key Set, or public keys or certificates in PEM",
+        ),
     ] {
         let fields = json!({"client_name": "robot", "grant_types": ["client_credentials"], "jwk": bad});
         match fixture.create_client("robot", serde_json::from_value(fields).unwrap()) {
@@ -435,7 +446,7 @@ fn an_authentication_method_requires_its_credentials() {
     assert_eq!(
         rejected_field(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "a.example"})),
         method,
-        "the realm"
+        "the realm has no certificate host"
     );
     fixture.enable_certificates();
     assert_eq!(rejected_field(json!({"tls_client_auth_subject_dn": "x"})), "tls_client_auth_subject_dn");
@@ -450,7 +461,7 @@ fn an_authentication_method_requires_its_credentials() {
     let row = fixture.update_robot(json!({alg: "ES256", "jwks_uri": "https://a.example/jwks"})).unwrap();
     assert_eq!((row.jwk.as_str(), row.assertion_alg().unwrap()), ("", Some(AssertionAlg::Es256)));
     let row = fixture.update_robot(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "A.example"})).unwrap();
-    assert_eq!(row.assertion_alg().unwrap(), None, "there are no assertions any more");
+    assert_eq!(row.assertion_alg().unwrap(), None, "the new method uses no assertions");
     assert_eq!(row.certificate_name().unwrap(), Some((CertificateName::Dns, "a.example")));
     let row = fixture.update_robot(json!({"tls_client_auth_subject_dn": "/C=IT/CN=a"})).unwrap();
     assert_eq!(row.certificate_name().unwrap(), Some((CertificateName::Subject, "CN=a,C=IT")));
@@ -458,7 +469,11 @@ fn an_authentication_method_requires_its_credentials() {
     assert_eq!(displayed["tls_client_auth_subject_dn"], "CN=a,C=IT");
     assert!(displayed.get("tls_client_auth_san_dns").is_none());
     let events = fixture.events();
-    assert_eq!(events.last().unwrap()["changes"]["tls_client_auth_subject_dn"], "CN=a,C=IT", "a change is on record");
+    assert_eq!(
+        events.last().unwrap()["changes"]["tls_client_auth_subject_dn"],
+        "CN=a,C=IT",
+        "the change is in the audit log"
+    );
 }
 
 #[test]
@@ -466,8 +481,8 @@ fn fetched_keys_are_valid_only_for_the_uri_they_came_from() {
     let fixture = TestRealm::with_keys(&json!({"jwk": "", "jwks_uri": "https://a.example/jwks"}));
     let keys = Arc::new(KeySet::parse(&key_set_json()).unwrap());
     let realm = fixture.realm();
-    let found = fixture.store.with_view(|view| load_auth_method(view, &vo(), "robot")).unwrap().unwrap();
-    assert_eq!(found.jwks_uri.as_deref(), Some("https://a.example/jwks"));
+    let auth_method = fixture.store.with_view(|view| load_auth_method(view, &vo(), "robot")).unwrap().unwrap();
+    assert_eq!(auth_method.jwks_uri.as_deref(), Some("https://a.example/jwks"));
     let text = es256(&json!({}));
     let assertion = Assertion::parse(&text).unwrap();
     let takes = |uri: Option<&str>| {

@@ -53,11 +53,11 @@ impl ClientPatch {
         if let Some(name) = self.token_endpoint_auth_signing_alg.as_ref().filter(|name| !name.is_empty()) {
             match AssertionAlg::from_name(name) {
                 Some(alg) if alg.method() == method => row.token_endpoint_auth_signing_alg = alg.stored(),
-                Some(_) => return Ok(invalid(ALG_FIELD, "an algorithm of the client's authentication method")),
+                Some(_) => return Ok(invalid(ALG_FIELD, "must match the client's authentication method")),
                 None => {
                     return Ok(invalid(
                         ALG_FIELD,
-                        "HS256, RS256, PS256 or ES256, their 384 and 512 variants, or EdDSA",
+                        "must be HS256, RS256, PS256 or ES256, their 384 and 512 variants, or EdDSA",
                     ));
                 }
             }

@@ -147,8 +147,8 @@ impl AuthenticatedClient {
     /// # Errors
     /// Inner error: the client was deleted or suspended. Outer error: when storage fails.
     pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
-        let found = super::get(read, self.realm(), self.id())?;
-        Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
+        let current = super::get(read, self.realm(), self.id())?;
+        Ok(match current.filter(|client| client.row.created_ms == self.stored.row.created_ms) {
             Some(stored) => require_active(read, stored, self.method)
                 .map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),

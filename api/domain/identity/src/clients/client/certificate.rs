@@ -112,27 +112,34 @@ fn is_same_name(kind: CertificateName, left: &str, right: &str) -> bool {
 pub(super) fn normalise_name(kind: CertificateName, text: &str) -> Result<String, InvalidClientError> {
     let invalid = |reason| InvalidClientError { field: kind.name(), reason };
     if text.len() > MAX_NAME_BYTES || text.chars().any(char::is_control) {
-        return Err(invalid("at most 1024 bytes without control characters"));
+        return Err(invalid("must be at most 1024 bytes, without control characters"));
     }
     match kind {
         CertificateName::Subject => DistinguishedName::parse_lenient(text).map(String::from).map_err(|_| {
-            invalid("a distinguished name, such as CN=fts.example.org,O=Lab,C=IT or /C=IT/O=Lab/CN=fts.example.org")
+            invalid(
+                "must be a distinguished name, such as CN=fts.example.org,O=Lab,C=IT or /C=IT/O=Lab/CN=fts.example.org",
+            )
         }),
-        CertificateName::Ip => {
-            text.parse::<IpAddr>().map(|ip| ip.to_string()).map_err(|_| invalid("an IP address, such as 192.0.2.7"))
-        }
+        CertificateName::Ip => text
+            .parse::<IpAddr>()
+            .map(|ip| ip.to_string())
+            .map_err(|_| invalid("must be an IP address, such as 192.0.2.7")),
         CertificateName::Dns => {
             let is_host_char = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_');
             let name = !text.is_empty() && text.bytes().all(is_host_char);
-            if name { Ok(text.to_ascii_lowercase()) } else { Err(invalid("a host name, such as fts.example.org")) }
+            if name {
+                Ok(text.to_ascii_lowercase())
+            } else {
+                Err(invalid("must be a host name, such as fts.example.org"))
+            }
         }
         CertificateName::Uri => {
             let uri = url::Url::parse(text).is_ok();
-            if uri { Ok(text.to_owned()) } else { Err(invalid("a URI, such as spiffe://example.org/fts")) }
+            if uri { Ok(text.to_owned()) } else { Err(invalid("must be a URI, such as spiffe://example.org/fts")) }
         }
         CertificateName::Email => {
             let address = text.split_once('@').is_some_and(|(local, host)| !local.is_empty() && !host.is_empty());
-            if address { Ok(text.to_owned()) } else { Err(invalid("an email address")) }
+            if address { Ok(text.to_owned()) } else { Err(invalid("must be an email address")) }
         }
     }
 }

@@ -48,18 +48,22 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
     ] {
         fixture.update_robot(json!({"token_endpoint_auth_method": "tls_client_auth", field: correct})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Ok(AuthMethod::TlsClientAuth), "{field}");
-        let own = ClientCertificate::from_self_signed(&der).unwrap();
-        assert_eq!(fixture.authenticate_with_certificate(&own), Err(ClientAuthError::WrongKey), "no CA signed it");
+        let self_signed = ClientCertificate::from_self_signed(&der).unwrap();
+        assert_eq!(
+            fixture.authenticate_with_certificate(&self_signed),
+            Err(ClientAuthError::WrongKey),
+            "no CA signed the certificate"
+        );
         fixture.update_robot(json!({field: wrong})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Err(ClientAuthError::WrongCertificate), "{field}");
     }
     assert!(fixture.authenticate_client("robot", None, AuthMethod::None).is_err());
 
-    let own = ClientCertificate::from_self_signed(&der).unwrap();
+    let self_signed = ClientCertificate::from_self_signed(&der).unwrap();
     let by_key = |keys: String| {
         let method = "self_signed_tls_client_auth";
         fixture.update_robot(json!({"token_endpoint_auth_method": method, "jwk": keys})).unwrap();
-        fixture.authenticate_with_certificate(&own)
+        fixture.authenticate_with_certificate(&self_signed)
     };
     assert_eq!(by_key(key_set_json()), Err(ClientAuthError::WrongKey));
     let pem = der_to_pem(&der);

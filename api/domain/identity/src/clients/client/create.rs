@@ -34,10 +34,10 @@ pub struct NewClient {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateClientError {
     /// A client with this ID already exists.
-    #[error("the client exists")]
+    #[error("a client with this id already exists")]
     AlreadyExists,
     /// A user has this ID, so tokens of both would have the same `sub`.
-    #[error("the id is in use")]
+    #[error("the ID is in use by a user")]
     IdTakenByUser,
     /// A field is invalid.
     #[error(transparent)]
@@ -134,8 +134,8 @@ pub(super) fn create_unchecked(
 }
 
 fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
-    let known = realm_scope::list_known(read, realm)?;
-    let values: Vec<String> = known.into_iter().filter(|scope| scope.default).map(|scope| scope.value).collect();
+    let known_scopes = realm_scope::list_known(read, realm)?;
+    let values: Vec<String> = known_scopes.into_iter().filter(|scope| scope.default).map(|scope| scope.value).collect();
     Ok(values.join(" "))
 }
 

@@ -26,26 +26,30 @@ pub(super) const fn any<T>(_: &T, _: &Realm) -> ValidationResult {
 pub(super) fn description(text: &str, _: &Realm) -> ValidationResult {
     // Descriptions may have line breaks and tabs.
     let line = text.replace(['\n', '\r', '\t'], " ");
-    require(text::validate(&line, 0, MAX_DESCRIPTION).is_ok(), "at most 1024 visible characters")
+    require(text::validate(&line, 0, MAX_DESCRIPTION).is_ok(), "must be at most 1024 visible characters")
 }
 
 pub(super) fn page(uri: &str, _: &Realm) -> ValidationResult {
-    require(uri.is_empty() || uris::is_page_url(uri), "a URL of at most 2048 bytes")
+    require(uri.is_empty() || uris::is_page_url(uri), "must be a URL of at most 2048 bytes")
 }
 
 /// Accepts only the canonical spelling of a host, since any other would give users different pairwise subjects.
 pub(super) fn sector(host: &str, _: &Realm) -> ValidationResult {
     let is_host = HostName::parse(host).is_ok_and(|parsed| parsed.as_str() == host);
-    require(host.is_empty() || is_host, "a lower-case host name")
+    require(host.is_empty() || is_host, "must be a lower-case host name")
 }
 
 /// Validates a URL that nodes send requests to.
 pub(super) fn server(uri: &str, _: &Realm) -> ValidationResult {
-    require(uri.is_empty() || (uris::is_fetchable(uri) && !uri.contains('#')), "an https URL without fragment")
+    require(
+        uri.is_empty() || (uris::is_fetchable(uri) && !uri.contains('#')),
+        "must be an https URL without a fragment",
+    )
 }
 
 pub(super) fn redirects(values: &[String], _: &Realm) -> ValidationResult {
-    let expected = "at most 100 URIs without a fragment: https, http on loopback, or a private-use scheme";
+    let expected =
+        "must be at most 100 URIs without a fragment, using https, http on loopback, or a private-use scheme";
     require(values.len() <= MAX_LIST && values.iter().all(|uri| uris::is_redirect(uri)), expected)
 }
 
@@ -53,15 +57,18 @@ pub(super) fn lockable(fields: &[String], _: &Realm) -> ValidationResult {
     let are_known = fields.iter().all(|field| super::locked_fields::is_lockable(field));
     require(
         fields.len() <= MAX_LIST && are_known,
-        "names of fields that owners can set, such as scope or redirect_uris",
+        "must be names of fields that owners can set, such as scope or redirect_uris",
     )
 }
 
 pub(super) fn client_ids(ids: &[String], _: &Realm) -> ValidationResult {
-    require(ids.len() <= MAX_LIST && ids.iter().all(|id| ClientId::parse(id).is_ok()), "at most 100 client ids, or *")
+    require(
+        ids.len() <= MAX_LIST && ids.iter().all(|id| ClientId::parse(id).is_ok()),
+        "must be at most 100 client ids, or *",
+    )
 }
 
 /// Returns a validator for a lifetime, up to a realm-specific or global maximum.
 pub(super) fn at_most(longest: fn(&Realm) -> u32) -> impl Fn(&u32, &Realm) -> ValidationResult {
-    move |seconds, realm| require(*seconds <= longest(realm), "longer than allowed")
+    move |seconds, realm| require(*seconds <= longest(realm), "must not exceed the maximum lifetime for this field")
 }

@@ -80,14 +80,14 @@ mod tests {
         fixture.create_client("a", page("sky", GrantType::AuthorizationCode)).unwrap();
         fixture.create_client("c", page("Robot", GrantType::ClientCredentials)).unwrap();
         fixture.create_client("d", page("Data", GrantType::AuthorizationCode)).unwrap();
-        let found = |after: Option<&str>| {
+        let list_after = |after: Option<&str>| {
             let after = after.map(id);
-            let found = fixture.store.with_view(|view| list_with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();
-            found.iter().map(|client| client.key.1.to_string()).collect::<Vec<_>>().join(" ")
+            let clients = fixture.store.with_view(|view| list_with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();
+            clients.iter().map(|client| client.key.1.to_string()).collect::<Vec<_>>().join(" ")
         };
-        assert_eq!(found(None), "d a b");
-        assert_eq!(found(Some("d")), "a b");
+        assert_eq!(list_after(None), "d a b");
+        assert_eq!(list_after(Some("d")), "a b");
         fixture.transact(|tx| client::set_active(tx, &vo(), &id("a"), false, &root())).unwrap();
-        assert_eq!(found(None), "d b");
+        assert_eq!(list_after(None), "d b");
     }
 }

@@ -137,9 +137,9 @@ struct SamlObject {
 
 fn to_saml_object(saml: &SamlSettings) -> SamlObject {
     let application = &saml.service_provider;
-    let all =
+    let certificates =
         application.certificates.iter().chain([&application.encryption_certificate]).filter(|der| !der.is_empty());
-    let mut saml_certificates: Vec<_> = all.map(|der| hex(digest(&SHA256, der))).collect();
+    let mut saml_certificates: Vec<_> = certificates.map(|der| hex(digest(&SHA256, der))).collect();
     saml_certificates.dedup();
     SamlObject {
         saml_entity_id: application.entity_id.clone(),

@@ -16,7 +16,7 @@ const PRIVATE_MEMBERS: [&str; 8] = ["d", "p", "q", "dp", "dq", "qi", "oth", "k"]
 
 /// An error from parsing a key set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("is not {}", self.expected())]
+#[error("{}", self.expected())]
 pub enum KeySetError {
     /// The text is not a key set.
     Malformed,
@@ -29,14 +29,14 @@ pub enum KeySetError {
 }
 
 impl KeySetError {
-    /// Describes what a valid key set would be.
+    /// Returns the requirement that the key set violates.
     pub(super) const fn expected(self) -> &'static str {
         match self {
-            Self::Malformed => "a JSON Web Key Set, or public keys or certificates in PEM",
-            Self::PrivateKey => "public keys only",
-            Self::TooManyKeys => "at most 32 keys",
+            Self::Malformed => "must be a JSON Web Key Set, or public keys or certificates in PEM",
+            Self::PrivateKey => "must contain only public keys",
+            Self::TooManyKeys => "must contain at most 32 keys",
             Self::NoSigningKey => {
-                "a key that verifies signatures: RSA of 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519"
+                "must contain a key that verifies signatures: RSA of 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519"
             }
         }
     }
@@ -109,7 +109,7 @@ fn parse_entry(jwk: &Map<String, Value>) -> Option<KeyEntry> {
     let text = |member| jwk.get(member).and_then(Value::as_str);
     let operations = jwk.get("key_ops").and_then(Value::as_array);
     let verifies = text("use").is_none_or(|purpose| purpose == "sig")
-        && operations.is_none_or(|all| all.iter().any(|operation| operation == "verify"));
+        && operations.is_none_or(|items| items.iter().any(|operation| operation == "verify"));
     let alg = match text("alg") {
         Some(name) => Some(AssertionAlg::from_name(name)?),
         None => None,

@@ -32,7 +32,7 @@ const MAX_CONTACT_CHARS: usize = 254;
 const MAX_SCOPE_BYTES: usize = 64 * 1024;
 const ID_TOKEN_ALG: &str = "id_token_signed_response_alg";
 const USERINFO_ALG: &str = "userinfo_signed_response_alg";
-const FINALISE_FIRST: &str = "it can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
+const FINALISE_FIRST: &str = "cannot be set until the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
 
 /// A field has an invalid value. The error names the field and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -40,13 +40,13 @@ const FINALISE_FIRST: &str = "it can be set once the cluster's upgrade is finali
 pub struct InvalidClientError {
     /// INDIGO IAM's name for the field.
     pub field: &'static str,
-    /// A description of the expected value.
+    /// The requirement that the value violates.
     pub reason: &'static str,
 }
 
 impl InvalidClientError {
-    pub(crate) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
-    pub(crate) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
+    pub(crate) const LOCKED: &str = "is locked by an administrator: send the current value, or omit it";
+    pub(crate) const OUTSIDE_SECTOR: &str = "must use https and the host of the client's pairwise sector";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]
@@ -179,7 +179,10 @@ impl ClientPatch {
         // Earlier releases accepted URIs that no node fetches from. A client that has one can still change its other
         // fields.
         if row.jwks_uri != previous_jwks_uri && !row.jwks_uri.is_empty() && !uris::is_fetchable(&row.jwks_uri) {
-            return Ok(Err(InvalidClientError { field: "jwks_uri", reason: "an https URL of at most 2048 bytes" }));
+            return Ok(Err(InvalidClientError {
+                field: "jwks_uri",
+                reason: "must be an https URL of at most 2048 bytes",
+            }));
         }
         if let Err(error) = self
             .set_enum_fields(row)
@@ -215,10 +218,10 @@ impl ClientPatch {
         set(&mut row.jwks_uri, self.jwks_uri.as_ref());
         set(&mut row.jwk, self.jwk.as_deref().map(key_set::normalise).as_ref());
         self.replace_keys(row);
-        let contacts = self.contacts.as_ref().map(|all| all.iter().map(|contact| text::trim(contact)));
+        let contacts = self.contacts.as_ref().map(|items| items.iter().map(|contact| text::trim(contact)));
         set(
             &mut row.contacts,
-            contacts.map(|all| all.filter(|contact| !contact.is_empty()).map(str::to_owned).collect()).as_ref(),
+            contacts.map(|items| items.filter(|contact| !contact.is_empty()).map(str::to_owned).collect()).as_ref(),
         );
     }
 
@@ -233,7 +236,10 @@ impl ClientPatch {
         }
         if let Some(name) = &self.token_endpoint_auth_method {
             let Some(method) = AuthMethod::from_name(name) else {
-                return invalid("token_endpoint_auth_method", "unknown");
+                return invalid(
+                    "token_endpoint_auth_method",
+                    "must be a supported method, such as client_secret_basic, private_key_jwt or none",
+                );
             };
             row.token_endpoint_auth_method = method.stored();
         }
@@ -248,7 +254,7 @@ impl ClientPatch {
             row.code_challenge_method = match (name.as_str(), CodeChallengeMethod::from_name(name)) {
                 ("", _) => 0,
                 (_, Some(method)) => method.stored(),
-                _ => return invalid("code_challenge_method", "unknown"),
+                _ => return invalid("code_challenge_method", "must be S256, plain or none"),
             };
         }
         Ok(())
@@ -271,10 +277,11 @@ impl ClientPatch {
             row.scope = parse_scope_list(scope, &realm.path_scopes)?.to_string();
         }
         if let Some(scope) = &self.owner_scope {
-            let is_held =
-                |list: &ScopeList| list.iter().all(|entry| row.scope.split(' ').any(|held| held == entry.as_str()));
+            let is_held = |list: &ScopeList| {
+                list.iter().all(|entry| row.scope.split(' ').any(|granted| granted == entry.as_str()))
+            };
             let Some(list) = ScopeList::parse(scope).ok().filter(is_held) else {
-                return invalid("owner_scope", "some of the client's scopes, separated by spaces");
+                return invalid("owner_scope", "must be a subset of the client's scopes, separated by spaces");
             };
             row.owner_scope = list.to_string();
         }
@@ -286,7 +293,7 @@ impl ClientPatch {
 fn parse_alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClientError> {
     match IdTokenAlg::from_name(name) {
         None if !name.is_empty() => {
-            invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256")
+            invalid(field, "must be one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256")
         }
         alg => Ok(alg),
     }
@@ -303,9 +310,9 @@ fn check_alg(
     Ok(if matches!(alg, IdTokenAlg::Rs256 | IdTokenAlg::Es256) {
         Ok(())
     } else if level < ID_TOKEN_ALGS_SINCE {
-        invalid(field, "RS256 or ES256 until the cluster's upgrade is finalised")
+        invalid(field, "must be RS256 or ES256 until the cluster's upgrade is finalised")
     } else if alg.needs_secret() && !row.auth_method()?.needs_secret() {
-        invalid(field, "an asymmetric algorithm, because this client has no secret")
+        invalid(field, "must be an asymmetric algorithm, because this client has no secret")
     } else if alg == IdTokenAlg::EdDsa && !realm.id_token_algs()?.contains(&alg) {
         invalid(field, "an operator has to allow EdDSA in this realm first")
     } else {
@@ -317,22 +324,24 @@ fn check_alg(
 /// a path.
 pub(super) fn parse_scope_list(scope: &str, path_scopes: &[String]) -> Result<ScopeList, InvalidClientError> {
     if scope.len() > MAX_SCOPE_BYTES {
-        return invalid("scope", "at most 64 KiB");
+        return invalid("scope", "must be at most 64 KiB");
     }
-    let Ok(list) = ScopeList::parse(scope) else { return invalid("scope", "not a list of scopes") };
+    let Ok(list) = ScopeList::parse(scope) else {
+        return invalid("scope", "must be a list of scopes, separated by spaces");
+    };
     let canonical = list.iter().map(|scope| canonicalise(scope, path_scopes)).collect::<Result<ScopeList, _>>();
-    canonical.or_else(|_| invalid("scope", "a scope is not well-formed"))
+    canonical.or_else(|_| invalid("scope", "contains a malformed scope"))
 }
 
 fn deduplicate(kinds: Option<Vec<i32>>, field: &'static str) -> Result<Vec<i32>, InvalidClientError> {
-    let Some(kinds) = kinds else { return invalid(field, "unknown value") };
+    let Some(kinds) = kinds else { return invalid(field, "contains an unknown value") };
     let mut seen = std::collections::BTreeSet::new();
     Ok(kinds.into_iter().filter(|kind| seen.insert(*kind)).collect())
 }
 
 fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
     if text::validate(&row.client_name, 1, MAX_NAME_CHARS).is_err() {
-        return invalid("client_name", "1 to 256 visible characters");
+        return invalid("client_name", "must be 1 to 256 visible characters");
     }
     check_declared(row, realm, level)?;
     check_key(row)?;
@@ -340,10 +349,10 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
     if row.contacts.len() > MAX_LIST
         || !row.contacts.iter().all(|contact| text::validate(contact, 1, MAX_CONTACT_CHARS).is_ok())
     {
-        return invalid("contacts", "at most 100, each of at most 254 visible characters");
+        return invalid("contacts", "must have at most 100 entries, each of at most 254 visible characters");
     }
     if row.grant_types.is_empty() {
-        return invalid("grant_types", "at least one");
+        return invalid("grant_types", "must contain at least one grant type");
     }
     // The registrant can still change where users are redirected.
     if row.approved_for_everybody && row.dynamically_registered {
@@ -354,7 +363,7 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
     }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
     if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() {
-        return invalid("redirect_uris", "at least one for this grant");
+        return invalid("redirect_uris", "at least one is required for the authorization_code and implicit grants");
     }
     Ok(())
 }
@@ -368,7 +377,7 @@ fn check_key(row: &Client) -> Result<(), InvalidClientError> {
         return invalid("jwk", "cannot be combined with jwks_uri");
     }
     if row.jwk.len() > MAX_JWK_BYTES {
-        return invalid("jwk", "at most 8 KiB");
+        return invalid("jwk", "must be at most 8 KiB");
     }
     let error = key_set::pem_error(&row.jwk).or_else(|| key_set::validate(&row.jwk).err());
     error.map_or(Ok(()), |error| invalid("jwk", error.expected()))

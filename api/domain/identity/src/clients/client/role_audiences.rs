@@ -93,7 +93,7 @@ pub(super) fn validate(
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
     let audiences = patch.role_audiences.as_deref().unwrap_or_default();
     if !patch.allows_forward_references && has_unknown_role_audience(read, realm, audiences)? {
-        return Ok(Err(InvalidClientError { field: FIELD, reason: "ids of existing clients, or *" }));
+        return Ok(Err(InvalidClientError { field: FIELD, reason: "must be ids of existing clients, or *" }));
     }
     Ok(Ok(()))
 }

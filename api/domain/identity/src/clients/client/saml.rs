@@ -115,9 +115,9 @@ impl SamlSettings {
     fn validate(&self) -> Result<(), InvalidClientError> {
         let invalid = |field, reason| Err(InvalidClientError { field, reason });
         if !self.name_id.is_empty() && !NAME_ID_FORMATS.iter().any(|(name, _)| *name == self.name_id) {
-            invalid("saml_name_id", "persistent, transient, email or username")
+            invalid("saml_name_id", "must be persistent, transient, email or username")
         } else if self.attributes.len() > MAX_ATTRIBUTES || !self.attributes.iter().all(|line| is_mapping(line)) {
-            invalid("saml_attributes", "at most 32, each as ATTRIBUTE=claim")
+            invalid("saml_attributes", "must have at most 32 entries, each of the form ATTRIBUTE=claim")
         } else if self.encrypt && self.service_provider.encryption_certificate.is_empty() {
             invalid("saml_encrypt", "must be false: the metadata has no RSA encryption key of at least 2048 bits")
         } else {
@@ -133,7 +133,7 @@ impl ClientPatch {
         if let Some(metadata) = &self.saml_metadata {
             if level < SamlEntities::SINCE || row.dynamically_registered {
                 return Err(invalid(
-                    "not available for a dynamically registered client, or until the cluster's upgrade is finalised",
+                    "cannot be set for a dynamically registered client, or until the cluster's upgrade is finalised",
                 ));
             }
             let application = SamlSp::parse(metadata).map_err(invalid)?;
@@ -151,7 +151,7 @@ impl ClientPatch {
         let Some(saml) = &mut row.saml else {
             let has_saml_fields =
                 self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
-            return if has_saml_fields { Err(invalid("required by the other SAML settings")) } else { Ok(()) };
+            return if has_saml_fields { Err(invalid("is required by the other SAML settings")) } else { Ok(()) };
         };
         saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
         if let Some(lines) = &self.saml_attributes {

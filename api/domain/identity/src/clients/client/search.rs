@@ -72,7 +72,7 @@ impl ClientSearch {
     #[must_use]
     pub fn match_client(&self, client: &StoredRecord<Clients>) -> Option<ClientMatch> {
         let (id, row) = (&client.key.1, &client.row);
-        let is_included = self.only_ids.as_ref().is_none_or(|all| all.contains(id));
+        let is_included = self.only_ids.as_ref().is_none_or(|ids| ids.contains(id));
         if !is_included || (self.registered_only && !row.dynamically_registered) || !self.matches_text(id, row) {
             return None;
         }
@@ -106,13 +106,13 @@ impl ClientSearch {
 
     /// Sorts the matches in the search's order and returns their IDs.
     #[must_use]
-    pub fn sorted_ids(&self, mut found: Vec<ClientMatch>) -> Vec<ClientId> {
+    pub fn sorted_ids(&self, mut matches: Vec<ClientMatch>) -> Vec<ClientId> {
         if self.descending {
-            found.sort_by(|left, right| Reverse(left).cmp(&Reverse(right)));
+            matches.sort_by(|left, right| Reverse(left).cmp(&Reverse(right)));
         } else {
-            found.sort();
+            matches.sort();
         }
-        found.into_iter().map(|client| client.id).collect()
+        matches.into_iter().map(|client| client.id).collect()
     }
 }
 
@@ -136,9 +136,9 @@ mod tests {
 
     #[test]
     fn clients_are_found_by_a_text_and_ordered() {
-        let all = [client("rucio", "Data", 3), client("agent", "My laptop", 1), client("fts", "data mover", 2)];
-        let found = |search: &ClientSearch| {
-            let ids = search.sorted_ids(all.iter().filter_map(|client| search.match_client(client)).collect());
+        let clients = [client("rucio", "Data", 3), client("agent", "My laptop", 1), client("fts", "data mover", 2)];
+        let search_ids = |search: &ClientSearch| {
+            let ids = search.sorted_ids(clients.iter().filter_map(|client| search.match_client(client)).collect());
             ids.iter().map(ClientId::to_string).collect::<Vec<_>>().join(" ")
         };
         let usual = ClientSearch::default;
@@ -155,7 +155,7 @@ mod tests {
             (ClientSearch { order: ClientOrder::Name, ..usual() }, "rucio fts agent"),
             (ClientSearch { order: ClientOrder::Created, descending: true, ..usual() }, "rucio fts agent"),
         ] {
-            assert_eq!(found(&search), expected, "{search:?}");
+            assert_eq!(search_ids(&search), expected, "{search:?}");
         }
     }
 }

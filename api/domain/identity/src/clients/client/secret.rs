@@ -79,10 +79,10 @@ impl SecretKey {
     pub(super) fn verify(&self, client: &str, secret: &str, hashes: &[SecretHash]) -> bool {
         let plain = self.hash(client, secret.as_bytes());
         let mut is_match = Choice::from(0);
-        for known in hashes {
+        for stored_hash in hashes {
             let hash_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
-            let hash = if known.is_prehashed { hash_digest() } else { plain };
-            is_match |= hash.as_ref().ct_eq(&known.hash);
+            let hash = if stored_hash.is_prehashed { hash_digest() } else { plain };
+            is_match |= hash.as_ref().ct_eq(&stored_hash.hash);
         }
         is_match.into()
     }

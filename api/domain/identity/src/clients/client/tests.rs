@@ -53,7 +53,7 @@ fn a_client_authenticates_with_its_secret_in_header_or_form() {
         ("robot", Some(SECRET), AuthMethod::ClientSecretJwt, ClientAuthError::WrongMethod),
         ("robot", Some(SECRET), AuthMethod::PrivateKeyJwt, ClientAuthError::WrongMethod),
         ("robot", None, AuthMethod::None, ClientAuthError::WrongMethod),
-        ("nobody", Some(SECRET), AuthMethod::ClientSecretBasic, ClientAuthError::UnknownClient),
+        ("unknown", Some(SECRET), AuthMethod::ClientSecretBasic, ClientAuthError::UnknownClient),
         ("no body\0", Some(SECRET), AuthMethod::ClientSecretBasic, ClientAuthError::UnknownClient),
         ("", Some(""), AuthMethod::ClientSecretPost, ClientAuthError::UnknownClient),
     ] {
@@ -154,7 +154,7 @@ fn an_update_keeps_omitted_fields_and_is_audited() {
 
     let before = fixture.revision();
     fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
-    assert_eq!(fixture.revision(), before, "a change of nothing writes nothing");
+    assert_eq!(fixture.revision(), before, "an update that changes nothing writes nothing");
 }
 
 #[test]
@@ -246,7 +246,7 @@ fn a_deleted_client_is_gone_and_its_tokens_stay_revoked() {
     assert_eq!(fixture.login("robot"), Err(ClientAuthError::UnknownClient));
     assert_eq!(fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())), Err(ClientNotFoundError));
     fixture.add_client("robot", "openid", ClientPatch::default());
-    assert!(!fixture.is_active(&token), "a namesake does not revive them");
+    assert!(!fixture.is_active(&token), "a new client with the same id does not reactivate the tokens");
     assert!(fixture.is_active(&fixture.issue_token("robot")));
 }
 
@@ -284,7 +284,7 @@ fn id_tokens_are_signed_with_rs256_by_default() {
     assert_eq!(signs(&set("ES256").unwrap()), "ES256");
     assert_eq!(signs(&set("").unwrap()), "RS256");
     let error = set("none").unwrap_err().to_string();
-    assert!(error.starts_with("invalid id_token_signed_response_alg: one of RS256, RS384, "), "{error}");
+    assert!(error.starts_with("invalid id_token_signed_response_alg: must be one of RS256, RS384, "), "{error}");
     let old = Client { id_token_signed_response_alg: 0, ..row };
     assert_eq!((signs(&old), to_object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
 }

@@ -219,7 +219,7 @@ mod tests {
         assert_eq!(info.keys.len(), 1);
 
         append_events(&store, 2);
-        assert_eq!(pending_task(&store), None, "the minute is not over");
+        assert_eq!(pending_task(&store), None, "less than a minute has passed");
         store.set_now(Timestamp(START + CHECKPOINT_AFTER_MS));
         assert_eq!(pending_task(&store).unwrap().head.count, 3);
         run_next_task(&store);
@@ -235,7 +235,7 @@ mod tests {
         store.set_now(Timestamp(START + 2 * DAY_MS));
         append_events(&store, 5);
         run_next_task(&store);
-        assert_eq!(pending_task(&store), None, "kept for ever unless told otherwise");
+        assert_eq!(pending_task(&store), None, "events are kept indefinitely by default");
         let realm = crate::RealmId::parse("vo").unwrap();
         store.run(|tx| set_retention(tx, &chain(), Some(1), &Caller::system())).unwrap();
         let mut gone = Vec::new();
@@ -251,7 +251,7 @@ mod tests {
         let (base, left, head) = store
             .with_view(|view| Ok((view.audit_base("vo")?, view.audit_events("vo", 1, 999)?, view.audit_head("vo")?)))
             .unwrap();
-        assert_eq!(left.len(), 6, "five, and the one that says that it was set");
+        assert_eq!(left.len(), 6, "five events, and the event that records the retention setting");
         assert_eq!(left.iter().try_fold(base.head, |head, event| event.verify_after(head)), Some(head));
     }
 }

@@ -1,4 +1,4 @@
-//! Audit chains: search, log lines, checkpoints and retention (store.md 24).
+//! Audit chains: search, log lines, checkpoints and retention (docs/internals/store.md).
 //!
 //! Every thousand events, or a minute after a new event, the leader signs the head of a chain with a dedicated key. The
 //! holder of such a checkpoint can detect whether earlier events have been rewritten. Events older than a chain's

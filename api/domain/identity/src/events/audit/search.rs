@@ -25,7 +25,7 @@ pub struct EventName(String);
 /// No event has this name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "no event is called {0:?}: specify a full name, such as user.suspend, or a prefix with its dot, such as \
+    "unknown audit event {0:?}: specify a full name, such as user.suspend, or a prefix with its dot, such as \
      user. (docs/reference/audit-events.md lists them)"
 )]
 pub struct UnknownEventError(String);

@@ -47,12 +47,12 @@ fn run_search(fixture: &TestRealm, search: &AuditFilter<'_>) -> AuditSearchPage 
 
 /// Returns the names of the matching events, newest first, with `-` for an erased one.
 fn found_names(fixture: &TestRealm, filter: AuditFilter<'_>) -> Vec<String> {
-    let found = run_search(fixture, &AuditFilter { limit: 100, ..filter });
-    assert_eq!(found.next, None);
+    let page = run_search(fixture, &AuditFilter { limit: 100, ..filter });
+    assert_eq!(page.next, None);
     let name = |body: &[u8]| {
         serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |item| item.what.into_owned())
     };
-    found.events.iter().map(|event| name(&event.body)).collect()
+    page.events.iter().map(|event| name(&event.body)).collect()
 }
 
 fn filter_by_event(name: &str) -> AuditFilter<'static> {
@@ -63,24 +63,27 @@ fn filter_by_event(name: &str) -> AuditFilter<'static> {
 fn events_are_found_by_user_actor_name_time_and_ip_address() {
     let fixture = setup();
     let at = |seconds: u64| Some(START.plus_ms(seconds * 1000));
-    let all = ["user.suspend", "group.add_member", "group.create", "user.create", "user.create", "realm.create"];
-    let of = |user| AuditFilter { user: Some(user), ..AuditFilter::default() };
+    let all_events = ["user.suspend", "group.add_member", "group.create", "user.create", "user.create", "realm.create"];
+    let for_user = |user| AuditFilter { user: Some(user), ..AuditFilter::default() };
     let by = |name: &str| AuditFilter { actor: Some(name.to_owned()), ..AuditFilter::default() };
-    assert_eq!(found_names(&fixture, AuditFilter::default()), all);
-    assert_eq!(found_names(&fixture, of(ALICE)), ["group.add_member", "user.create"]);
-    assert_eq!(found_names(&fixture, by("ann")), all[..3]);
+    assert_eq!(found_names(&fixture, AuditFilter::default()), all_events);
+    assert_eq!(found_names(&fixture, for_user(ALICE)), ["group.add_member", "user.create"]);
+    assert_eq!(found_names(&fixture, by("ann")), all_events[..3]);
     assert_eq!(found_names(&fixture, by("an")), [""; 0]);
-    assert_eq!(found_names(&fixture, filter_by_event("user.")), [all[0], all[3], all[4]]);
+    assert_eq!(found_names(&fixture, filter_by_event("user.")), [all_events[0], all_events[3], all_events[4]]);
     assert_eq!(
         found_names(&fixture, AuditFilter { user: Some(BOB), ..filter_by_event("user.create") }),
         ["user.create"]
     );
-    assert_eq!(found_names(&fixture, AuditFilter { since: at(2), ..AuditFilter::default() }), all[..3]);
-    assert_eq!(found_names(&fixture, AuditFilter { until: at(2), ..AuditFilter::default() }), all[3..]);
-    assert_eq!(found_names(&fixture, AuditFilter { since: at(1), until: at(2), ..AuditFilter::default() }), all[3..5]);
+    assert_eq!(found_names(&fixture, AuditFilter { since: at(2), ..AuditFilter::default() }), all_events[..3]);
+    assert_eq!(found_names(&fixture, AuditFilter { until: at(2), ..AuditFilter::default() }), all_events[3..]);
+    assert_eq!(
+        found_names(&fixture, AuditFilter { since: at(1), until: at(2), ..AuditFilter::default() }),
+        all_events[3..5]
+    );
     assert_eq!(found_names(&fixture, AuditFilter { since: at(9), ..AuditFilter::default() }), [""; 0]);
     let from = |address: IpAddr| address == "10.0.0.7".parse::<IpAddr>().unwrap();
-    assert_eq!(found_names(&fixture, AuditFilter { ip_filter: Some(&from), ..of(BOB) }), ["user.suspend"]);
+    assert_eq!(found_names(&fixture, AuditFilter { ip_filter: Some(&from), ..for_user(BOB) }), ["user.suspend"]);
     for wrong in ["user", "user.suspended", "users.", "", "."] {
         assert!(EventName::parse(wrong).is_err(), "{wrong}");
     }
@@ -109,9 +112,9 @@ fn a_search_resumes_where_it_stopped_and_scans_a_bounded_number_of_events() {
     let fixture = setup();
     let (mut before, mut numbers) = (None, Vec::new());
     loop {
-        let found = run_search(&fixture, &AuditFilter { limit: 4, before, ..AuditFilter::default() });
-        numbers.extend(found.events.iter().map(|event| event.number));
-        before = found.next;
+        let page = run_search(&fixture, &AuditFilter { limit: 4, before, ..AuditFilter::default() });
+        numbers.extend(page.events.iter().map(|event| event.number));
+        before = page.next;
         if before.is_none() {
             break;
         }
@@ -127,7 +130,7 @@ fn a_search_resumes_where_it_stopped_and_scans_a_bounded_number_of_events() {
     }
     let filter = |before| AuditFilter { user: Some(BOB), limit: 10, before, ..AuditFilter::default() };
     let first = run_search(&fixture, &filter(None));
-    assert_eq!((first.events.len(), first.next), (0, Some(107)), "there is more to look at");
+    assert_eq!((first.events.len(), first.next), (0, Some(107)), "the search has more events to scan");
     let rest = run_search(&fixture, &filter(first.next));
     assert_eq!((rest.events.len(), rest.next), (2, None));
 }
@@ -153,7 +156,7 @@ fn erased_events_match_only_by_time_and_pruned_ones_never() {
 #[test]
 fn searching_requires_permission_to_read_the_realm() {
     let (fixture, anonymous) = (setup(), Caller::anonymous(None, "r3"));
-    let denied = |found: Result<AuditSearchPage, StoreError>| matches!(found, Err(StoreError::Denied(_)));
+    let denied = |result: Result<AuditSearchPage, StoreError>| matches!(result, Err(StoreError::Denied(_)));
     let filter = AuditFilter { limit: 1, ..AuditFilter::default() };
     let see =
         |view: &View<'_>| access::authorize_read(view, &vo(), &anonymous, Permission::ReadRealm)?.audit_events(&filter);

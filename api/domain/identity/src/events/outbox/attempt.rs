@@ -18,7 +18,7 @@ const MAX_BACKOFF_MS: u64 = 3 * 3_600_000;
 /// The reason why an operator must decide about a message that was waiting or being sent in a backup: nothing is known
 /// about events after that backup.
 const RESTORED_REASON: &str =
-    "the cluster was restored from a backup in which this message waits; it may have been sent since";
+    "the cluster was restored from a backup in which this message was queued; it may have been sent since";
 
 /// A process that sends messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,10 +48,10 @@ pub enum DeliveryOutcome {
 
 /// The message must not be sent now: another process is sending it, or it was dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the message is not to be sent now")]
+#[error("the message is not due for delivery")]
 pub struct NotDueError;
 
-/// Marks a message as under way. Commit this before sending anything irrevocable.
+/// Marks a message as in flight. Commit this before sending anything irrevocable.
 ///
 /// # Errors
 /// Inner error: [`NotDueError`]; the message must not be sent then.
@@ -73,7 +73,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Records the outcome of an attempt. `claimed` is whether the message was marked as under way. Does nothing if the
+/// Records the outcome of an attempt. `claimed` is whether the message was marked as in flight. Does nothing if the
 /// message was settled elsewhere in the meantime.
 ///
 /// # Errors
@@ -121,7 +121,7 @@ pub fn resolve_interrupted(
     if !is_interrupted(&stored.row, current, tx.now())? {
         return Ok(TxDecision::NoWrite(()));
     }
-    let reason = format!("node {} ended while it was sending this message", stored.row.node);
+    let reason = format!("node {} stopped while it was sending this message", stored.row.node);
     settle(tx, stored, DeliveryOutcome::Unknown(reason))?;
     Ok(TxDecision::Commit(()))
 }
@@ -134,7 +134,7 @@ pub fn mark_expired(tx: &mut Tx<'_>, key: &MessageKey) -> Result<TxDecision<()>,
     let is_expired =
         |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.deadline_ms <= tx.now().0;
     let Some(stored) = tx.get::<Outbox>(key)?.filter(is_expired) else { return Ok(TxDecision::NoWrite(())) };
-    let reason = stored.row.answer.is_empty().then(|| "it could not be sent in time".to_owned());
+    let reason = stored.row.answer.is_empty().then(|| "the message expired before delivery".to_owned());
     finish(tx, stored, MessageState::Failed, reason)?;
     Ok(TxDecision::Commit(()))
 }

@@ -40,11 +40,12 @@ impl Priority {
 /// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave the queue only when an
 /// operator decides, and after a restore there may be thousands, which must not block the jobs indefinitely.
 fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, AbortError> {
-    let all = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
-    if all >= MAX_WAITING {
+    let queue_length = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
+    if queue_length >= MAX_WAITING {
         return Ok(Some(Priority::Urgent));
     }
-    let waiting = all.saturating_sub(view.count_index::<MessagesByQueue>(&(queue.to_key(), IN_DOUBT_RANK), all)?);
+    let waiting = queue_length
+        .saturating_sub(view.count_index::<MessagesByQueue>(&(queue.to_key(), IN_DOUBT_RANK), queue_length)?);
     Ok(Priority::ALL.iter().copied().find(|priority| priority.budget().is_some_and(|budget| waiting >= budget)))
 }
 

@@ -79,7 +79,7 @@ fn a_growing_queue_rejects_one_priority_after_the_other_and_affects_no_other_que
         store_copies(&fixture, &first, length..budget - 1);
         assert!(has_room(&fixture, &vo(), rejected));
         store_copies(&fixture, &first, budget - 1..budget);
-        assert!(!has_room(&fixture, &vo(), rejected), "jobs stop before the limit is stored");
+        assert!(!has_room(&fixture, &vo(), rejected), "the queue is full even before the limit is stored");
         length = budget;
         update_limits(&fixture);
         assert_eq!(accepted_priorities(&fixture, &vo(), &email()), Priority::ALL[..still_accepted]);
@@ -137,7 +137,7 @@ fn before_the_upgrade_is_finalised_realms_share_one_limit_that_exempts_logouts()
     fixture.store.set_level(ClusterLevel::RELEASE_0_3);
     let key = enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap();
     let due = fixture.store.with_view(list_due).unwrap().due;
-    assert_eq!((&due[0].key, due[0].row.priority), (&key, 0), "nothing is stored that 0.3 does not know");
+    assert_eq!((&due[0].key, due[0].row.priority), (&key, 0), "no priority unknown to 0.3 is stored");
     let renew = |kind, waiting| {
         let counted = [(kind, OutboxCounts { waiting, in_doubt: 1 })].into();
         fixture.store.run(|tx| renew_shared_limit(tx, &counted)).unwrap()

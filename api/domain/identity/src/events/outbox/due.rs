@@ -83,7 +83,7 @@ fn list_due_by_destination(view: &View<'_>) -> Result<DueMessages, AbortError> {
     }
 }
 
-/// Lists the messages under way whose process is presumed dead: it was an earlier process of this node, or it has been
+/// Lists the in-flight messages whose process is presumed dead: it was an earlier process of this node, or it has been
 /// silent for longer than an attempt may take. They must be [resolved](super::resolve_interrupted).
 ///
 /// # Errors
@@ -92,13 +92,13 @@ pub fn list_interrupted(view: &View<'_>, current: &SenderProcess) -> Result<Vec<
     if !is_available(view) {
         return Ok(Vec::new());
     }
-    let mut found = Vec::new();
+    let mut interrupted = Vec::new();
     for stored in view.scan_index::<UnsettledByState>(&(MessageState::InFlight.stored(),))? {
-        if found.len() < MAX_INTERRUPTED && is_interrupted(&stored.row, current, view.now())? {
-            found.push(stored.key);
+        if interrupted.len() < MAX_INTERRUPTED && is_interrupted(&stored.row, current, view.now())? {
+            interrupted.push(stored.key);
         }
     }
-    Ok(found)
+    Ok(interrupted)
 }
 
 /// The number of pending messages of one kind.

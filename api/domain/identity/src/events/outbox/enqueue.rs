@@ -40,10 +40,10 @@ pub enum OutboxError {
     #[error("a message must be at most 64 KiB")]
     TooLarge,
     /// The recipient is not a valid email address.
-    #[error("to must be an email address, such as ann@example.org")]
+    #[error("the recipient must be an email address, such as ann@example.org")]
     InvalidEmailAddress,
     /// The URL is not valid for a webhook.
-    #[error("to must be an https URL without a user name or password, such as https://hooks.example.org/woad")]
+    #[error("the webhook URL must use https and have no user name or password, such as https://hooks.example.org/woad")]
     InvalidUrl,
     /// The subject is empty, too long, or not a single line.
     #[error("a subject must be one line of 1 to 200 characters")]

@@ -35,22 +35,22 @@ pub fn list(
     caller: &Caller,
 ) -> Result<Vec<StoredMessage>, AbortError> {
     caller.require_operator()?;
-    let mut found: Vec<StoredMessage> = Vec::new();
+    let mut messages: Vec<StoredMessage> = Vec::new();
     if !is_available(view) {
-        return Ok(found);
+        return Ok(messages);
     }
     let is_match =
         |row: &OutboxMessage| row.kind == u32::from(kind.stored()) && states.iter().any(|state| row.has_state(*state));
     let mut after: Option<MessageKey> = None;
     loop {
         let batch = view.scan::<Outbox>(&(), after.as_ref(), BATCH_SIZE)?;
-        let Some(last) = batch.last() else { return Ok(found) };
+        let Some(last) = batch.last() else { return Ok(messages) };
         after = Some(last.key.clone());
-        found.extend(batch.into_iter().filter(|stored| is_match(&stored.row)));
+        messages.extend(batch.into_iter().filter(|stored| is_match(&stored.row)));
         // A large realm may have sent a million messages in the last days, so only the requested number is kept in
         // memory.
-        found.sort_unstable_by_key(|stored| Reverse(stored.key.1));
-        found.truncate(limit);
+        messages.sort_unstable_by_key(|stored| Reverse(stored.key.1));
+        messages.truncate(limit);
     }
 }
 

@@ -8,7 +8,7 @@
 //!
 //! # Delivery after a crash
 //!
-//! Before anything irrevocable is sent, the message is marked as [under way](MessageState::InFlight), with the sending
+//! Before anything irrevocable is sent, the message is marked as [in flight](MessageState::InFlight), with the sending
 //! node and process. If that process exits before it records the outcome, the message may or may not have been
 //! delivered. The [kind](MessageKind) then decides. A webhook is sent again with the same ID, by which its receiver can
 //! detect the duplicate. An email is [held](MessageState::InDoubt) until an operator decides. So is every message that

@@ -22,7 +22,7 @@ pub enum MessageActionError {
     #[error("no such message")]
     NotFound,
     /// The message is being sent, or has reached a final state.
-    #[error("that is not possible: the message is {}", .0.name())]
+    #[error("this operation is not possible: the message is {}", .0.name())]
     WrongState(MessageState),
     /// The message's content is no longer valid.
     #[error("a link in this message has expired: request a new one")]

@@ -251,7 +251,7 @@ impl Index for MessagesByDueTime {
     }
 }
 
-/// Index of messages that are under way or in doubt, by state and kind.
+/// Index of messages that are in flight or in doubt, by state and kind.
 #[derive(Clone, Copy, Debug)]
 pub struct UnsettledByState;
 
@@ -299,7 +299,7 @@ impl RecordSet for WaitingMessages {
     }
 }
 
-/// The messages of a kind that are under way or in doubt, for counting.
+/// The messages of a kind that are in flight or in doubt, for counting.
 #[derive(Clone, Copy, Debug)]
 pub struct UnsettledMessages;
 

@@ -67,7 +67,7 @@ fn a_message_is_sent_once_and_its_content_is_deleted() {
         (due_keys(&fixture), state_and_content(&fixture, &key)),
         (vec![key.clone()], (MessageState::Waiting, Some(content)))
     );
-    assert!(!fixture.state_contains(b"s3cret"), "it is sealed");
+    assert!(!fixture.state_contains(b"s3cret"), "the content is stored encrypted");
     assert!(try_claim(&fixture, &key, &FIRST) && !try_claim(&fixture, &key, &OTHER));
     assert!(fixture.has_conflict(
         |tx| record_outcome(tx, &key, &FIRST, true, &DeliveryOutcome::Sent("a".into())),
@@ -95,30 +95,31 @@ fn resolve_late(
 #[test]
 fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     let fixture = TestRealm::new();
-    let (one, two) = (email_to("ann@example.org"), webhook_to("https://hooks.example.org/a"));
-    let [email, webhook] = [one, two].map(|content| enqueue_message(&fixture, &content, "").unwrap());
+    let (email_content, webhook_content) = (email_to("ann@example.org"), webhook_to("https://hooks.example.org/a"));
+    let [email, webhook] =
+        [email_content, webhook_content].map(|content| enqueue_message(&fixture, &content, "").unwrap());
     for key in [&email, &webhook] {
         assert!(try_claim(&fixture, key, &FIRST));
     }
-    let found = |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
-    assert_eq!((found(FIRST), found(OTHER)), (vec![], vec![]), "they may yet be at it");
+    let interrupted = |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
+    assert_eq!((interrupted(FIRST), interrupted(OTHER)), (vec![], vec![]), "the senders may still be sending");
     // The node has restarted as a new process.
     let restarted = SenderProcess { process: 2, ..FIRST };
-    assert_eq!(found(restarted), [email.clone(), webhook.clone()]);
-    for key in found(restarted) {
+    assert_eq!(interrupted(restarted), [email.clone(), webhook.clone()]);
+    for key in interrupted(restarted) {
         fixture.store.run(|tx| resolve_interrupted(tx, &key, &restarted)).unwrap();
     }
     assert_eq!((state(&fixture, &email), state(&fixture, &webhook)), (MessageState::InDoubt, MessageState::Waiting));
     fixture.advance_seconds(1);
-    assert_eq!(due_keys(&fixture), std::slice::from_ref(&webhook), "with the same id");
+    assert_eq!(due_keys(&fixture), std::slice::from_ref(&webhook), "the webhook is retried with the same id");
     assert!(try_claim(&fixture, &webhook, &OTHER));
     fixture.advance_seconds(30);
-    assert_eq!(found(restarted), [webhook], "it is silent for longer than an attempt may take");
+    assert_eq!(interrupted(restarted), [webhook], "the sender has been silent for longer than an attempt may take");
     fixture.advance_seconds(400 * 86_400);
     assert_eq!(
         state_and_content(&fixture, &email),
         (MessageState::InDoubt, Some(self::email_to("ann@example.org"))),
-        "until an operator decides"
+        "the email stays in doubt until an operator decides"
     );
 }
 
@@ -172,7 +173,7 @@ fn the_backoff_grows_until_the_message_fails() {
     }
     assert_eq!(delays[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
     assert_eq!((delays.iter().sum::<u64>(), state(&fixture, &key)), (RETRY_PERIOD.as_secs(), MessageState::Failed));
-    assert!(state_and_content(&fixture, &key).1.is_some(), "an operator may still want to send it");
+    assert!(state_and_content(&fixture, &key).1.is_some(), "the content is kept so that an operator can retry");
 }
 
 #[test]
@@ -205,7 +206,7 @@ fn stuck_emails_are_detected() {
     let is_stuck = || fixture.store.with_view(is_email_stuck).unwrap();
     enqueue_message(&fixture, &webhook_to("https://a.example.org/"), "").unwrap();
     fixture.advance_seconds(3_600);
-    assert!(!is_stuck(), "one receiver of webhooks may be gone for good");
+    assert!(!is_stuck(), "one unreachable webhook endpoint does not make the outbox stuck");
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
     let later =
         |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
@@ -215,7 +216,7 @@ fn stuck_emails_are_detected() {
     fixture.advance_seconds(1);
     assert!(is_stuck());
     later(DeliveryOutcome::Deferred("451 come back later".into()));
-    assert!(!is_stuck(), "the mail server is there, and has its reasons");
+    assert!(!is_stuck(), "a deferral by the SMTP server does not make the outbox stuck");
     fixture.advance_seconds(3_600);
     assert!(is_stuck());
 }
@@ -265,7 +266,7 @@ fn an_expired_link_is_never_sent() {
     fixture.advance_seconds(60);
     let over = fixture.store.with_view(list_due).unwrap().expired;
     assert_eq!(over, [("vo".to_owned(), id)]);
-    assert!(!try_claim(&fixture, &over[0], &FIRST), "a mail server may have taken long to say that it takes it");
+    assert!(!try_claim(&fixture, &over[0], &FIRST), "an expired message cannot be claimed");
     fixture.store.run(|tx| mark_expired(tx, &over[0])).unwrap();
     assert_eq!(fixture.transact(|tx| retry(tx, &over[0], &root())), Err(MessageActionError::Expired));
 }
@@ -294,7 +295,7 @@ fn messages_waiting_in_a_backup_are_in_doubt_after_a_restore() {
     }
     assert!(due_keys(&restored).is_empty());
     restored.transact(|tx| retry(tx, &waits, &root())).unwrap();
-    assert!(try_claim(&restored, &waits, &OTHER), "an operator has decided");
+    assert!(try_claim(&restored, &waits, &OTHER), "the message can be claimed after an operator's retry");
 }
 
 #[test]
@@ -325,8 +326,8 @@ fn the_outbox_needs_a_finalised_upgrade() {
     fixture.store.kv().write(Batch { writes: vec![before.to_write_op()] }).unwrap();
     let content = email_to("ann@example.org");
     let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
-    let done = fixture.store.run(|tx| enqueue(tx, None, &new, [1; 10]));
-    assert!(matches!(done, Err(StoreError::LevelTooLow(_))), "{done:?}");
+    let result = fixture.store.run(|tx| enqueue(tx, None, &new, [1; 10]));
+    assert!(matches!(result, Err(StoreError::LevelTooLow(_))), "{result:?}");
     assert!(due_keys(&fixture).is_empty());
     assert_eq!(fixture.store.with_view(count_by_kind).unwrap()[&MessageKind::Mail], OutboxCounts::default());
 }

@@ -198,7 +198,7 @@ mod tests {
         reject();
         let first = rejections.pending_batches(false);
         reject();
-        assert_eq!(rejections.pending_batches(false), first, "whether it was written is not known yet");
+        assert_eq!(rejections.pending_batches(false), first, "the batch stays pending until its write is confirmed");
         rejections.confirm_written(&AuditChain::Cluster, 1);
         let second = rejections.pending_batches(false);
         assert_eq!((second[0].1.number, second[0].1.total()), (2, 1));

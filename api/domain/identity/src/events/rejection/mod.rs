@@ -1,4 +1,4 @@
-//! Rejected attempts in the audit chains, which are counted rather than logged one by one (store.md 24).
+//! Rejected attempts in the audit chains, which are counted rather than logged one by one.
 //!
 //! A rejected attempt writes nothing of its own, or an attacker could fill the log. Each node counts, and in every
 //! interval writes one event per chain with the counts by kind, subject and network. A chain's batches carry the node,

@@ -112,7 +112,7 @@ pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize
     if tx.level() < ScheduledEvents::SINCE {
         return Ok(0);
     }
-    let all = tx.unguarded().scan::<ScheduledEvents>(&(realm.clone(), RoleHolder::User(user)), None, limit)?;
-    all.iter().try_for_each(|event| tx.delete::<ScheduledEvents>(&event.key).map(drop))?;
-    Ok(all.len())
+    let events = tx.unguarded().scan::<ScheduledEvents>(&(realm.clone(), RoleHolder::User(user)), None, limit)?;
+    events.iter().try_for_each(|event| tx.delete::<ScheduledEvents>(&event.key).map(drop))?;
+    Ok(events.len())
 }

@@ -48,17 +48,18 @@ pub struct ClientTokenCounter(Mutex<BTreeMap<RealmId, BTreeMap<String, u64>>>);
 impl ClientTokenCounter {
     /// Counts tokens of a client. Allocates only for the client's first token.
     pub fn record(&self, realm: &RealmId, client: &str, tokens: u64) {
-        let mut all = self.0.lock();
-        match all.get_mut(realm).and_then(|clients| clients.get_mut(client)) {
+        let mut realms = self.0.lock();
+        match realms.get_mut(realm).and_then(|clients| clients.get_mut(client)) {
             Some(counts) => *counts += tokens,
-            None => drop(all.entry(realm.clone()).or_default().insert(client.to_owned(), tokens)),
+            None => drop(realms.entry(realm.clone()).or_default().insert(client.to_owned(), tokens)),
         }
     }
 
     /// Returns and resets the counts.
     pub fn drain(&self) -> Vec<ClientTokenCount> {
-        let all = std::mem::take(&mut *self.0.lock());
-        all.into_iter()
+        let realms = std::mem::take(&mut *self.0.lock());
+        realms
+            .into_iter()
             .flat_map(|(realm, clients)| {
                 clients.into_iter().map(move |(client, tokens)| (realm.clone(), client, tokens))
             })

@@ -40,10 +40,10 @@ pub struct UsageCounter(Mutex<BTreeMap<RealmId, UsageCounts>>);
 
 impl UsageCounter {
     fn update(&self, realm: &RealmId, count: impl FnOnce(&mut UsageCounts)) {
-        let mut all = self.0.lock();
-        match all.get_mut(realm) {
+        let mut realms = self.0.lock();
+        match realms.get_mut(realm) {
             Some(counts) => count(counts),
-            None => count(all.entry(realm.clone()).or_default()),
+            None => count(realms.entry(realm.clone()).or_default()),
         }
     }
 

@@ -47,8 +47,8 @@ pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<U
     let before = first.checked_sub(1).map(|day| (realm.clone(), day, u64::MAX));
     for stored in view.scan::<DailyStats>(realm, before.as_ref(), MAX_RECORDS)? {
         let index = usize::try_from(stored.key.1 - first).unwrap_or(usize::MAX);
-        if let Some(all) = days.get_mut(index) {
-            all.merge(&stored.row.to_counts());
+        if let Some(day_counts) = days.get_mut(index) {
+            day_counts.merge(&stored.row.to_counts());
         }
     }
     let oldest = view.scan::<DailyStats>(realm, None, 1)?;
@@ -61,10 +61,10 @@ pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<U
     };
     Ok(UsageStats {
         sign_ins: can_read_users
-            .then(|| series(|counts| counts.sign_ins, |all| all.iter().map(|counts| counts.sign_ins).sum())),
+            .then(|| series(|counts| counts.sign_ins, |days| days.iter().map(|counts| counts.sign_ins).sum())),
         users: can_read_users.then(|| series(|counts| counts.users.iter().sum(), count_distinct_users)),
         tokens: can_read_clients
-            .then(|| series(|counts| counts.tokens, |all| all.iter().map(|counts| counts.tokens).sum())),
+            .then(|| series(|counts| counts.tokens, |days| days.iter().map(|counts| counts.tokens).sum())),
     })
 }
 

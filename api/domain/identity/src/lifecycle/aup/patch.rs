@@ -36,7 +36,7 @@ pub enum SignatureRenewal {
 
 /// A change to an AUP. Fields that are `None` are unchanged; an empty string unsets a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the fields are documented on `UsageRule` and `Terms`")]
+#[expect(missing_docs, reason = "the fields are documented on `AcceptableUsePolicy` and `AupTerms`")]
 pub struct AupPatch {
     pub url: Option<String>,
     pub text: Option<String>,

@@ -59,7 +59,7 @@ fn new_aup_blocks_no_running_job_before_its_deadline() {
     let error = flow.refresh("web", &token).unwrap_err();
     assert_eq!(error.to_string(), "User anna needs to sign AUP for this organization in order to proceed.");
     sign_as(fixture, ANNA).unwrap();
-    token = flow.refresh("web", &token).expect("the same token goes on once the rules are signed");
+    token = flow.refresh("web", &token).expect("the same token works again once the AUP is signed");
 
     // The next version, with a user who cannot sign.
     fixture.advance_seconds(1);
@@ -71,7 +71,7 @@ fn new_aup_blocks_no_running_job_before_its_deadline() {
     let robot = UserPatch { service_account: Some(true), ..UserPatch::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, ANNA, &robot, None, Provenance::Administrator, &root())).unwrap();
-    flow.refresh("web", &token).expect("a service account signs nothing");
+    flow.refresh("web", &token).expect("a service account does not need to sign the AUP");
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn typo_is_fixed_without_new_signatures() {
     );
     let revision = fixture.revision();
     assert_eq!(set_aup(&fixture, &corrected).unwrap(), second);
-    assert_eq!(fixture.revision(), revision, "nothing to do");
+    assert_eq!(fixture.revision(), revision, "an unchanged AUP is not written again");
     let text = "\u{feff}Be kind.\r\n\tAlways. \r\n";
     let third = set_aup(&fixture, &AupPatch { text: Some(text.into()), ..AupPatch::default() }).unwrap();
     assert_eq!(third.document.text, "Be kind.\n    Always.");
@@ -183,7 +183,7 @@ fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
     assert_eq!(for_anna(None).unwrap_err(), SignAupError::AupNotFound);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
     assert_eq!(for_anna(Some(START.0 + DAY_MS)).unwrap_err(), SignAupError::TimestampInFuture);
-    assert_eq!(signed_ms(&for_anna(Some(START.0 + 1000)).unwrap()), Some(START.0), "a clock may be ahead a little");
+    assert_eq!(signed_ms(&for_anna(Some(START.0 + 1000)).unwrap()), Some(START.0), "a small clock skew is tolerated");
     assert_eq!(signed_ms(&for_anna(Some(5)).unwrap()), Some(5));
     for_anna(None).unwrap();
     assert!(!is_blocked(fixture, ANNA));
@@ -199,7 +199,7 @@ fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
         fixture.store.run(|tx| set(tx, &vo(), &patch(SignatureRenewal::Immediately), &anna)).is_err(),
         fixture.store.run(|tx| remove(tx, &vo(), &anna)).is_err(),
     ] {
-        assert!(denied, "that takes an administrator");
+        assert!(denied, "only an administrator may do this");
     }
     fixture.transact(|tx| sign(tx, &vo(), ANNA, None, &anna)).unwrap();
     assert!(!is_blocked(fixture, ANNA));
@@ -214,13 +214,17 @@ fn new_user_has_signed_the_version_they_registered_with() {
         fixture.commit(|tx| sign_at_registration(tx, &realm, user, sent_ms).unwrap());
         signed_ms(&load_user(fixture, user))
     };
-    assert_eq!(joins(ANNA, START.0), None, "there was nothing to sign");
+    assert_eq!(joins(ANNA, START.0), None, "there was no AUP to sign");
     fixture.advance_seconds(60);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
     fixture.advance_seconds(15 * DAY);
     let now = START.0 + 60_000 + 15 * DAY_MS;
     assert_eq!((joins(ANNA, now - 5), is_blocked(fixture, ANNA)), (Some(now - 5), false));
-    assert_eq!((joins(BEN, START.0), is_blocked(fixture, BEN)), (Some(START.0), true), "the rules came later");
+    assert_eq!(
+        (joins(BEN, START.0), is_blocked(fixture, BEN)),
+        (Some(START.0), true),
+        "the signature predates the AUP"
+    );
 }
 
 #[test]
@@ -241,12 +245,12 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     assert_eq!(
         accept(aup.terms.effective_at_ms - 1),
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)),
-        "another version"
+        "signing another version is rejected"
     );
     accept(aup.terms.effective_at_ms).unwrap();
     assert!(
         matches!(accept(aup.terms.effective_at_ms), Err(SignAupStepError::InvalidSignIn(_))),
-        "each step has a token of its own"
+        "each step needs its own token"
     );
     let seed = SessionParams { hash: TokenHash::digest(b"s"), amr: Vec::new(), ip: None, user_agent: String::new() };
     let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };

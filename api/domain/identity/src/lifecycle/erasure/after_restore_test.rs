@@ -37,7 +37,10 @@ fn a_restore_from_an_older_backup_erases_again() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert!(before.state_contains(b"mvogt"));
     let new = restore_and_erase_again(&before, &fixture);
-    assert!(new.store.with_view(|view| user::get(view, &vo(), MIRA)).unwrap().is_none(), "at once, for an extract");
+    assert!(
+        new.store.with_view(|view| user::get(view, &vo(), MIRA)).unwrap().is_none(),
+        "the user is deleted immediately, as an extract requires"
+    );
     run_erasure_job(&new);
     assert_eq!(remaining_traces(&new, &traces()), Vec::<&str>::new());
     assert_eq!(try_import(&new, UserId([3; 16]), "mvogt", &[]), Err(CreateUserError::Erased));
@@ -52,7 +55,7 @@ fn a_user_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
     let before = fork_restore_point(&fixture);
     erase_completely(&fixture, MIRA, PSEUDONYM);
     let new = restore_and_erase_again(&before, &fixture);
-    assert!(new.state_contains(MIRA.to_string().as_bytes()), "the log names them by their id");
+    assert!(new.state_contains(MIRA.to_string().as_bytes()), "the audit log keeps the user's id");
     run_erasure_job(&new);
     assert!(!new.state_contains(MIRA.to_string().as_bytes()) && !new.state_contains(HOME_IP.as_bytes()));
 }
@@ -86,8 +89,10 @@ fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
     for number in first..=events() {
         fixture.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
     }
-    let found = find_revocations(&before, &fixture);
-    let deleted =
-        found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.target.clone());
+    let revocations = find_revocations(&before, &fixture);
+    let deleted = revocations
+        .iter()
+        .filter(|erasure| erasure.kind == RevocationKind::Deletion)
+        .map(|erasure| erasure.target.clone());
     assert_eq!(deleted.collect::<Vec<_>>(), [RevocationTarget::User(BERT)]);
 }

@@ -39,7 +39,7 @@ pub enum StepOutcome {
     Next,
 }
 
-/// Applies one step of an erasure. Safe to run twice, or on two nodes at once.
+/// Applies one step of an erasure. Safe to run twice, or on two nodes concurrently.
 ///
 /// # Errors
 /// When storage fails.

@@ -21,11 +21,11 @@ pub fn list_in_progress(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort
 
 /// Returns the original IDs of the users who are being erased.
 pub(crate) fn users_being_erased(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, AbortError> {
-    let mut found = BTreeSet::new();
+    let mut erasing = BTreeSet::new();
     for key in list_in_progress(view)? {
         let identifiers =
             view.get::<ErasedUsers>(&key)?.as_ref().map(UserIdentifiers::from_erasure).transpose()?.flatten();
-        found.extend(identifiers.map(|identifiers| (key.0, identifiers.id)));
+        erasing.extend(identifiers.map(|identifiers| (key.0, identifiers.id)));
     }
-    Ok(found)
+    Ok(erasing)
 }

@@ -42,12 +42,12 @@ pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -
         return reject(ReadmitError::NotErased);
     }
     let fingerprint = FingerprintHasher::load(tx, realm)?.hash_login(login);
-    let found = tx.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
-    if found.iter().any(|erased| erased.row.traces.is_some()) {
+    let erased_users = tx.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
+    if erased_users.iter().any(|erased| erased.row.traces.is_some()) {
         return reject(ReadmitError::ErasureInProgress);
     }
     let mut readmitted = Vec::new();
-    for erased in found {
+    for erased in erased_users {
         let pseudonym = erased.key.1;
         let row = ErasedUser { fingerprints: Vec::new(), readmitted_ms: tx.now().0, ..erased.row };
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.

@@ -26,21 +26,21 @@ pub fn erase(
 ) -> TxResult<UserId, DeleteUserError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
-    let found = user::get(tx, realm, id)?;
+    let stored_user = user::get(tx, realm, id)?;
     // A deleted user leaves a marker.
-    if found.is_none() && tx.marker::<UserNotBefore>(&(realm.clone(), id))?.is_none() {
+    if stored_user.is_none() && tx.marker::<UserNotBefore>(&(realm.clone(), id))?.is_none() {
         return reject(DeleteUserError::NotFound);
     }
-    if let Some(user) = &found
+    if let Some(user) = &stored_user
         && user::administrators::is_last_administrator(tx, realm, user)?
     {
         return reject(DeleteUserError::LastAdministrator);
     }
-    let row = found.as_ref().map(|user| user.row.clone()).unwrap_or_default();
+    let row = stored_user.as_ref().map(|user| user.row.clone()).unwrap_or_default();
     let erased = build_record(tx, realm, id, &row)?;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ErasedUsers>((realm.clone(), pseudonym), erased)?;
-    if let Some(user) = &found {
+    if let Some(user) = &stored_user {
         user::write_tombstone(tx, user)?;
     }
     notice::store(tx, realm, id, pseudonym)?;

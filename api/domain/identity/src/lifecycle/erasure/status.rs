@@ -27,8 +27,8 @@ fn load_hasher_if_needed(read: &impl Read, realm: &RealmId) -> Result<Option<Fin
 }
 
 fn is_blocked(read: &impl Read, realm: &RealmId, fingerprint: UserFingerprint) -> Result<bool, AbortError> {
-    let found = read.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
-    Ok(found.iter().any(|erased| erased.row.readmitted_ms == 0))
+    let erased_users = read.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
+    Ok(erased_users.iter().any(|erased| erased.row.readmitted_ms == 0))
 }
 
 /// Checks whether a new account with this ID and record would belong to an erased user.

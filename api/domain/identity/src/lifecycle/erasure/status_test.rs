@@ -49,7 +49,7 @@ fn an_erased_user_cannot_return_until_readmitted() {
     let (other, rejected) = (UserId([0xcc; 16]), Err(CreateUserError::Erased));
     assert_eq!(try_import(&fixture, other, "MVogt", &[]), rejected);
     assert_eq!(try_import(&fixture, other, "mvogt2", &["MVOGT@example.org"]), rejected);
-    assert_eq!(try_import(&fixture, MIRA, "mira", &[]), rejected, "the id is known, too");
+    assert_eq!(try_import(&fixture, MIRA, "mira", &[]), rejected, "the erased user's id is blocked too");
     assert_eq!(try_import(&fixture, other, "mira", &["mira@example.org"]), Ok(()));
     let (realm, renamed) = (fixture.realm(), UserPatch { user_name: Some("mvogt".into()), ..UserPatch::default() });
     let by = Provenance::Provisioning;
@@ -66,11 +66,11 @@ fn an_erased_user_cannot_return_until_readmitted() {
     let readmit = |login: &str| fixture.transact(|tx| readmit(tx, &vo(), login, &root()));
     assert_eq!(readmit("bert"), Err(ReadmitError::NotErased));
     assert_eq!(readmit(" MVogt"), Ok(vec![PSEUDONYM]));
-    assert_eq!(readmit("mvogt"), Err(ReadmitError::NotErased), "once is enough");
+    assert_eq!(readmit("mvogt"), Err(ReadmitError::NotErased), "a user can be readmitted only once");
     let before = fixture.revision();
     assert_eq!(try_import(&fixture, MIRA, "mvogt", &["mvogt@example.org"]), Ok(()));
     let ended = fixture.store.with_view(|view| view.marker::<user::UserNotBefore>(&(vo(), MIRA))).unwrap();
-    assert!(ended > Some(before), "what was issued to them before they were erased stays dead");
+    assert!(ended > Some(before), "tokens issued before the erasure stay revoked");
     assert_eq!(link(), Ok(()));
 }
 

@@ -70,8 +70,8 @@ fn scan_table<T: Table>(
     let next = records.last().filter(|_| records.len() == BATCH_SIZE).map(|last| last.key.to_bytes());
     let keys = records.iter().map(|record| (record.key.to_bytes(), record.row.encode_fields()));
     let mentions_user = |bytes: &[u8]| identifiers.is_id_in(bytes) || identifiers.is_email_or_author_in(bytes);
-    let found = keys.filter(|(key, fields)| mentions_user(key) || mentions_user(fields)).map(|(key, _)| key).collect();
-    Ok(ScanPage { keys: found, next })
+    let keys = keys.filter(|(key, fields)| mentions_user(key) || mentions_user(fields)).map(|(key, _)| key).collect();
+    Ok(ScanPage { keys, next })
 }
 
 fn clear_record<T: Table>(

@@ -155,8 +155,8 @@ pub(super) fn setup() -> TestRealm {
 fn events_mentioning(fixture: &TestRealm, user_id: UserId) -> Vec<(String, Value)> {
     let search = AuditFilter { user: Some(user_id), limit: 100, ..AuditFilter::default() };
     let chain = AuditChain::Realm("vo".to_owned());
-    let found = fixture.store.with_view(|view| audit::search_chain(view, &chain, &search, None)).unwrap();
-    let events = found.events.iter().rev().map(|event| serde_json::from_slice::<Value>(&event.body).unwrap());
+    let page = fixture.store.with_view(|view| audit::search_chain(view, &chain, &search, None)).unwrap();
+    let events = page.events.iter().rev().map(|event| serde_json::from_slice::<Value>(&event.body).unwrap());
     events.map(|event| (event["what"].as_str().unwrap().to_owned(), event)).collect()
 }
 
@@ -164,7 +164,7 @@ fn events_mentioning(fixture: &TestRealm, user_id: UserId) -> Vec<(String, Value
 fn the_state_reveals_neither_an_erased_user_nor_their_ip_address() {
     let fixture = setup();
     let traces = traces();
-    assert_eq!(remaining_traces(&fixture, &traces).len(), traces.len(), "this test has to leave every trace first");
+    assert_eq!(remaining_traces(&fixture, &traces).len(), traces.len(), "every trace must exist before the erasure");
     let removed_counts = erase_completely(&fixture, MIRA, PSEUDONYM);
     assert_eq!(remaining_traces(&fixture, &traces), Vec::<&str>::new());
     for name in ["users", "sessions", "outbox", "audit events", "one-time links", "registration requests"] {
@@ -278,8 +278,8 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     assert_eq!(signed_in, left);
     let removed_counts = event("user.erased");
     assert!(removed_counts["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{removed_counts}");
-    for kept in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
-        assert!(fixture.state_contains(kept.as_bytes()), "{kept} belongs to another user");
+    for identifier in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
+        assert!(fixture.state_contains(identifier.as_bytes()), "{identifier} belongs to another user");
     }
     let (events, head) =
         fixture.store.with_view(|view| Ok((view.audit_events("vo", 1, 999)?, view.audit_head("vo")?))).unwrap();
@@ -287,7 +287,7 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     assert_eq!(
         events.iter().try_fold(base, |head, event| event.verify_after(head)),
         Some(head),
-        "the chain still holds"
+        "the audit chain is still valid"
     );
 }
 
@@ -296,13 +296,16 @@ fn a_deleted_user_can_be_erased_and_an_unknown_id_is_an_error() {
     let fixture = setup();
     fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
     while fixture.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::PurgeProgress::More {}
-    assert!(fixture.state_contains(MIRA.to_string().as_bytes()), "the log names them by their id");
+    assert!(fixture.state_contains(MIRA.to_string().as_bytes()), "the audit log keeps the user's id");
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert!(!fixture.state_contains(MIRA.to_string().as_bytes()) && !fixture.state_contains(HOME_IP.as_bytes()));
     let unknown = fixture.transact(|tx| erase(tx, &vo(), UserId([0x33; 16]), PSEUDONYM, &root()));
     assert_eq!(unknown, Err(user::DeleteUserError::NotFound));
     let users = Caller::anonymous(None, "r9");
-    assert!(fixture.store.run(|tx| erase(tx, &vo(), BERT, PSEUDONYM, &users)).is_err(), "only administrators may");
+    assert!(
+        fixture.store.run(|tx| erase(tx, &vo(), BERT, PSEUDONYM, &users)).is_err(),
+        "only administrators may erase"
+    );
 }
 
 #[test]

@@ -73,7 +73,11 @@ fn an_end_date_in_the_past_starts_the_grace_period_once() {
     let past = START.0 - 60 * DAY_MS;
     set_end_time(&fixture, Some(past));
     assert_eq!((blocker(&fixture), are_tokens_revoked(&fixture)), (None, false));
-    assert_eq!(stage_and_deadline(&fixture), Some((ExpiryStage::PendingSuspension, 0)), "a mail is to be written");
+    assert_eq!(
+        stage_and_deadline(&fixture),
+        Some((ExpiryStage::PendingSuspension, 0)),
+        "the notice email is still to be queued"
+    );
     let notified = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0)
         .with_notice(START.0 + 7 * DAY_MS, None);
     fixture
@@ -95,7 +99,7 @@ fn a_user_who_expired_before_the_grace_period_was_enabled_stays_blocked() {
     let exempt = user::Label { name: IGNORE_LABEL.into(), ..user::Label::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::set_label(tx, &realm, MIRA, &exempt, &root())).unwrap();
-    assert_eq!(blocker(&fixture), None, "an administrator lets them in");
+    assert_eq!(blocker(&fixture), None, "an exempt user is not blocked");
     fixture.transact(|tx| user::remove_label(tx, &realm, MIRA, "", IGNORE_LABEL, &root())).unwrap();
     assert_eq!(blocker(&fixture), Some(AccessBlocker::Expired));
     for active in [false, true] {
@@ -122,9 +126,9 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     let message = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [0; 10])).unwrap();
     let until = START.0 + 2 * DAY_MS;
     let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0);
-    let due = |of: &ExpiryState, at: u64| {
+    let due = |expiry: &ExpiryState, at: u64| {
         fixture.store.set_now(Timestamp(at));
-        fixture.store.with_view(|view| is_due(view, &vo(), of)).unwrap()
+        fixture.store.with_view(|view| is_due(view, &vo(), expiry)).unwrap()
     };
     let silent = state.clone().with_notice(until, None);
     assert_eq!([until - 1, until].map(|at| due(&silent, at)), [false, true]);
@@ -139,7 +143,7 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
         assert_eq!(sent.state().unwrap(), MessageState::Sent);
         tx.put::<Outbox>(at, sent).unwrap().unwrap();
     });
-    assert!(!due(&notified, until + 22 * HOUR_MS), "it came a day late");
+    assert!(!due(&notified, until + 22 * HOUR_MS), "a notice sent a day late delays the next stage");
     assert!(due(&notified, until + DAY_MS));
 
     // The delay is still known after the outbox has deleted the email.
@@ -152,7 +156,7 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     let later = later.unwrap();
     assert_eq!((later.since_ms, later.until_ms), (START.0 + 23 * HOUR_MS, until + 23 * HOUR_MS));
     assert_eq!(later.message(), None);
-    let late = |of: &ExpiryState| fixture.store.with_view(|view| is_late(view, &vo(), of)).unwrap();
+    let late = |expiry: &ExpiryState| fixture.store.with_view(|view| is_late(view, &vo(), expiry)).unwrap();
     assert_eq!((late(&notified), late(&later)), (true, false));
 }
 

@@ -61,9 +61,9 @@ pub fn list_page(
 
 /// Removes at most `limit` requests of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
-    let found = list_for_user(tx, realm, user)?;
-    for stored in found.iter().take(limit) {
+    let requests = list_for_user(tx, realm, user)?;
+    for stored in requests.iter().take(limit) {
         tx.delete::<GroupRequests>(&stored.key)?;
     }
-    Ok(found.len().min(limit))
+    Ok(requests.len().min(limit))
 }

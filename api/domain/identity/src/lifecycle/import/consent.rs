@@ -26,7 +26,7 @@ pub fn create_consent(
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
     let (Some(_), Some(stored)) = (user::get(tx, realm, user)?, client::get(tx, realm, client)?) else {
-        return reject(NotImportedError("its user or its client was deleted here"));
+        return reject(NotImportedError("the consent's user or client was deleted here"));
     };
     if tx.marker::<ConsentNotBefore>(&(realm.clone(), user, client.clone()))?.is_some() {
         return reject(NotImportedError("the user has revoked this client's access here"));

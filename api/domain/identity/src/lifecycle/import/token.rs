@@ -51,10 +51,10 @@ pub fn create_refresh_token(
     let (Some(owner), Some(client)) =
         (user::get(tx, &realm.key, user_id)?, client::get(tx, &realm.key, &imported.client)?)
     else {
-        return reject(NotImportedError("its user or its client was deleted here"));
+        return reject(NotImportedError("the token's user or client was deleted here"));
     };
     if owner.row.status()? != UserStatus::Active {
-        return reject(NotImportedError("its user is suspended"));
+        return reject(NotImportedError("the token's user is suspended"));
     }
     // The token's age cannot be compared with these markers, so any one of them revokes it.
     let revocations = [
@@ -64,12 +64,12 @@ pub fn create_refresh_token(
         tx.marker::<ConsentNotBefore>(&(realm.key.clone(), user_id, imported.client.clone()))?,
     ];
     if revocations.iter().any(Option::is_some) {
-        return reject(NotImportedError("the tokens of its user, its client or the realm were revoked here"));
+        return reject(NotImportedError("all tokens of the user, the client or the realm were revoked here"));
     }
     let now = tx.now().0;
     let expires_ms = if imported.expires_ms == 0 { u64::MAX } else { imported.expires_ms }.min(now + MAX_LIFETIME_MS);
     if expires_ms <= now {
-        return reject(NotImportedError("it has expired"));
+        return reject(NotImportedError("the token has expired"));
     }
     let grant = Grant {
         client_id: imported.client.to_string(),

@@ -73,7 +73,7 @@ pub fn create_user(
     }
     let mut created = user::create(tx, &realm, &new, imported.password.as_ref(), caller)?.into_inner();
     if created == Err(CreateUserError::EmailTaken) {
-        notes.push("without email address: another user has it".to_owned());
+        notes.push("the email address was skipped: another user has it".to_owned());
         new.fields.emails = None;
         created = user::create(tx, &realm, &new, imported.password.as_ref(), caller)?.into_inner();
     }

@@ -55,9 +55,9 @@ pub fn list_by_email(
         return Ok(Vec::new());
     }
     let email_hash = email_key(email);
-    let mut found = read.all::<RequestsWithEmail>(&(realm.clone(), hash_prefix(email_hash)))?;
-    found.retain(|request| email_key(&request.row.email) == email_hash);
-    Ok(found)
+    let mut requests = read.all::<RequestsWithEmail>(&(realm.clone(), hash_prefix(email_hash)))?;
+    requests.retain(|request| email_key(&request.row.email) == email_hash);
+    Ok(requests)
 }
 
 /// Lists the requests from which an account was, or will be, created.
@@ -92,9 +92,9 @@ pub fn list(
 
 /// Removes at most `limit` requests of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
-    let found = list_by_account(tx, realm, user)?;
-    for stored in found.iter().take(limit) {
+    let requests = list_by_account(tx, realm, user)?;
+    for stored in requests.iter().take(limit) {
         tx.delete::<RegistrationRequests>(&stored.key)?;
     }
-    Ok(found.len().min(limit))
+    Ok(requests.len().min(limit))
 }

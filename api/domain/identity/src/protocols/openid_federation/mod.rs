@@ -27,6 +27,6 @@ pub fn decode_unverified<T: DeserializeOwned>(jwt: &str) -> Option<T> {
 
 /// Returns the type that a trust mark claims to have, without verifying it.
 #[must_use]
-pub fn trust_mark_type(mark: &str) -> Option<String> {
-    decode_unverified::<Value>(mark)?.get("trust_mark_type")?.as_str().map(str::to_owned)
+pub fn trust_mark_type(trust_mark: &str) -> Option<String> {
+    decode_unverified::<Value>(trust_mark)?.get("trust_mark_type")?.as_str().map(str::to_owned)
 }

@@ -27,8 +27,9 @@ pub fn redeem(
     (pending, code): (&PendingSamlRequest, &str),
     session: &LiveSession,
 ) -> Result<TxDecision<Option<Result<AssertionContent, FailureStatus>>>, AbortError> {
-    let found = TokenHash::from_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
-    let Some(code) = found.flatten() else { return Ok(TxDecision::NoWrite(None)) };
+    let stored_code =
+        TokenHash::from_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
+    let Some(code) = stored_code.flatten() else { return Ok(TxDecision::NoWrite(None)) };
     let grant = code.row.grant()?;
     let Some(client) = crate::clients::client::get(tx, &realm.key, &grant.client()?)? else {
         return Ok(TxDecision::NoWrite(None));

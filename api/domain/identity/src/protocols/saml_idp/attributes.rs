@@ -35,8 +35,8 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
         .get(claim)
         .or_else(|| claim.split_once('.').and_then(|(parent, member)| claims.get(parent)?.get(member)))
     {
-        Some(Value::Array(all)) => all.iter().filter_map(text).collect(),
-        one => one.and_then(text).into_iter().collect(),
+        Some(Value::Array(values)) => values.iter().filter_map(text).collect(),
+        value => value.and_then(text).into_iter().collect(),
     }
 }
 
@@ -46,9 +46,10 @@ pub(super) fn build_attributes(settings: &SamlSettings, claims: &Map<String, Val
         .into_iter()
         .filter(|_| settings.attributes.is_empty())
         .map(|(name, claim)| (attribute::canonical_uri(name), claim));
-    let all = defaults.chain(settings.attributes.iter().filter_map(|line| line.rsplit_once('=')));
-    all.map(|(name, claim)| (name.trim().to_owned(), claim_values(claims, claim.trim())))
-        .filter(|(_, all)| !all.is_empty())
+    let mappings = defaults.chain(settings.attributes.iter().filter_map(|line| line.rsplit_once('=')));
+    mappings
+        .map(|(name, claim)| (name.trim().to_owned(), claim_values(claims, claim.trim())))
+        .filter(|(_, values)| !values.is_empty())
         .collect()
 }
 

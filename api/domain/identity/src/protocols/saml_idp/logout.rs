@@ -157,8 +157,8 @@ impl LogoutRound {
     /// # Errors
     /// When storage fails.
     pub fn from_continuation(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
-        let opened = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, REQUEST_LIFETIME)?;
-        Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
+        let verified = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, REQUEST_LIFETIME)?;
+        Ok(verified.and_then(|verified| serde_json::from_slice(&verified.payload).ok()))
     }
 
     /// Returns the browser's next redirect, with a message of this ID.

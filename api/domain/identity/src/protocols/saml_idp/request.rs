@@ -27,10 +27,10 @@ pub enum SamlRequestError {
     #[error(transparent)]
     Message(#[from] SamlError),
     /// The sender is not an active application.
-    #[error("its Issuer is not the entity id of an active application")]
+    #[error("the request's Issuer is not the entity id of an active application")]
     UnknownIssuer,
     /// The response would go to a URL that the application has not registered.
-    #[error("its AssertionConsumerServiceURL is not in the application's metadata")]
+    #[error("the request's AssertionConsumerServiceURL is not in the application's metadata")]
     UnknownConsumerUrl,
 }
 
@@ -58,11 +58,13 @@ impl PendingSamlRequest {
     /// # Errors
     /// When storage fails.
     pub fn from_state(read: &impl Read, realm: &RealmId, state: &str) -> Result<Option<Self>, AbortError> {
-        let Some(opened) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, REQUEST_LIFETIME)?
+        let Some(verified) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, REQUEST_LIFETIME)?
         else {
             return Ok(None);
         };
-        Ok(serde_json::from_slice(&opened.payload).ok().map(|pending| Self { came_ms: opened.issued_ms, ..pending }))
+        Ok(serde_json::from_slice(&verified.payload)
+            .ok()
+            .map(|pending| Self { came_ms: verified.issued_ms, ..pending }))
     }
 
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`

@@ -116,7 +116,7 @@ pub fn resolve_attributes(
     if selected.is_empty() {
         return unknown();
     }
-    let all = selected.len();
+    let selected_count = selected.len();
     if let Some(held) = request.proxy_fqans.as_ref().filter(|_| !vo.row.extendable_proxies) {
         selected.retain(|fqan| held.contains(fqan));
     }
@@ -134,7 +134,7 @@ pub fn resolve_attributes(
         (account, membership) => account.min(membership),
     };
     let (mut fqans, mut generic) = (Vec::new(), Vec::new());
-    let mut omitted = all - selected.len();
+    let mut omitted = selected_count - selected.len();
     omitted += fill_within_limit(&mut fqans, selected.iter().map(|fqan| fqan.format(vo.row.short_fqans)), String::len);
     let (user, row) = (user.key.1, user.row);
     let user_name = row.user_name;

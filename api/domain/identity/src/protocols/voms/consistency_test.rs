@@ -80,13 +80,14 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
             .unwrap();
         format!(" wlcg.groups:/{name}")
     });
-    let (plain, all) = (groups("openid wlcg.groups")?, groups(&format!("openid{}", by_name.collect::<String>()))?);
-    Some((plain.clone(), all.difference(&plain).cloned().collect()))
+    let (plain, all_groups) =
+        (groups("openid wlcg.groups")?, groups(&format!("openid{}", by_name.collect::<String>()))?);
+    Some((plain.clone(), all_groups.difference(&plain).cloned().collect()))
 }
 
 /// Returns the same two sets from an attribute certificate, with roles under the names of their groups.
 fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
-    let subject = format!("CN=Person {user}");
+    let subject = format!("CN=User {user}");
     let reported = |all| {
         let reported = fixture.request_attributes(&subject, &FqanRequest { all, ..FqanRequest::default() });
         let reported = match reported {
@@ -94,8 +95,8 @@ fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>
             Err(VomsDenial::Suspended { .. }) => return None,
             Err(_) => Vec::new(),
         };
-        let named = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
-        Some(named.collect::<BTreeSet<_>>())
+        let full_names = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
+        Some(full_names.collect::<BTreeSet<_>>())
     };
     let (plain, all) = (reported(false)?, reported(true)?);
     Some((plain.clone(), all.difference(&plain).cloned().collect()))
@@ -105,8 +106,8 @@ fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
     for user in 1..=USERS {
         let (token, certificate) = (token_groups(fixture, user), certificate_groups(fixture, user));
         // Tokens have no roles: a role that is not optional is a group that they always include.
-        let reported = |of: Option<(BTreeSet<String>, BTreeSet<String>)>| {
-            of.map(|(plain, requested)| {
+        let reported = |group_sets: Option<(BTreeSet<String>, BTreeSet<String>)>| {
+            group_sets.map(|(plain, requested)| {
                 let without_roles: BTreeSet<_> = plain.difference(roles).cloned().collect();
                 (without_roles, plain.union(&requested).cloned().collect::<BTreeSet<_>>())
             })
@@ -125,7 +126,7 @@ fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
         let (fqan, listed) = listed.unwrap();
         let requested = FqanRequest { fqans: vec![fqan.to_string()], ..FqanRequest::default() };
         let holders = (1..=USERS)
-            .filter(|user| fixture.request_attributes(&format!("CN=Person {user}"), &requested).is_ok())
+            .filter(|user| fixture.request_attributes(&format!("CN=User {user}"), &requested).is_ok())
             .map(uid);
         assert_eq!(listed, holders.collect::<Vec<_>>(), "{fqan}");
     }
@@ -151,12 +152,12 @@ proptest! {
         }
         for user in 1..=USERS {
             if user > 1 {
-                fixture.add_user(user, &format!("person{user}"));
+                fixture.add_user(user, &format!("user{user}"));
             } else {
                 // The fixture has already added her to groups.
                 fixture.leave(1, 1);
             }
-            fixture.add_certificate(user, &format!("CN=Person {user}"));
+            fixture.add_certificate(user, &format!("CN=User {user}"));
         }
         let mut clock = 0;
         for operation in &operations {

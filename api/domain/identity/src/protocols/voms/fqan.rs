@@ -51,7 +51,7 @@ pub enum FqanKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoFqanReason {
     /// The group is not under the top-level group that has the VO's name.
-    #[error("it is outside the VO")]
+    #[error("the group is outside the VO")]
     OutsideVo,
     /// The name of the group or of an ancestor is not allowed in an FQAN. For example, a group called `Role=pilot`
     /// would look like a role.

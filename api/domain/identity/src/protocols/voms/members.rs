@@ -73,9 +73,9 @@ pub(crate) fn list_members(
     let group = full_name.map(|name| group::find_by_full_name(view, realm, &name)).transpose()?.flatten();
     let Some(group) = group else { return Ok(Err(MemberListError::FqanNotFound)) };
     // The lookup ignores case, and finds a role by the name of its group.
-    let found = group::full_name(view, realm, group.key.1)?.unwrap_or_default();
-    let found = Fqan::from_full_name(name, &vo.row, &found, &group.row.labels).ok().map(|(fqan, _)| fqan);
-    if found.is_none() || filter.is_some_and(|filter| found.as_ref() != Some(filter)) {
+    let stored_name = group::full_name(view, realm, group.key.1)?.unwrap_or_default();
+    let group_fqan = Fqan::from_full_name(name, &vo.row, &stored_name, &group.row.labels).ok().map(|(fqan, _)| fqan);
+    if group_fqan.is_none() || filter.is_some_and(|filter| group_fqan.as_ref() != Some(filter)) {
         return Ok(Err(MemberListError::FqanNotFound));
     }
     let Some(realm_record) = realm::get(view, realm)? else { return Ok(Err(MemberListError::NotPublished)) };

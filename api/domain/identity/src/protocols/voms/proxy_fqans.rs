@@ -26,7 +26,7 @@ pub fn proxy_fqans(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTre
         let fqans = || relevant.iter().flatten().flat_map(|item| &item.fqans);
         (!relevant.is_empty()).then(|| fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
     };
-    proxies.iter().filter_map(fqans_of_proxy).reduce(|all, next| all.intersection(&next).cloned().collect())
+    proxies.iter().filter_map(fqans_of_proxy).reduce(|common, next| common.intersection(&next).cloned().collect())
 }
 
 fn belongs_to_vo(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {

@@ -67,7 +67,7 @@ impl VoSettings {
     pub(super) fn validate(&self) -> Result<Self, VoSettingsError> {
         let invalid = |field, reason| Err(VoSettingsError { field, reason });
         // The Java library treats whatever follows the last colon as the port.
-        let Ok(host) = HostName::parse(&self.host) else { return invalid("host", "not a host name") };
+        let Ok(host) = HostName::parse(&self.host) else { return invalid("host", "must be a host name") };
         if self.host.contains([':', '[']) {
             return invalid("host", "must be a name without a port");
         }

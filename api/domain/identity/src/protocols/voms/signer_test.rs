@@ -93,8 +93,8 @@ impl VoFixture {
     /// Returns the subject and issuer of the current signer, or an empty string if there is none.
     fn current_signer(&self) -> String {
         let cache = SignerCache::default();
-        let found = self.0.store.with_view(|view| cache.current(view, &self.vo())).unwrap();
-        found.map_or_else(String::new, |signer| format!("{} by {}", signer.subject(), signer.issuer()))
+        let current = self.0.store.with_view(|view| cache.current(view, &self.vo())).unwrap();
+        current.map_or_else(String::new, |signer| format!("{} by {}", signer.subject(), signer.issuer()))
     }
 }
 
@@ -108,13 +108,13 @@ fn new_vo_signs_once_the_ca_has_issued_its_certificate() {
     assert_eq!((cms.request(None), cms.current_signer()), (Err(VoError::NoKey), String::new()));
     let text = cms.request(Some(&NewSignerKey::generate().unwrap())).unwrap();
     assert_eq!(cms.occupied_slots(), [false, false, true]);
-    assert_eq!(cms.request(None).as_ref(), Ok(&text), "the request can be had again");
+    assert_eq!(cms.request(None).as_ref(), Ok(&text), "the same request is returned again");
     assert_eq!(cms.import(&sign_csr(&text, "CA 1", 2030), None), Ok(SignerSlot::Current));
     assert_eq!((cms.occupied_slots(), cms.current_signer()), ([true, false, false], signer_issued_by("CA 1")));
     // A renewal for the same key takes effect immediately.
     let renewal = sign_csr(&cms.request(None).unwrap(), "CA 1", 2031);
     assert_eq!(cms.import(&renewal, None), Ok(SignerSlot::Current));
-    assert_eq!(cms.import(&renewal, None), Ok(SignerSlot::Current), "twice is once");
+    assert_eq!(cms.import(&renewal, None), Ok(SignerSlot::Current), "importing is idempotent");
     let event_names: Vec<_> = cms.0.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     assert_eq!(event_names[1..], ["vo.create", "vo.request_certificate", "vo.import_signer", "vo.import_signer"]);
 }
@@ -132,7 +132,7 @@ fn signer_with_another_issuer_waits_for_the_switch() {
     cms.switch().unwrap();
     assert_eq!(cms.current_signer(), signer_issued_by("CA 2"));
     cms.switch().unwrap();
-    assert_eq!(cms.current_signer(), signer_issued_by("CA 1"), "and back");
+    assert_eq!(cms.current_signer(), signer_issued_by("CA 1"), "switching again restores the first signer");
 }
 
 #[test]
@@ -149,16 +149,16 @@ fn cached_signer_matches_the_stored_one() {
 #[test]
 fn signer_that_sites_would_reject_is_not_stored() {
     let cms = VoFixture::migrated();
-    let own = keys()[2].serialize_pem();
+    let key_pem = keys()[2].serialize_pem();
     let (good, elsewhere) = (issue_certificate(2, "CA 1", HOST), issue_certificate(2, "CA 1", "other.example.org"));
     let other_key = SignerError::KeyMismatch(format!("/CN={HOST}"));
     for (certificate, key, error) in [
         ("", None, VoError::InvalidSigner(SignerError::NoCertificate)),
         (good.as_str(), None, VoError::CertificateKeyMismatch),
-        (&issue_certificate(1, "CA 1", HOST), Some(own.as_str()), VoError::InvalidSigner(other_key)),
+        (&issue_certificate(1, "CA 1", HOST), Some(key_pem.as_str()), VoError::InvalidSigner(other_key)),
         (
             &elsewhere,
-            Some(&own),
+            Some(&key_pem),
             VoError::InvalidSigner(SignerError::HostMismatch { host: HOST.into(), names: "other.example.org".into() }),
         ),
     ] {

@@ -38,9 +38,9 @@ impl VoFixture {
     }
 
     pub(super) fn with_profile(profile: JwtProfile) -> Self {
-        let mut of = crate::testing::new_realm("vo");
-        of.settings.default_profile = profile;
-        let fixture = Self(TokenFixture::new(&of, "openid wlcg.groups"));
+        let mut new_realm = crate::testing::new_realm("vo");
+        new_realm.settings.default_profile = profile;
+        let fixture = Self(TokenFixture::new(&new_realm, "openid wlcg.groups"));
         fixture.transact(|tx| create(tx, &realm(), &vo_name("cms"), &VoSettings::new(HOST, 15000), &root())).unwrap();
         fixture.add_labelled_group(4, "prod", Some(1), &[]);
         fixture.add_labelled_group(5, "pilot", Some(4), &["voms.role"]);
@@ -230,14 +230,14 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
         fixture.request_attributes(subject, &FqanRequest::default()).map_err(|denial| denial.to_string())
     };
     let unknown = |subject: &str| Err(format!("User unknown to this VO: '{subject}' (issued by 'CN=CA')"));
-    assert_eq!(fetch("CN=Nobody").map(drop), unknown("CN=Nobody"));
+    assert_eq!(fetch("CN=Unknown").map(drop), unknown("CN=Unknown"));
     assert_eq!(fetch("CN=Ben").map(drop), unknown("CN=Ben"), "in the realm, but not in the VO");
     let other = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=Other CA").unwrap();
     let denial = fixture
         .store
         .with_view(|view| resolve_attributes(view, &fixture.vo(), &other, &FqanRequest::default()))
         .unwrap();
-    assert!(matches!(denial, Err(VomsDenial::UnknownUser { .. })), "a subject counts with its issuer alone");
+    assert!(matches!(denial, Err(VomsDenial::UnknownUser { .. })), "a subject matches only together with its issuer");
 
     let inactive = Err("User 'CN=Alice,O=Lab, CN=CA' is not active.".to_owned());
     fixture.transact(|tx| user::set_status(tx, &realm(), uid(1), false, &root())).unwrap();
@@ -267,11 +267,13 @@ fn user_attributes_are_included() {
     let issued = || fixture.request_attributes("CN=Alice,O=Lab", &FqanRequest::default()).unwrap();
     let pair = |name: &str, value: &str| (name.to_owned(), value.to_owned());
     assert_eq!(issued().generic_attributes, [pair("nickname", &issued().user_name), pair("nick", "ally")]);
-    let own = vec![Attribute { name: "nickname".into(), value: "al".into(), ..Attribute::default() }];
-    let patch = UserPatch { attributes: Some(own), ..UserPatch::default() };
-    let of = fixture.0.realm();
-    fixture.transact(|tx| user::update(tx, &of, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
-    assert_eq!(issued().generic_attributes, [pair("nickname", "al")], "an administrator's word counts");
+    let user_attributes = vec![Attribute { name: "nickname".into(), value: "al".into(), ..Attribute::default() }];
+    let patch = UserPatch { attributes: Some(user_attributes), ..UserPatch::default() };
+    let realm_record = fixture.0.realm();
+    fixture
+        .transact(|tx| user::update(tx, &realm_record, uid(1), &patch, None, Provenance::Administrator, &root()))
+        .unwrap();
+    assert_eq!(issued().generic_attributes, [pair("nickname", "al")], "an attribute set by an administrator is issued");
 }
 
 #[test]
@@ -284,13 +286,15 @@ fn attributes_too_large_for_a_handshake_are_omitted_and_counted() {
     }
     let many = (0..60).map(|n| Attribute { name: format!("a{n}"), value: "v".repeat(250), ..Attribute::default() });
     let patch = UserPatch { attributes: Some(many.collect()), ..UserPatch::default() };
-    let of = fixture.0.realm();
-    fixture.transact(|tx| user::update(tx, &of, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
+    let realm_record = fixture.0.realm();
+    fixture
+        .transact(|tx| user::update(tx, &realm_record, uid(1), &patch, None, Provenance::Administrator, &root()))
+        .unwrap();
     let last = format!("/cms/79{long}");
     let issued = fixture
         .request_attributes("CN=Alice,O=Lab", &FqanRequest { fqans: vec![last.clone()], ..FqanRequest::default() })
         .unwrap();
-    assert!(issued.fqans[0].starts_with(&last), "what was asked for stays");
+    assert!(issued.fqans[0].starts_with(&last), "the requested FQAN is kept");
     let bytes: usize = issued.fqans.iter().map(String::len).sum();
     assert!(bytes <= super::attributes::MAX_BYTES && bytes > super::attributes::MAX_BYTES - 300);
     assert_eq!(issued.fqans.len() + issued.generic_attributes.len() + issued.omitted_count, 71 + 61);
@@ -303,8 +307,8 @@ fn names_and_ports_are_unique_in_the_cluster() {
     fixture
         .transact(|tx| crate::realms::realm::create(tx, &other, crate::testing::key_pair(), &[8; 32], &root()))
         .unwrap();
-    let create_vo = |of: &RealmId, vo: &str, settings: &VoSettings| {
-        fixture.transact(|tx| create(tx, of, &vo_name(vo), settings, &root())).map(drop)
+    let create_vo = |realm_id: &RealmId, vo: &str, settings: &VoSettings| {
+        fixture.transact(|tx| create(tx, realm_id, &vo_name(vo), settings, &root())).map(drop)
     };
     let at = |port| VoSettings::new(HOST, port);
     assert_eq!(create_vo(&other.id, "cms", &at(15001)), Err(CreateVoError::AlreadyExists));
@@ -327,8 +331,8 @@ fn names_and_ports_are_unique_in_the_cluster() {
     let names: Vec<_> =
         fixture.store.with_view(|view| list(view)).unwrap().into_iter().map(|vo| vo.key.1.to_string()).collect();
     assert_eq!(names, ["atlas", "cms"]);
-    let found = fixture.store.with_view(|view| find_by_name(view, &vo_name("atlas"))).unwrap().unwrap();
-    assert_eq!((found.key.0, found.row.host), (other.id.clone(), HOST.to_owned()));
+    let stored_vo = fixture.store.with_view(|view| find_by_name(view, &vo_name("atlas"))).unwrap().unwrap();
+    assert_eq!((stored_vo.key.0, stored_vo.row.host), (other.id.clone(), HOST.to_owned()));
 }
 
 #[test]
@@ -341,8 +345,8 @@ fn only_operators_create_vos_and_only_at_the_required_cluster_level() {
     let world = TestRealm::new();
     let first = ApplyPosition { level: ClusterLevel::FIRST, ..ApplyPosition::default() };
     world.store.kv().write(Batch { writes: vec![first.to_write_op()] }).unwrap();
-    let done = world.store.run(|tx| create(tx, &realm(), &vo_name("x"), &VoSettings::new(HOST, 1), &root()));
-    assert!(matches!(done, Err(StoreError::LevelTooLow(_))), "{done:?}");
+    let result = world.store.run(|tx| create(tx, &realm(), &vo_name("x"), &VoSettings::new(HOST, 1), &root()));
+    assert!(matches!(result, Err(StoreError::LevelTooLow(_))), "{result:?}");
     assert!(
         world
             .store
@@ -395,9 +399,9 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
     fixture.add_certificate(1, r"CN=Jana Nov\C3\A1kov\C3\A1,STREET=Dlouh\C3\A1 15/3,ST=Praha\, venkov,C=CZ");
     fixture.add_user(2, "ben");
     fixture.join(2, 5);
-    let page = |of: &str, after, limit| {
-        let (vo, of) = (fixture.vo(), Fqan::parse(of).ok());
-        fixture.store.with_view(|view| list_members(view, &vo, of.as_ref(), after, limit)).unwrap()
+    let page = |fqan_filter: &str, after, limit| {
+        let (vo, fqan_filter) = (fixture.vo(), Fqan::parse(fqan_filter).ok());
+        fixture.store.with_view(|view| list_members(view, &vo, fqan_filter.as_ref(), after, limit)).unwrap()
     };
     let first = page("", None, 1).unwrap();
     assert_eq!(
@@ -408,7 +412,7 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
     assert_eq!((second.members[0].user_name.as_str(), second.members[0].subjects.len()), ("ben", 0));
     assert!(page("", second.next, 1).unwrap().members.is_empty());
     assert_eq!(page("/cms/prod/Role=pilot", None, 9).unwrap().members.len(), 1);
-    for none in ["/cms/prod/pilot", "/cms/prod/Role=nobody", "/Role=pilot", "/CMS", "/cms/none", "/atlas"] {
+    for none in ["/cms/prod/pilot", "/cms/prod/Role=unknown", "/Role=pilot", "/CMS", "/cms/none", "/atlas"] {
         assert_eq!(page(none, None, 9), Err(MemberListError::FqanNotFound), "{none}");
     }
     let mut vo = fixture.vo();

@@ -137,11 +137,11 @@ pub fn create(
 }
 
 /// Returns whether the host names are distinct and their number is within the limits.
-pub(super) fn is_valid_host_list(given: &[HostName]) -> bool {
-    let mut hosts = given.to_vec();
+pub(super) fn is_valid_host_list(host_list: &[HostName]) -> bool {
+    let mut hosts = host_list.to_vec();
     hosts.sort();
     hosts.dedup();
-    (1..=MAX_HOSTS).contains(&hosts.len()) && hosts.len() == given.len()
+    (1..=MAX_HOSTS).contains(&hosts.len()) && hosts.len() == host_list.len()
 }
 
 fn validate(new: &NewRealm, keys: &[GeneratedKey]) -> Result<(), CreateRealmError> {

@@ -126,12 +126,12 @@ impl EditableFields {
     /// Returns whether at least one attribute is editable, and users may change every attribute in which the two lists
     /// differ.
     fn allows_attribute_changes(&self, old: &[Attribute], new: &[Attribute]) -> bool {
-        let own: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
-        let same = |one: &Attribute, all: &[Attribute]| {
-            all.iter().any(|item| item.name == one.name && item.value == one.value)
+        let editable_names: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
+        let same = |wanted: &Attribute, candidates: &[Attribute]| {
+            candidates.iter().any(|item| item.name == wanted.name && item.value == wanted.value)
         };
         let changed = old.iter().filter(|item| !same(item, new)).chain(new.iter().filter(|item| !same(item, old)));
-        !own.is_empty() && changed.into_iter().all(|item| own.contains(&item.name.as_str()))
+        !editable_names.is_empty() && changed.into_iter().all(|item| editable_names.contains(&item.name.as_str()))
     }
 }
 
@@ -202,14 +202,14 @@ mod tests {
             ..UserPatch::default()
         };
         let empty = User::default();
-        let named = UserPatch { user_name: patch.user_name.clone(), ..UserPatch::default() };
-        assert_eq!(restricted("", &patch, &empty), UserPatch { title: patch.title.clone(), ..named.clone() });
-        assert_eq!(restricted("Gender, TITLE", &patch, &empty), named);
+        let name_only = UserPatch { user_name: patch.user_name.clone(), ..UserPatch::default() };
+        assert_eq!(restricted("", &patch, &empty), UserPatch { title: patch.title.clone(), ..name_only.clone() });
+        assert_eq!(restricted("Gender, TITLE", &patch, &empty), name_only);
         assert_eq!(restricted("none", &patch, &empty), patch);
         // Forms also send back unchanged fields.
         let same = User { gender: "other".into(), ..empty };
-        assert_eq!(restricted("title", &patch, &same), named);
-        assert!(EditableFields::parse("name surname picture").is_ok(), "INDIGO IAM's words");
+        assert_eq!(restricted("title", &patch, &same), name_only);
+        assert!(EditableFields::parse("name surname picture").is_ok(), "INDIGO IAM's field names are accepted");
         for bad in ["user_name", "none name", "attribute:"] {
             assert!(EditableFields::parse(bad).is_err(), "{bad}");
         }
@@ -221,9 +221,9 @@ mod tests {
         let before = User { attributes: vec![attribute("quota", "1")], ..User::default() };
         let with =
             |attributes: &[Attribute]| UserPatch { attributes: Some(attributes.to_vec()), ..UserPatch::default() };
-        let own = with(&[attribute("quota", "1"), attribute("orcid", "0000")]);
-        assert_eq!(restricted("attribute:orcid", &own, &before), UserPatch::default());
-        assert_eq!(restricted("", &own, &before), own);
+        let attribute_patch = with(&[attribute("quota", "1"), attribute("orcid", "0000")]);
+        assert_eq!(restricted("attribute:orcid", &attribute_patch, &before), UserPatch::default());
+        assert_eq!(restricted("", &attribute_patch, &before), attribute_patch);
         for others in
             [with(&[attribute("quota", "2"), attribute("orcid", "0000")]), with(&[attribute("orcid", "0000")])]
         {

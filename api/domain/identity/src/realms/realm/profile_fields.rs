@@ -117,8 +117,9 @@ impl ProfileField {
             Self::Website => &user.website,
             Self::Birthdate => &user.birthdate,
             Self::Attribute(_) => {
-                let own = user.attributes.iter().find(|attribute| Some(attribute.name.as_str()) == self.attribute());
-                own.map_or("", |item| &item.value)
+                let matching =
+                    user.attributes.iter().find(|attribute| Some(attribute.name.as_str()) == self.attribute());
+                matching.map_or("", |item| &item.value)
             }
         }
     }
@@ -153,8 +154,8 @@ impl ProfileFields {
     /// # Errors
     /// When an entry is malformed, or lists a field for the second time.
     pub fn parse(text: &str) -> Result<Self, InvalidProfileFieldError> {
-        let mut all = Self::default();
-        let mut seen: Vec<String> = Vec::new();
+        let mut profile_fields = Self::default();
+        let mut seen_names: Vec<String> = Vec::new();
         for entry in text.split(|c: char| c.is_whitespace() || c == ',').filter(|entry| !entry.is_empty()) {
             let invalid = || InvalidProfileFieldError(entry.to_owned());
             let (name, requirement) = entry.split_once('=').ok_or_else(invalid)?;
@@ -164,26 +165,26 @@ impl ProfileFields {
                 .ok_or_else(invalid)?;
             let name = match name.to_ascii_lowercase().as_str() {
                 "notes" => {
-                    all.notes = requirement;
+                    profile_fields.notes = requirement;
                     "notes".to_owned()
                 }
                 "certificate" => {
-                    all.certificate = requirement;
+                    profile_fields.certificate = requirement;
                     "certificate".to_owned()
                 }
                 _ => {
                     let field = ProfileField::parse(name).ok_or_else(invalid)?;
                     let name = field.name().to_owned();
-                    all.fields.push((field, requirement));
+                    profile_fields.fields.push((field, requirement));
                     name
                 }
             };
-            if seen.contains(&name) || seen.len() == MAX_FIELDS {
+            if seen_names.contains(&name) || seen_names.len() == MAX_FIELDS {
                 return Err(invalid());
             }
-            seen.push(name);
+            seen_names.push(name);
         }
-        Ok(all)
+        Ok(profile_fields)
     }
 
     /// Iterates over the fields that are not hidden, in the order of the setting.
@@ -290,9 +291,9 @@ mod tests {
 
     #[test]
     fn filled_in_fields_are_no_longer_missing() {
-        let all: Vec<String> =
+        let entries: Vec<String> =
             ProfileField::STANDARD.iter().map(|field| format!("{}=mandatory", field.name())).collect();
-        let fields = ProfileFields::parse(&format!("{} attribute:orcid=mandatory", all.join(" "))).unwrap();
+        let fields = ProfileFields::parse(&format!("{} attribute:orcid=mandatory", entries.join(" "))).unwrap();
         let mut user = User::default();
         let missing = fields.missing(&user);
         assert_eq!(missing.len(), ProfileField::STANDARD.len() + 1);
@@ -318,6 +319,6 @@ mod tests {
         let error = ProfileFields::set(&ProfileField::Birthdate, "yesterday", &mut patch).unwrap_err();
         assert_eq!((error.field, &patch), ("birthdate", &UserPatch::default()));
         ProfileFields::set(&ProfileField::Phone, "  ", &mut patch).unwrap();
-        assert_eq!(patch.phones, Some(Vec::new()), "an empty value unsets");
+        assert_eq!(patch.phones, Some(Vec::new()), "an empty value unsets the field");
     }
 }

@@ -31,7 +31,7 @@ pub trait SettingType: Sized {
     ///
     /// # Errors
     /// Returns a description of what the value must be.
-    fn from_api(named: &Self::ApiValue) -> Result<Self, String>;
+    fn from_api(value: &Self::ApiValue) -> Result<Self, String>;
 }
 
 /// Implements the trait for types that have the same representation everywhere.
@@ -53,8 +53,8 @@ macro_rules! impl_plain_setting {
                 Clone::clone(self)
             }
 
-            fn from_api(named: &Self) -> Result<Self, String> {
-                Ok(Clone::clone(named))
+            fn from_api(value: &Self) -> Result<Self, String> {
+                Ok(Clone::clone(value))
             }
         }
     )*};
@@ -81,9 +81,9 @@ macro_rules! impl_enum_setting {
                 self.name().to_owned()
             }
 
-            fn from_api(named: &String) -> Result<Self, String> {
-                let known = $choices.into_iter().find(|choice| choice.name() == named);
-                known.ok_or_else(|| format_alternatives(&$choices.map(Self::name)))
+            fn from_api(value: &String) -> Result<Self, String> {
+                let matching = $choices.into_iter().find(|choice| choice.name() == value);
+                matching.ok_or_else(|| format_alternatives(&$choices.map(Self::name)))
             }
         }
     )*};

@@ -132,7 +132,7 @@ pub(super) fn entity_ids(text: &str, settings: &Settings) -> ValidationResult {
 }
 
 pub(super) fn trust_marks(text: &str, settings: &Settings) -> ValidationResult {
-    let is_valid = text.split_whitespace().all(|mark| openid_federation::trust_mark_type(mark).is_some());
+    let is_valid = text.split_whitespace().all(|jwt| openid_federation::trust_mark_type(jwt).is_some());
     require(is_valid, "a space-separated list of JWTs with a trust_mark_type").and(bounded_text(text, settings))
 }
 

@@ -136,9 +136,9 @@ impl Settings {
     ///
     /// # Errors
     /// When a setting has an unknown name as its value.
-    pub fn for_new_realm(named: &SettingsPatch) -> Result<Self, SettingError> {
-        let mut settings = named.apply_to(Self::default())?;
-        if named.access_token_alg.is_none() && settings.default_profile == JwtProfile::Wlcg {
+    pub fn for_new_realm(patch: &SettingsPatch) -> Result<Self, SettingError> {
+        let mut settings = patch.apply_to(Self::default())?;
+        if patch.access_token_alg.is_none() && settings.default_profile == JwtProfile::Wlcg {
             settings.access_token_alg = SigningAlg::Rs256;
         }
         Ok(settings)
@@ -157,9 +157,9 @@ impl Settings {
 
     /// Returns the error of the first setting that does not match the realm's host names.
     pub(super) fn find_host_error(&self, hosts: &[String]) -> Option<SettingError> {
-        let named = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
+        let is_valid = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
         let expected = || format!("one of the realm's host names: {}", hosts.join(", "));
-        (!named).then(|| SettingError { name: "certificate_host", expected: expected() })
+        (!is_valid).then(|| SettingError { name: "certificate_host", expected: expected() })
     }
 }
 

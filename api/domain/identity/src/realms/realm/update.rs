@@ -67,7 +67,7 @@ pub enum UpdateRealmError {
     #[error(transparent)]
     InvalidSetting(SettingError),
     /// Every administrator would have to add a second factor before they could sign in again.
-    #[error("no administrator has a second factor yet: one of them has to add one first, on their account page")]
+    #[error("no administrator has a second factor yet: at least one must add one on their account page first")]
     LocksOutAdministrators,
 }
 

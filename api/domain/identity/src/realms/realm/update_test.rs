@@ -46,7 +46,7 @@ fn only_the_specified_fields_change() {
     assert_eq!(after.row.settings().unwrap(), expected);
     assert_eq!((after.row.display_name.as_str(), &after.row.issuer), ("An organisation", &before.row.issuer));
     let revision = fixture.revision();
-    assert_eq!(patch_realm(&fixture, &patch).unwrap(), after, "nothing to do");
+    assert_eq!(patch_realm(&fixture, &patch).unwrap(), after, "repeating the patch changes nothing");
     assert_eq!(fixture.revision(), revision);
     let events = fixture.events();
     assert_eq!(events.last().unwrap()["changes"].to_string(), r#"{"fields":["display_name","settings"]}"#);
@@ -58,7 +58,7 @@ fn every_setting_round_trips_through_the_record() {
     assert_eq!(fixture.realm().row.settings().unwrap(), Settings::default());
     let group = NewGroup { id: GroupId([1; 16]), name: "shifters".into(), ..NewGroup::default() };
     fixture.transact(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
-    let all = SettingsPatch {
+    let full_patch = SettingsPatch {
         access_token_alg: Some("RS256".into()),
         grace_ms: Some(1),
         default_profile: Some("wlcg".into()),
@@ -109,10 +109,10 @@ fn every_setting_round_trips_through_the_record() {
         federation_authorities: Some("https://superior.example".into()),
         federation_trust_marks: Some("e30.eyJ0cnVzdF9tYXJrX3R5cGUiOiJhIn0.AA".into()),
     };
-    let row = patch_realm(&fixture, &settings_patch(all.clone())).unwrap().row;
+    let row = patch_realm(&fixture, &settings_patch(full_patch.clone())).unwrap().row;
     let settings = row.settings().unwrap();
-    assert_eq!(settings, all.apply_to(Settings::default()).unwrap());
-    assert_eq!(SettingsPatch::from(&settings), all);
+    assert_eq!(settings, full_patch.apply_to(Settings::default()).unwrap());
+    assert_eq!(SettingsPatch::from(&settings), full_patch);
     compare("realm-settings.txt", &format!("{}\n", hex(&row.encode_to_vec())));
 }
 
@@ -160,7 +160,7 @@ fn settings_outside_their_limits_are_rejected() {
         ("unused_account_days", SettingsPatch { unused_account_days: Some(29), ..none() }),
         ("id_token_seconds", SettingsPatch { id_token_seconds: Some(0), ..none() }),
         ("support_url", SettingsPatch { support_url: Some("javascript:alert(1)".into()), ..none() }),
-        ("support_mail", SettingsPatch { support_mail: Some("nobody".into()), ..none() }),
+        ("support_mail", SettingsPatch { support_mail: Some("invalid".into()), ..none() }),
         ("registration_scopes", SettingsPatch { registration_scopes: Some("iam:admin.read".into()), ..none() }),
         ("registration_scopes", SettingsPatch { registration_scopes: Some("openid ssh-keys".into()), ..none() }),
         ("registration_scopes", SettingsPatch { registration_scopes: Some("storage.read".into()), ..none() }),
@@ -184,7 +184,7 @@ fn a_logo_is_a_small_png() {
     let with = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
     let picture = png(64, 64);
     let (realm, before) = (fixture.realm(), fixture.revision());
-    assert_eq!(patch_realm(&fixture, &with(&picture)).unwrap(), realm, "the realm's own record stays");
+    assert_eq!(patch_realm(&fixture, &with(&picture)).unwrap(), realm, "the realm record is unchanged");
     assert_eq!(stored().as_ref(), Some(&picture));
     assert_ne!(fixture.revision(), before);
     let before = fixture.revision();
@@ -226,20 +226,20 @@ fn host_names_can_be_replaced_but_must_include_the_issuer_host() {
         let hosts = names.iter().map(|name| HostName::parse(name).unwrap()).collect();
         RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }
     };
-    let own = fixture.realm().row.hosts[0].clone();
-    let with_port = format!("{own}:8444");
-    let changed = patch_realm(&fixture, &hosts(&[&own, &with_port])).unwrap();
-    assert_eq!(changed.row.hosts, [own.clone(), with_port.clone()]);
-    let found =
+    let realm_host = fixture.realm().row.hosts[0].clone();
+    let with_port = format!("{realm_host}:8444");
+    let changed = patch_realm(&fixture, &hosts(&[&realm_host, &with_port])).unwrap();
+    assert_eq!(changed.row.hosts, [realm_host.clone(), with_port.clone()]);
+    let lookup =
         |host: &str| fixture.store.with_view(|view| find_by_host(view, &HostName::parse(host).unwrap())).unwrap();
-    assert_eq!(found(&with_port).unwrap().key, vo());
+    assert_eq!(lookup(&with_port).unwrap().key, vo());
     assert_eq!(patch_realm(&fixture, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
-    for bad in [&[][..], &[&own, &own]] {
+    for bad in [&[][..], &[&realm_host, &realm_host]] {
         let bad: Vec<&str> = bad.iter().map(|host: &&String| host.as_str()).collect();
         assert_eq!(patch_realm(&fixture, &hosts(&bad)), Err(UpdateRealmError::InvalidHosts));
     }
-    patch_realm(&fixture, &hosts(&[&own])).unwrap();
-    assert!(found(&with_port).is_none());
+    patch_realm(&fixture, &hosts(&[&realm_host])).unwrap();
+    assert!(lookup(&with_port).is_none());
 }
 
 #[test]

@@ -87,10 +87,10 @@ fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Re
 
 /// Returns whether a user has lost a certificate, an SSH key or a linked account.
 pub(in crate::restore) fn has_lost_identity(before: &User, now: &User) -> bool {
-    let mut kept = before.clone();
-    retain_identities(&mut kept, Some(now));
+    let mut retained_user = before.clone();
+    retain_identities(&mut retained_user, Some(now));
     let count = |row: &User| row.certificates.len() + row.ssh_keys.len() + row.linked.len();
-    count(&kept) < count(before)
+    count(&retained_user) < count(before)
 }
 
 /// Removes the certificates, SSH keys and linked accounts that the user no longer has in the last state, or all of them

@@ -138,12 +138,12 @@ impl AuditedChange {
         };
         let mut groups = Vec::new();
         for membership in group::list_memberships(states.restore_point, realm, user)? {
-            let held = membership.key.2;
+            let member_of = membership.key.2;
             // A group may have been moved before or after the change.
-            if may_be_nested(states.restore_point, realm, changed, held)?
-                || may_be_nested(states.last_state, realm, changed, held)?
+            if may_be_nested(states.restore_point, realm, changed, member_of)?
+                || may_be_nested(states.last_state, realm, changed, member_of)?
             {
-                groups.push(held);
+                groups.push(member_of);
             }
         }
         Ok(ExtractScope::Memberships(groups))
@@ -152,9 +152,9 @@ impl AuditedChange {
 
 /// Returns whether two groups are the same or one contains the other. Also returns `true` if one of them does not exist
 /// in this state.
-fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId) -> Result<bool, AbortError> {
-    let names = group::full_name(view, realm, one)?.zip(group::full_name(view, realm, other)?);
-    Ok(names.is_none_or(|(one, other)| one.split('/').zip(other.split('/')).all(|(one, other)| one == other)))
+fn may_be_nested(view: &View<'_>, realm: &RealmId, left: GroupId, right: GroupId) -> Result<bool, AbortError> {
+    let names = group::full_name(view, realm, left)?.zip(group::full_name(view, realm, right)?);
+    Ok(names.is_none_or(|(left, right)| left.split('/').zip(right.split('/')).all(|(left, right)| left == right)))
 }
 
 /// Returns the memberships that the restore removes again, so that their removal is not reverted.

@@ -40,7 +40,10 @@ pub(crate) fn compare_cluster_settings(
     change: &RowChange<LatestSettings>,
 ) -> ComparisonResult {
     let schedule = |row: &Option<SettingsVersion>| {
-        row.as_ref().map(SettingsVersion::settings).transpose().map(|all| all.and_then(|all| all.backup))
+        row.as_ref()
+            .map(SettingsVersion::settings)
+            .transpose()
+            .map(|settings| settings.and_then(|settings| settings.backup))
     };
     let (Some(before), after) = (schedule(&change.before)?, schedule(&change.after)?) else { return Ok(None) };
     let after = after.unwrap_or_default();

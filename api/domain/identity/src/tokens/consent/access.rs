@@ -76,7 +76,7 @@ impl ClientAccessRecords {
             client: self.client,
             audiences: self.audiences.into_iter().collect(),
             granted_ms: records.first()?.granted_ms,
-            expires_ms: latest.and_then(|all| all.into_iter().max()),
+            expires_ms: latest.and_then(|expiries| expiries.into_iter().max()),
             scopes: scopes.iter().take(MAX_SCOPES).cloned().collect(),
             remembered,
         })

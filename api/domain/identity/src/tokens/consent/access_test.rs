@@ -69,7 +69,7 @@ fn family_is_still_listed_after_consent_expires() {
     assert_eq!(summarise_access(&flow), [("web".to_owned(), false, ALL.to_owned())]);
     flow.sign_in(ANNA);
     flow.approve(&format!("{WEB_QUERY}&prompt=consent"), Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
-    assert_eq!(list_access(&flow, ANNA)[0].expires_ms, None, "what lasts has no end");
+    assert_eq!(list_access(&flow, ANNA)[0].expires_ms, None, "consent until revoked has no expiry");
 }
 
 #[test]
@@ -116,10 +116,10 @@ fn list_is_newest_first_and_limited() {
             remember(tx, &vo(), &at, &ScopeList::parse("openid").unwrap(), ConsentDuration::UntilRevoked).unwrap();
         });
     }
-    let all = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap();
-    assert_eq!((all.clients.len(), all.has_more), (MAX_LISTED_CLIENTS, true));
+    let access_list = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap();
+    assert_eq!((access_list.clients.len(), access_list.has_more), (MAX_LISTED_CLIENTS, true));
     assert_eq!(revoke_access(&flow, "native"), Ok(()));
     assert_eq!(revoke_access(&flow, "web"), Ok(()));
-    let all = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap();
-    assert_eq!((all.clients.len(), all.has_more), (MAX_LISTED_CLIENTS, false));
+    let access_list = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap();
+    assert_eq!((access_list.clients.len(), access_list.has_more), (MAX_LISTED_CLIENTS, false));
 }

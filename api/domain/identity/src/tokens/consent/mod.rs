@@ -149,7 +149,7 @@ fn is_entry_valid(entry: &ConsentEntry, client: &StoredRecord<Clients>, now: Tim
 
 /// Returns the newly consented scopes, followed by as many earlier ones as fit.
 fn merge_scopes(now: &ScopeList, before: &ScopeList) -> ScopeList {
-    let all: ScopeList = now.iter().chain(before).cloned().collect();
+    let combined: ScopeList = now.iter().chain(before).cloned().collect();
     let mut earlier_bytes = 0;
     let mut fits = |(index, scope): &(usize, &Scope)| {
         if *index >= now.len() {
@@ -157,20 +157,21 @@ fn merge_scopes(now: &ScopeList, before: &ScopeList) -> ScopeList {
         }
         earlier_bytes <= MAX_EARLIER_SCOPE_BYTES
     };
-    all.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits).map(|(_, scope)| scope.clone()).collect()
+    combined.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits).map(|(_, scope)| scope.clone()).collect()
 }
 
 /// Returns the newly consented audiences and the earlier ones, as far as they fit. The user is prompted again for the
 /// rest.
 fn merge_audiences(now: &[String], before: &[String]) -> Vec<String> {
     let mut bytes = 0;
-    let all = now.iter().chain(before.iter().filter(|audience| !now.contains(audience)));
-    all.take_while(|audience| {
-        bytes += audience.len();
-        bytes <= MAX_AUDIENCE_BYTES
-    })
-    .cloned()
-    .collect()
+    let combined = now.iter().chain(before.iter().filter(|audience| !now.contains(audience)));
+    combined
+        .take_while(|audience| {
+            bytes += audience.len();
+            bytes <= MAX_AUDIENCE_BYTES
+        })
+        .cloned()
+        .collect()
 }
 
 /// Remembers a user's consent. If both it and the previous consent last until revoked, their scopes are merged;

@@ -13,8 +13,8 @@ fn set_preapproved(flow: &FlowFixture, client: &str, approved: bool) {
 
 /// Returns the clients that Anna sees, with their scopes.
 fn summarise_access(flow: &FlowFixture) -> Vec<(String, String)> {
-    let all = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap().clients;
-    all.iter().map(|access| (access.client.key.1.to_string(), access.scopes.to_string())).collect()
+    let clients = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap().clients;
+    clients.iter().map(|access| (access.client.key.1.to_string(), access.scopes.to_string())).collect()
 }
 
 #[test]
@@ -27,7 +27,7 @@ fn preapproved_client_skips_consent_and_is_listed() {
     assert_eq!(summarise_access(&flow), []);
     let url = flow.approve(&silent, None).unwrap();
     let redeemed = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap();
-    assert!(redeemed.refresh.is_some(), "the approval is what offline_access needs");
+    assert!(redeemed.refresh.is_some(), "pre-approval is sufficient for offline_access");
     assert_eq!(summarise_access(&flow), [("web".to_owned(), ALL.to_owned())]);
     assert_eq!(
         flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(),
@@ -36,7 +36,7 @@ fn preapproved_client_skips_consent_and_is_listed() {
 
     flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
     assert_eq!(summarise_access(&flow), []);
-    assert_eq!(flow.outcome(&silent), "grant", "the organisation still approves of it");
+    assert_eq!(flow.outcome(&silent), "grant", "the client is still pre-approved");
 }
 
 #[test]

@@ -58,9 +58,9 @@ pub fn revoke(
 
 /// Deletes at most `limit` consent records of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
-    let all = list(tx, realm, user)?;
-    for consent in all.iter().take(limit) {
+    let consents = list(tx, realm, user)?;
+    for consent in consents.iter().take(limit) {
         tx.delete::<Consents>(&consent.key)?;
     }
-    Ok(all.len().min(limit))
+    Ok(consents.len().min(limit))
 }

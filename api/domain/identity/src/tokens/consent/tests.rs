@@ -8,8 +8,8 @@ use crate::testing::{id, root, vo};
 const ALL: &str = "openid profile offline_access";
 
 fn list_entries(flow: &FlowFixture) -> Vec<(String, String)> {
-    let all = flow.fixture.store.with_view(|view| list(view, &vo(), ANNA)).unwrap();
-    let entries = all.iter().flat_map(|consent| &consent.row.approvals);
+    let consents = flow.fixture.store.with_view(|view| list(view, &vo(), ANNA)).unwrap();
+    let entries = consents.iter().flat_map(|consent| &consent.row.approvals);
     entries.map(|entry| (entry.redirect_uri.clone(), entry.scope.clone())).collect()
 }
 
@@ -61,11 +61,11 @@ fn permanent_consents_are_merged() {
     flow.approve(&email_query, Some(("openid email offline_access", ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!((flow.outcome(WEB_QUERY), flow.outcome(&email_query)), ("grant".into(), "grant".into()));
     flow.approve(&email_query, Some(("openid email offline_access", ConsentDuration::Once))).unwrap();
-    assert_eq!(list_entries(&flow).len(), 1, "an approval for once changes nothing");
+    assert_eq!(list_entries(&flow).len(), 1, "one-time consent is not stored");
     let hour = WEB_QUERY.replace("profile", "storage.read%3A%2F");
     flow.approve(&hour, Some(("openid storage.read:/ offline_access", ConsentDuration::OneHour))).unwrap();
     let remembered = ("https://rp.example/cb".to_owned(), "openid storage.read:/ offline_access".to_owned());
-    assert_eq!(list_entries(&flow), [remembered], "what is approved for an hour lengthens nothing");
+    assert_eq!(list_entries(&flow), [remembered], "consent for an hour does not extend the stored consent");
 }
 
 /// A client may request a different path for each of its jobs, for years.
@@ -79,10 +79,10 @@ fn consent_record_stays_readable_after_many_consents() {
     let query = |scopes: &str| WEB_QUERY.replace("openid%20profile%20offline_access", &scopes.replace(' ', "%20"));
     for job in 0..12 {
         flow.approve(&query(&job_scopes(job)), Some((&job_scopes(job), ConsentDuration::UntilRevoked))).unwrap();
-        assert_eq!(flow.outcome(&query(&job_scopes(job))), "grant", "the latest is always remembered");
+        assert_eq!(flow.outcome(&query(&job_scopes(job))), "grant", "the latest consent is always remembered");
     }
-    assert_eq!(flow.outcome(&query(&job_scopes(0))), "consent", "and the earliest forgotten");
-    let [(_, scope)] = &list_entries(&flow)[..] else { panic!("one approval") };
+    assert_eq!(flow.outcome(&query(&job_scopes(0))), "consent", "the earliest consent is dropped");
+    let [(_, scope)] = &list_entries(&flow)[..] else { panic!("expected exactly one consent entry") };
     assert!(scope.len() <= MAX_EARLIER_SCOPE_BYTES + job_scopes(11).len() + 1, "{}", scope.len());
 }
 

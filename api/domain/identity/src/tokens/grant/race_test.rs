@@ -26,7 +26,7 @@ use crate::users::user::Provenance;
 fn expect_commit<T, E: std::fmt::Debug>(result: TxResult<T, E>) -> Result<TxDecision<()>, AbortError> {
     match result? {
         TxDecision::Commit(Ok(_)) => Ok(TxDecision::Commit(())),
-        TxDecision::NoWrite(Ok(_)) => panic!("nothing is written"),
+        TxDecision::NoWrite(Ok(_)) => panic!("expected a write"),
         TxDecision::Commit(Err(error)) | TxDecision::NoWrite(Err(error)) => panic!("{error:?}"),
     }
 }
@@ -90,9 +90,9 @@ fn revocation_conflicts_with_concurrent_issuance() {
             expect_commit(refresh::redeem(tx, &realm, &client, &presented, &root()))
         }),
     ];
-    for (what, end) in ends {
+    for (description, end) in ends {
         for (issued, issue) in issues {
-            assert!(flow.fixture.has_conflict(end, issue), "{what} and {issued}");
+            assert!(flow.fixture.has_conflict(end, issue), "{description} and {issued}");
         }
     }
 }

@@ -34,18 +34,18 @@ fn recreated_client_inherits_no_code_family_or_token() {
         flow.refresh("web", token.reveal()).unwrap_err(),
         GrantError::Inactive(InactiveGrantReason::ClientRevoked).into()
     );
-    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "and has what is granted to itself");
+    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "a new grant to the recreated client is valid");
 }
 
 #[test]
 fn recreated_client_inherits_no_consent() {
     let flow = FlowFixture::new();
-    let all = "openid profile offline_access";
-    flow.approve(WEB_QUERY, Some((all, ConsentDuration::UntilRevoked))).unwrap();
+    let all_scopes = "openid profile offline_access";
+    flow.approve(WEB_QUERY, Some((all_scopes, ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!(flow.outcome(WEB_QUERY), "grant");
     recreate_client(&flow);
     assert_eq!(flow.outcome(WEB_QUERY), "consent");
-    flow.approve(WEB_QUERY, Some((all, ConsentDuration::UntilRevoked))).unwrap();
+    flow.approve(WEB_QUERY, Some((all_scopes, ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!(flow.outcome(WEB_QUERY), "grant");
     let listed = flow.fixture.store.with_view(|view| crate::tokens::consent::list(view, &vo(), ANNA)).unwrap();
     assert_eq!(listed.len(), 1);

@@ -79,8 +79,8 @@ pub fn validate_user_grant(
 }
 
 /// Validates a grant: it was not revoked, its client exists, and its subject exists and is not blocked. Whether the
-/// client is disabled is not checked: such a client can't authenticate anywhere, and its grants are valid again once it
-/// is enabled.
+/// client is disabled is not checked: such a client cannot authenticate anywhere, and its grants are valid again once
+/// it is enabled.
 ///
 /// # Errors
 /// Inner error: see [`InactiveGrantReason`]. Outer error: when storage fails.
@@ -150,7 +150,8 @@ fn validate_service(
     if is_revoked(read.marker::<ClientNotBefore>(&at)?) {
         return Ok(Err(InactiveGrantReason::ServiceInactive));
     }
-    let found = client::get(read, realm, &at.1)?;
-    let is_active = found.is_some_and(|found| found.row.active && created.0 > found.row.status_changed_revision);
+    let service_client = client::get(read, realm, &at.1)?;
+    let is_active =
+        service_client.is_some_and(|client| client.row.active && created.0 > client.row.status_changed_revision);
     Ok(if is_active { Ok(at.1) } else { Err(InactiveGrantReason::ServiceInactive) })
 }

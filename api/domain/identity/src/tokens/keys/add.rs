@@ -22,7 +22,7 @@ pub enum AddKeyError {
     /// The key that is to become active is not among the imported keys.
     #[error("there is no key {0} in the file")]
     SigningKeyNotInFile(Kid),
-    /// Nodes of the previous release can't read an EdDSA key.
+    /// Nodes of the previous release cannot read an EdDSA key.
     #[error("EdDSA keys are not available until the cluster's upgrade is finalised")]
     UpgradeNotFinalised,
 }

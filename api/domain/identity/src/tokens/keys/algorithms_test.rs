@@ -160,5 +160,5 @@ fn eddsa_is_available_only_while_an_operator_allows_it() {
     fixture.transact(|tx| revoke(tx, &vo(), &generated.kid, &root())).unwrap();
     assert!(!listed());
     assert_eq!(issue_id_token(&fixture, "a"), Err(KeyUnavailableError::NoActiveKey(SigningAlg::EdDsa)));
-    assert!(IdTokenAlg::ALL.len() == 11, "each has its row above");
+    assert!(IdTokenAlg::ALL.len() == 11, "every algorithm needs a case above");
 }

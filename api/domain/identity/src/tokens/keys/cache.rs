@@ -26,7 +26,7 @@ pub enum KeyUnavailableError {
     NoActiveKey(SigningAlg),
     /// The client's secret must sign, but only its hash is stored, because it was generated before the client chose
     /// such an algorithm.
-    #[error("the client needs a new secret to sign its ID tokens and userinfo responses with")]
+    #[error("the client needs a new secret before its ID tokens and userinfo responses can be signed")]
     SecretNotStored,
     /// There is no published key with this ID.
     #[error("key not published")]
@@ -110,9 +110,9 @@ impl KeyCache {
         realm: &RealmId,
         kid: &Kid,
     ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {
-        let found = self.verifier(read, realm, kid)?;
-        let (Err(KeyUnavailableError::NotPublished), Some((base, alg))) = (&found, rsa_variant::parse_kid(kid)) else {
-            return Ok(found);
+        let lookup = self.verifier(read, realm, kid)?;
+        let (Err(KeyUnavailableError::NotPublished), Some((base, alg))) = (&lookup, rsa_variant::parse_kid(kid)) else {
+            return Ok(lookup);
         };
         Ok(self
             .verifier(read, realm, &base)?

@@ -30,7 +30,7 @@ pub enum KeystoreError {
     /// Two keys have the same ID.
     #[error("there are two keys with the id {0}")]
     DuplicateKid(Kid),
-    /// The key has no private part, so it can't sign.
+    /// The key has no private part, so it cannot sign.
     #[error("key {0} has no private part")]
     MissingPrivateKey(Kid),
     /// The key is of a type that cannot be imported.

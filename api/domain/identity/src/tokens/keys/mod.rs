@@ -45,7 +45,7 @@ pub(crate) use record::store;
 
 use crate::ids::{Kid, RealmId};
 
-/// The cluster level from which a realm can have an EdDSA key. Older nodes can't read one.
+/// The cluster level from which a realm can have an EdDSA key. Older nodes cannot read one.
 const EDDSA_SINCE: ClusterLevel = ClusterLevel(2);
 
 /// Lists all keys of a realm, including retired ones, ordered by ID.

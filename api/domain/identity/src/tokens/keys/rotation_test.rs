@@ -51,7 +51,7 @@ fn service_that_fetches_the_key_set_daily_never_rejects_a_token() {
             assert!(cached_kids.contains(&now), "hour {hour}: {now} is not among {cached_kids:?}");
         }
         for (_, signer) in &living {
-            assert!(cached_kids.contains(signer), "hour {hour}: {signer} is gone too early");
+            assert!(cached_kids.contains(signer), "hour {hour}: {signer} was unpublished too early");
         }
     }
     assert_eq!((signers.len(), generated_keys), (3, 3), "a key signs for half a year, and the fourth is published");
@@ -87,7 +87,7 @@ fn pending_key_is_used_for_an_emergency_rotation() {
         fixture.transact(|tx| rotate(tx, &vo(), &key, immediately, &root()))
     };
     assert_eq!(rotated(0, false), Ok(()));
-    assert_eq!(token_kid(&fixture.issue_token("robot")), "es1", "it signs in two days");
+    assert_eq!(token_kid(&fixture.issue_token("robot")), "es1", "the new key becomes active only after two days");
     assert_eq!(rotated(1, false), Err(RotateError::NextKeyPending));
     assert_eq!(rotated(2, true), Ok(()));
     assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");

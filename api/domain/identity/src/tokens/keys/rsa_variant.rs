@@ -67,6 +67,6 @@ mod tests {
         assert_eq!(variant_kid.as_str(), "rs256-00ff-ps256");
         assert_eq!(parse_kid(&variant_kid), Some((kid.clone(), IdTokenAlg::Ps256)));
         assert_eq!(parse_kid(&kid), None);
-        assert_eq!(parse_kid(&Kid::parse("rsa1-rs256").unwrap()), None, "its own algorithm needs no other id");
+        assert_eq!(parse_kid(&Kid::parse("rsa1-rs256").unwrap()), None, "the key's own algorithm has no variant id");
     }
 }

@@ -107,5 +107,5 @@ fn cached_token_is_verified_as_strictly() {
         assert!(verify(&format!("{header}.{}.{signature}", &body[..body.len() - 4]), &issuer).is_err());
     }
     set_state(&fixture, "es1", KeyState::Retired);
-    assert_eq!(verifier().unwrap_err(), KeyUnavailableError::NotPublished, "a key that is gone vouches for nothing");
+    assert_eq!(verifier().unwrap_err(), KeyUnavailableError::NotPublished, "a retired key cannot verify tokens");
 }

@@ -49,13 +49,13 @@ pub enum InvalidRealmScopeError {
     #[error("scope: for a path scope, give only the name before `:/`")]
     PathNotAllowed,
     /// `openid` cannot be restricted, because no user could sign in without it.
-    #[error("openid can't be restricted")]
+    #[error("openid cannot be restricted")]
     OpenIdRestricted,
     /// The description is invalid.
-    #[error("description: at most {MAX_DESCRIPTION_CHARS} visible characters")]
+    #[error("description: must be at most {MAX_DESCRIPTION_CHARS} visible characters")]
     Description,
     /// A restricted scope cannot be a default, because clients would get a privilege without an explicit decision.
-    #[error("a restricted scope can't be a default scope")]
+    #[error("a restricted scope cannot be a default scope")]
     RestrictedDefault,
 }
 

@@ -50,16 +50,16 @@ pub fn list_known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, 
         restricted: scope.restricted,
         default: scope.default,
     });
-    let mut all: Vec<KnownScope> = system.collect();
+    let mut scopes: Vec<KnownScope> = system.collect();
     for RealmScope { value, description, restricted, default, path, .. } in
         list(read, realm)?.into_iter().map(|stored| stored.row)
     {
         let value = if path { format!("{value}:/") } else { value };
         let custom = KnownScope { value, description, restricted, default };
-        match all.iter_mut().find(|candidate| candidate.value == custom.value) {
-            Some(known) => *known = custom,
-            None => all.push(custom),
+        match scopes.iter_mut().find(|candidate| candidate.value == custom.value) {
+            Some(existing) => *existing = custom,
+            None => scopes.push(custom),
         }
     }
-    Ok(all)
+    Ok(scopes)
 }

@@ -48,6 +48,6 @@ pub(crate) fn governing_scope(scope: &Scope) -> Cow<'_, Scope> {
 
 /// Returns the scope that releases only this claim, or `None` if the claim cannot be released individually.
 pub(crate) fn scope_for_claim(claim: &str) -> Option<Scope> {
-    let known = SINGLE_CLAIMS.iter().any(|(name, _)| *name == claim);
-    if known { Scope::parse(&format!("{CLAIM_SCOPE_PREFIX}{claim}")).ok() } else { None }
+    let is_known = SINGLE_CLAIMS.iter().any(|(name, _)| *name == claim);
+    if is_known { Scope::parse(&format!("{CLAIM_SCOPE_PREFIX}{claim}")).ok() } else { None }
 }

@@ -38,13 +38,13 @@ pub fn check_requested(held: &ScopeList, requested: Option<&ScopeList>, path_sco
         return unprivileged.collect::<ScopeList>().iter().map(|scope| (scope.clone(), Ok(()))).collect();
     };
     let held = HeldScopes::new(held, path_scopes);
-    let mut seen = BTreeSet::new();
+    let mut seen_scopes = BTreeSet::new();
     let checked = requested.iter().map(|candidate| match canonicalise(candidate, path_scopes) {
         Err(error) => (candidate.clone(), Err(error.into())),
         Ok(candidate) if held.allows(&candidate) => (candidate, Ok(())),
         Ok(candidate) => (candidate.clone(), Err(ScopeRequestError::NotAllowed(candidate))),
     });
-    checked.filter(|(scope, _)| seen.insert(scope.clone())).collect()
+    checked.filter(|(scope, _)| seen_scopes.insert(scope.clone())).collect()
 }
 
 /// The prefix of a scope that requests one group by name.

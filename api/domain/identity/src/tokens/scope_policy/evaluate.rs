@@ -93,10 +93,13 @@ pub(super) fn find_level(row: &ScopePolicy, facts: UserFacts<'_>) -> Result<Opti
 }
 
 impl ApplicablePolicies {
-    /// Selects the policies in `all` that apply to a user.
-    pub(crate) fn for_user(all: &[StoredRecord<ScopePolicies>], facts: UserFacts<'_>) -> Result<Self, AbortError> {
+    /// Selects the policies in `stored_policies` that apply to a user.
+    pub(crate) fn for_user(
+        stored_policies: &[StoredRecord<ScopePolicies>],
+        facts: UserFacts<'_>,
+    ) -> Result<Self, AbortError> {
         let mut policies = Vec::new();
-        for stored in all {
+        for stored in stored_policies {
             let Some(level) = find_level(&stored.row, facts)? else { continue };
             let (rule, matcher) = (stored.row.rule()?, ScopeMatcher::from_policy(&stored.row)?);
             let group = if let UserSelector::Group(group) = stored.row.selector()? { Some(group) } else { None };

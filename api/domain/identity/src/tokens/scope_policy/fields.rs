@@ -52,7 +52,7 @@ pub enum InvalidPolicyError {
     #[error("block_parents can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     BlockParentsNeedsUpgrade,
     /// There are more than [`MAX_POLICY_SCOPES`] scopes.
-    #[error("more than {MAX_POLICY_SCOPES} scopes")]
+    #[error("a policy can have at most {MAX_POLICY_SCOPES} scopes")]
     TooManyScopes,
     /// A scope is invalid.
     #[error("scope {}: {error}", .index + 1)]

@@ -120,7 +120,7 @@ pub(super) enum ScopeMatcher {
 }
 
 impl ScopeMatcher {
-    /// Builds the matcher. A pattern that can't be parsed is an error and is not skipped, because it may belong to a
+    /// Builds the matcher. A pattern that cannot be parsed is an error and is not skipped, because it may belong to a
     /// denial.
     pub(super) fn from_policy(row: &ScopePolicy) -> Result<Self, AbortError> {
         let corrupt = || AbortError::corrupt("policy scope");

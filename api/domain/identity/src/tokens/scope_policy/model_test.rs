@@ -67,8 +67,8 @@ fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
         }
         for current_level in 0..3 {
             let any_matches = |rule| {
-                let mut all = policies.iter();
-                all.any(|(policy_rule, policy_selector, policy_scopes)| {
+                let mut candidates = policies.iter();
+                candidates.any(|(policy_rule, policy_selector, policy_scopes)| {
                     *policy_rule == rule
                         && level(*policy_selector) == Some(current_level)
                         && model_matches(*policy_scopes, scope)
@@ -110,7 +110,7 @@ fn two_hundred_combinations_match_the_model() {
         empty += usize::from(expected.len() == 1);
         full += usize::from(expected.len() == SCOPES.len());
     }
-    assert!(empty > 10 && full > 10, "the combinations are of all kinds: {empty} {full}");
+    assert!(empty > 10 && full > 10, "too few empty or full results: {empty} {full}");
 }
 
 /// The two examples from INDIGO IAM's documentation: only one group may write, and one user has no access there.

@@ -48,10 +48,10 @@ mod tests {
     #[test]
     fn each_pattern_is_compiled_once() {
         let cache = RegexCache::new();
-        let one = cache.get("a.*").unwrap();
-        assert!(Arc::ptr_eq(&one, &cache.get("a.*").unwrap()));
+        let first = cache.get("a.*").unwrap();
+        assert!(Arc::ptr_eq(&first, &cache.get("a.*").unwrap()));
         let other = cache.get("b.*").unwrap();
-        assert!(one.is_match("ab") && !one.is_match("ba") && other.is_match("ba") && !other.is_match("ab"));
+        assert!(first.is_match("ab") && !first.is_match("ba") && other.is_match("ba") && !other.is_match("ab"));
     }
 
     #[test]
@@ -65,8 +65,8 @@ mod tests {
     fn cache_size_is_bounded() {
         let cache = RegexCache::new();
         for number in 0..3 * MAX_CACHED_PATTERNS {
-            let found = cache.get(&format!("scope{number}")).unwrap();
-            assert!(found.is_match(&format!("scope{number}")));
+            let regex = cache.get(&format!("scope{number}")).unwrap();
+            assert!(regex.is_match(&format!("scope{number}")));
             assert!(cache.0.read().len() <= MAX_CACHED_PATTERNS);
         }
     }

@@ -51,7 +51,7 @@ fn invalid_policies_are_rejected_with_the_reason() {
     let many: Vec<String> = (0..=MAX_POLICY_SCOPES).map(|n| format!("s{n}")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     let deep = "(".repeat(60) + "a" + &")".repeat(60);
-    let at = |place, error| InvalidPolicyError::Scope { index: place, error };
+    let at = |index, error| InvalidPolicyError::Scope { index, error };
     for (matching, scopes, reason) in [
         (Equal, Some(&[][..]), InvalidPolicyError::EmptyScopes),
         (Path, None, InvalidPolicyError::ScopesRequired(Path)),
@@ -105,8 +105,8 @@ fn duplicate_policy_is_rejected() {
     assert_eq!(deny(MatchingPolicy::Regexp, &["a", "b"]), Ok(PolicyId(3)));
     assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
     assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a"]), Err(CreatePolicyError::Duplicate(PolicyId(4))));
-    let all = fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, ALL_USERS, None);
-    assert_eq!(all, Err(CreatePolicyError::Duplicate(PolicyId(1))));
+    let duplicate = fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, ALL_USERS, None);
+    assert_eq!(duplicate, Err(CreatePolicyError::Duplicate(PolicyId(1))));
 }
 
 #[test]
@@ -151,22 +151,22 @@ fn update_and_delete_check_the_revision() {
     let fixture = setup();
     let id = fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["a"])).unwrap();
     let revision = || fixture.store.with_view(|view| get(view, &vo(), id)).unwrap().unwrap().revision;
-    let seen = revision();
-    let change = |fields: &PolicyFields, seen: Option<Revision>| {
-        fixture.transact(|tx| update(tx, &vo(), id, fields, seen, &root())).map(|row| row.to_fields().unwrap())
+    let read_revision = revision();
+    let change = |fields: &PolicyFields, read_revision: Option<Revision>| {
+        fixture.transact(|tx| update(tx, &vo(), id, fields, read_revision, &root())).map(|row| row.to_fields().unwrap())
     };
     let other = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a/"]);
     let normalised = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a"]);
-    assert_eq!(change(&other, Some(seen)), Ok(normalised.clone()));
-    assert_eq!(change(&other, Some(seen)), Err(UpdatePolicyError::RevisionMismatch));
+    assert_eq!(change(&other, Some(read_revision)), Ok(normalised.clone()));
+    assert_eq!(change(&other, Some(read_revision)), Err(UpdatePolicyError::RevisionMismatch));
     let before = revision();
     assert_eq!(change(&other, None), Ok(normalised));
-    assert_eq!(revision(), before, "nothing to write");
+    assert_eq!(revision(), before, "an unchanged policy is not written");
     let duplicate = UpdatePolicyError::Invalid(CreatePolicyError::Duplicate(PolicyId(1)));
     assert_eq!(change(&PolicyFields::permit_all(), None), Err(duplicate));
 
-    let remove = |id, seen| fixture.transact(|tx| delete(tx, &vo(), id, seen, &root()));
-    assert_eq!(remove(id, Some(seen)), Err(DeletePolicyError::RevisionMismatch));
+    let remove = |id, read_revision| fixture.transact(|tx| delete(tx, &vo(), id, read_revision, &root()));
+    assert_eq!(remove(id, Some(read_revision)), Err(DeletePolicyError::RevisionMismatch));
     assert_eq!(remove(id, Some(before)), Ok(()));
     assert_eq!(remove(id, None), Err(DeletePolicyError::NotFound));
     assert_eq!(change(&other, None), Err(UpdatePolicyError::NotFound));

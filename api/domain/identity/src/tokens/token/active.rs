@@ -61,7 +61,7 @@ pub enum InactiveTokenReason {
     #[error("the token's client is suspended")]
     ClientSuspended,
     /// The subject is a client whose owner is blocked or deleted.
-    #[error("owner of the token's client is not active")]
+    #[error("the owner of the token's client is not active")]
     OwnerInactive,
     /// The token's user was deleted.
     #[error("the token's user no longer exists")]

@@ -64,11 +64,13 @@ fn refresh_with_the_set_gets_no_more_than_was_granted() {
     let scope =
         fixture.explain("app", 1, &format!("offline_access storage.read:/alarm {SET}")).outcome.unwrap().to_string();
     let (realm, app, created_revision) = (fixture.realm(), fixture.login("app").unwrap(), fixture.revision().0);
-    let held = Grant { client_id: "app".into(), user: uid(1).0.to_vec(), scope, created_revision, ..Grant::default() };
+    let stored_grant =
+        Grant { client_id: "app".into(), user: uid(1).0.to_vec(), scope, created_revision, ..Grant::default() };
     let token = fixture
         .store
         .run(|tx| {
-            refresh::create_family(tx, &realm, &app, GrantId([9; 16]), held.clone(), &[5; 32]).map(TxDecision::Commit)
+            refresh::create_family(tx, &realm, &app, GrantId([9; 16]), stored_grant.clone(), &[5; 32])
+                .map(TxDecision::Commit)
         })
         .unwrap();
     fixture

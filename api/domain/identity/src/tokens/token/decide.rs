@@ -131,7 +131,7 @@ pub enum IssueTokenError {
     #[error(transparent)]
     Scope(#[from] ScopeRequestError),
     /// With so many scopes, audiences and groups the token would be too large to be used.
-    #[error("the token would be too large: request fewer scopes or audiences, or have groups made optional")]
+    #[error("the token would be too large: request fewer scopes or audiences, or mark groups as optional")]
     TooLarge,
 }
 

@@ -215,7 +215,7 @@ fn an_explanation_equals_what_is_issued() {
     }
     assert!(
         issued_count > 1_000 && rejected_count > 1_000 && dropped > 500,
-        "cases of all kinds: {issued_count} {rejected_count} {dropped}"
+        "too few cases of some outcome: {issued_count} {rejected_count} {dropped}"
     );
 }
 

@@ -59,7 +59,7 @@ fn verification_error(fixture: &TestRealm, token: &str) -> Option<TokenVerificat
 fn header_with_other_members_than_kid_and_alg_is_rejected() {
     let fixture = setup();
     let claims = valid_claims(&fixture);
-    assert_eq!(verification_error(&fixture, &sign_token(HEADER, &claims)), None, "the signature itself is good");
+    assert_eq!(verification_error(&fixture, &sign_token(HEADER, &claims)), None, "the signature itself is valid");
     for extra in [
         r#""b64":false"#,
         r#""crit":[]"#,
@@ -210,7 +210,7 @@ fn an_ecdsa_signature_has_one_form() {
         assert_eq!(
             verification_error(&fixture, &fixture.issue_token("robot")),
             None,
-            "ours has the lower form each time"
+            "issued signatures always have the low form of s"
         );
     }
 }
@@ -263,8 +263,8 @@ fn realms_with_the_same_key_reject_each_others_tokens() {
     fixture.transact(create).unwrap();
     let atlas = crate::ids::RealmId::parse("atlas").unwrap();
     let atlas = fixture.store.with_view(|view| crate::realms::realm::get(view, &atlas)).unwrap().unwrap();
-    let seen = fixture.store.with_view(|view| verify(view, &atlas, &fixture.keys, &token)).unwrap();
-    assert_eq!(seen.unwrap_err(), TokenVerificationError::Issuer);
+    let result = fixture.store.with_view(|view| verify(view, &atlas, &fixture.keys, &token)).unwrap();
+    assert_eq!(result.unwrap_err(), TokenVerificationError::Issuer);
     let proof = client::ClientProof::Secret(crate::testing::SECRET, client::AuthMethod::ClientSecretBasic);
     let presented = client::PresentedCredentials { client_id: "robot", proof };
     let elsewhere = fixture.store.with_view(|view| client::authenticate(view, &atlas.key, &presented)).unwrap();

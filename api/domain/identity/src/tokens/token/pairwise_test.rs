@@ -25,17 +25,26 @@ fn each_sector_has_one_consistent_subject_that_is_not_the_user_id() {
     let subjects = ["a.example", "b.example", "a.example"].map(|sector| {
         set_sector(&fixture, sector);
         let access = fixture.issue_access_token(SCOPES);
-        let all = [
+        let claim_sets = [
             decode_claims(&access),
             decode_claims(&fixture.issue_id_token(&fixture.permit(SCOPES), None, false)),
             fixture.userinfo(&access).unwrap(),
             fixture.introspect("storage", &access),
         ];
-        assert!(all.iter().all(|one| one["sub"] == all[0]["sub"] && !one.to_string().contains(&user_id)), "{all:?}");
-        (all[0]["sub"].clone(), access)
+        assert!(
+            claim_sets
+                .iter()
+                .all(|claim_set| claim_set["sub"] == claim_sets[0]["sub"] && !claim_set.to_string().contains(&user_id)),
+            "{claim_sets:?}"
+        );
+        (claim_sets[0]["sub"].clone(), access)
     });
     assert!(subjects[0].0 == subjects[2].0 && subjects[0].0 != subjects[1].0);
-    assert_eq!(fixture.introspect("storage", &subjects[1].1)["username"], "alice", "also after the sector has changed");
+    assert_eq!(
+        fixture.introspect("storage", &subjects[1].1)["username"],
+        "alice",
+        "introspection finds the user after the sector has changed"
+    );
     assert_eq!(fixture.introspect("app", &subjects[2].1).get("username"), None);
     set_sector(&fixture, "");
     assert_eq!(decode_claims(&fixture.issue_access_token(SCOPES))["sub"], user_id);

@@ -62,8 +62,8 @@ impl JwtProfile {
     /// realm's default.
     #[must_use]
     pub fn choose(client: &ScopeList, default: Self) -> Self {
-        let mut named = Self::ALL.into_iter().filter(|profile| client.has(profile.name()));
-        match (named.next(), named.next()) {
+        let mut profiles = Self::ALL.into_iter().filter(|profile| client.has(profile.name()));
+        match (profiles.next(), profiles.next()) {
             (Some(profile), None) => profile,
             _ => default,
         }

@@ -74,7 +74,7 @@ pub enum RevocationListError {
     #[error("page must be the value of next from an earlier page")]
     InvalidCursor,
     /// The realm has no active signing key.
-    #[error("The list can't be signed now")]
+    #[error("The revocation list cannot be signed now")]
     SigningUnavailable,
 }
 
@@ -111,17 +111,17 @@ impl PageBuilder<'_> {
 
     fn scan_records<T: Table>(&mut self) -> Result<Vec<StoredRecord<T>>, AbortError> {
         let after = self.after.as_deref().map(T::Key::from_bytes).transpose()?;
-        let mut all = self.view.scan::<T>(self.realm, after.as_ref(), self.remaining)?;
-        self.advance(all.len(), all.last().map(|last| &last.key));
-        all.retain(|record| record.revision > self.since);
-        Ok(all)
+        let mut records = self.view.scan::<T>(self.realm, after.as_ref(), self.remaining)?;
+        self.advance(records.len(), records.last().map(|last| &last.key));
+        records.retain(|record| record.revision > self.since);
+        Ok(records)
     }
 
     fn scan_markers<M: Marker>(&mut self) -> Result<Vec<(M::Key, Revision)>, AbortError> {
-        let mut all = self.view.list_markers_after::<M>(self.realm, self.after.as_deref(), self.remaining)?;
-        self.advance(all.len(), all.last().map(|(key, _)| key));
-        all.retain(|(_, at)| *at > self.since);
-        Ok(all)
+        let mut markers = self.view.list_markers_after::<M>(self.realm, self.after.as_deref(), self.remaining)?;
+        self.advance(markers.len(), markers.last().map(|(key, _)| key));
+        markers.retain(|(_, at)| *at > self.since);
+        Ok(markers)
     }
 
     /// Continues the scan of one kind of record. Returns `false` if there is no such kind.

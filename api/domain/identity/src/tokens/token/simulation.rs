@@ -18,19 +18,19 @@ use crate::users::user::Users;
 /// # Errors
 /// When storage fails.
 pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Scope>, AbortError> {
-    let mut all: BTreeSet<String> =
+    let mut scope_names: BTreeSet<String> =
         realm_scope::list_known(view, &realm.key)?.into_iter().map(|candidate| candidate.value).collect();
     for stored in scope_policy::list(view, &realm.key)? {
-        all.extend(scope_policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
+        scope_names.extend(scope_policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
     }
     let mut after = None;
     loop {
         let clients = client::list(view, &realm.key, after.as_ref(), client::MAX_PAGE)?;
         let Some(last) = clients.last() else { break };
         after = Some(last.key.1.clone());
-        all.extend(clients.iter().flat_map(|client| client.row.scope.split_whitespace()).map(str::to_owned));
+        scope_names.extend(clients.iter().flat_map(|client| client.row.scope.split_whitespace()).map(str::to_owned));
     }
-    Ok(all.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
+    Ok(scope_names.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
 }
 
 /// Returns the scopes that these policies permit, each with the deciding policy.

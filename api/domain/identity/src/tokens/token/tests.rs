@@ -155,8 +155,8 @@ fn introspection_needs_permission() {
 #[test]
 fn introspection_can_be_limited_to_the_callers_audience() {
     let fixture = setup();
-    let own = ClientPatch { introspect_own_audience_only: Some(true), ..introspecting_client() };
-    fixture.add_client("narrow", "openid", own);
+    let own_audience_only = ClientPatch { introspect_own_audience_only: Some(true), ..introspecting_client() };
+    fixture.add_client("narrow", "openid", own_audience_only);
     let robot = fixture.login("robot").unwrap();
     let token = |aud: &[&str]| fixture.sign(&fixture.prepare_token(&robot, None, aud, None).unwrap());
     assert_eq!(fixture.introspect("narrow", &token(&["narrow"]))["active"], true);
@@ -219,8 +219,8 @@ fn disabling_a_client_revokes_its_tokens_permanently() {
     fixture.disable_client("robot");
     assert_eq!(fixture.introspect("storage", &token), json!({"active": false}));
     fixture.transact(|tx| client::set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
-    assert!(!fixture.is_active(&token), "enabling does not revive");
-    assert!(fixture.is_active(&fixture.issue_token("robot")), "a token issued after the kill lives");
+    assert!(!fixture.is_active(&token), "enabling the client does not reactivate its tokens");
+    assert!(fixture.is_active(&fixture.issue_token("robot")), "a token issued after the revocation is active");
 }
 
 #[test]
@@ -240,7 +240,7 @@ fn token_issued_from_a_state_before_reactivation_is_inactive() {
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
     assert!(!fixture.is_active(&at(enabled.0 - 1)));
-    assert!(fixture.is_active(&at(enabled.0)), "tokens issued after it is enabled again are active");
+    assert!(fixture.is_active(&at(enabled.0)), "tokens issued after the client is enabled again are active");
 }
 
 #[test]
@@ -259,14 +259,14 @@ fn revoking_a_grant_revokes_only_its_tokens() {
     let fixture = setup();
     let prepared = fixture.prepare_token(&fixture.login("robot").unwrap(), None, &[], None).unwrap();
     let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
-    let of = |grant: u8| {
+    let token_of_grant = |grant: u8| {
         let mut claims = claims(&prepared);
         claims["jti"] = Jti { grant_id: Some(GrantId([grant; 16])), ..prepared.jti }.to_string().into();
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
     fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), GrantId([1; 16])).unwrap());
-    assert!(!fixture.is_active(&of(1)));
-    assert!(fixture.is_active(&of(2)));
+    assert!(!fixture.is_active(&token_of_grant(1)));
+    assert!(fixture.is_active(&token_of_grant(2)));
 }
 
 #[test]

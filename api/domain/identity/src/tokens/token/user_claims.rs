@@ -316,9 +316,9 @@ impl TokenUser {
     fn add_attributes(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
         if scopes.has("attr") && !self.row.attributes.is_empty() {
             let attributes = self.row.attributes.iter();
-            let named: Map<String, Value> =
+            let by_name: Map<String, Value> =
                 attributes.map(|attribute| (attribute.name.clone(), attribute.value.clone().into())).collect();
-            out.insert("attr".into(), named.into());
+            out.insert("attr".into(), by_name.into());
         }
         if scopes.has(ASSURANCE) && !self.row.assurance.is_empty() {
             out.insert(ASSURANCE.into(), self.row.assurance.clone().into());
@@ -341,10 +341,12 @@ impl TokenUser {
 fn with_single_claims(scopes: &ScopeList, release: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
     let mut out = release(scopes);
     for (claim, parent) in scopes.iter().filter_map(|scope| parse_single_claim(scope.as_str())) {
-        let all = ScopeList::parse(parent).map(|parent| release(&parent)).unwrap_or_default();
+        let parent_claims = ScopeList::parse(parent).map(|parent| release(&parent)).unwrap_or_default();
         // Some clients trust an email address unless it is explicitly marked as unverified.
         out.extend(
-            all.into_iter().filter(|(name, _)| name == claim || (claim, name.as_str()) == ("email", "email_verified")),
+            parent_claims
+                .into_iter()
+                .filter(|(name, _)| name == claim || (claim, name.as_str()) == ("email", "email_verified")),
         );
     }
     out

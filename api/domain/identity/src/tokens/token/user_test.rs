@@ -142,7 +142,7 @@ fn blocking_a_user_invalidates_their_tokens_immediately() {
     let unapproved: Action = |fixture| fixture.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), uid(1), id("app"))));
     let grant_ended: Action = |fixture| fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), GrantId([9; 16])).unwrap());
     let disabled: Action = |fixture| fixture.disable_client("app");
-    for (what, act) in [
+    for (description, act) in [
         ("suspended", suspend),
         ("suspended and restored", restored),
         ("ended", end),
@@ -156,10 +156,10 @@ fn blocking_a_user_invalidates_their_tokens_immediately() {
         let fixture = TokenFixture::with_default_realm(ALL);
         fixture.add_user(2, "bob");
         let token = fixture.issue_access_token("openid profile");
-        assert_eq!(fixture.introspect("storage", &token)["active"], true, "{what}");
+        assert_eq!(fixture.introspect("storage", &token)["active"], true, "{description}");
         act(&fixture);
-        assert_eq!(fixture.introspect("storage", &token), json!({"active": false}), "{what}");
-        assert!(matches!(fixture.userinfo(&token), Err(UserinfoDenial::Inactive(_))), "{what}");
+        assert_eq!(fixture.introspect("storage", &token), json!({"active": false}), "{description}");
+        assert!(matches!(fixture.userinfo(&token), Err(UserinfoDenial::Inactive(_))), "{description}");
     }
 }
 
@@ -382,7 +382,7 @@ fn id_token_and_access_token_are_not_interchangeable() {
         let hint = as_hint(&id_token).unwrap();
         assert_eq!((hint.user, &hint.client), (uid(1), &id("app")));
         fixture.advance_seconds(100_000);
-        assert_eq!(as_hint(&id_token).unwrap(), hint, "a hint may be old");
+        assert_eq!(as_hint(&id_token).unwrap(), hint, "an expired ID token is a valid hint");
         let (head, _) = id_token.rsplit_once('.').unwrap();
         assert!(as_hint(&format!("{head}.{}", access.rsplit('.').next().unwrap())).is_err());
     }
@@ -452,7 +452,11 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
     assert!(fixture.is_active(&access));
     assert_eq!(fixture.revoke("app", &refresh), RevocationOutcome::Revoked);
     assert_eq!(fixture.introspect("storage", &refresh), json!({"active": false}));
-    assert_eq!(fixture.introspect("storage", &access), json!({"active": false}), "its access tokens end with it");
+    assert_eq!(
+        fixture.introspect("storage", &access),
+        json!({"active": false}),
+        "the refresh token's access tokens are revoked too"
+    );
 }
 
 #[test]
@@ -471,7 +475,7 @@ fn user_with_the_maximum_number_of_groups_can_sign_in() {
     assert_eq!(decode_claims(&token)["groups"].as_array().unwrap().len(), group::MAX_MEMBERSHIPS);
     let hinted =
         fixture.store.with_view(|view| verify_id_token(view, &fixture.realm(), &fixture.keys, &token)).unwrap();
-    assert_eq!(hinted.unwrap().user, uid(1), "and sign out");
+    assert_eq!(hinted.unwrap().user, uid(1), "a large ID token is accepted as a logout hint");
 }
 
 /// INDIGO IAM's WLCG tokens carry the requested attributes, whatever the realm's setting.

@@ -35,14 +35,14 @@ fn setup() -> TokenFixture {
 #[test]
 fn each_claim_can_be_released_without_the_rest_of_its_scope() {
     let fixture = setup();
-    let all = fixture.userinfo(&fixture.issue_access_token(ALL)).unwrap();
-    assert_eq!((&all["gender"], &all["birthdate"]), (&json!("female"), &json!("0000-05-04")));
+    let all_claims = fixture.userinfo(&fixture.issue_access_token(ALL)).unwrap();
+    assert_eq!((&all_claims["gender"], &all_claims["birthdate"]), (&json!("female"), &json!("0000-05-04")));
     for (claim, _) in SINGLE_CLAIMS {
-        let mut expected = json!({"sub": uid(1).to_string(), claim: all[claim]});
+        let mut expected = json!({"sub": uid(1).to_string(), claim: all_claims[claim]});
         if claim == "email" {
             expected["email_verified"] = json!(true);
         }
-        assert_ne!(all[claim], Value::Null, "{claim}");
+        assert_ne!(all_claims[claim], Value::Null, "{claim}");
         assert_eq!(fixture.userinfo(&fixture.issue_access_token(&format!("openid claim:{claim}"))).unwrap(), expected);
     }
 }

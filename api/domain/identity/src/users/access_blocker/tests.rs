@@ -118,7 +118,7 @@ impl Fixture {
                 .unwrap();
             }),
             AccessBlocker::FactorNotVerified => {
-                drop(enrol_app(self.test_realm(), ANNA, Some(&self.flow().session.get())))
+                drop(enrol_app(self.test_realm(), ANNA, Some(&self.flow().session.get())));
             }
             AccessBlocker::FactorMissing => require_mfa(self.test_realm(), "everybody", "").unwrap(),
             AccessBlocker::AupUnsigned => {

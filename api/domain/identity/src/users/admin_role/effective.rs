@@ -34,7 +34,7 @@ impl EffectiveRole {
 /// Returns the roles that are stored in a user's own record.
 pub(crate) fn in_user_record(row: &User) -> impl Iterator<Item = Role> + use<> {
     let roles = [(row.administrator, Role::Administrator), (row.reader, Role::Reader)];
-    roles.into_iter().filter_map(|(held, role)| held.then_some(role))
+    roles.into_iter().filter_map(|(is_held, role)| is_held.then_some(role))
 }
 
 /// Returns the roles granted directly to a user or group in [`RoleGrants`].
@@ -57,12 +57,12 @@ pub(super) fn list_group_grants(
     if read.level() < RoleGrants::SINCE {
         return Ok(Vec::new());
     }
-    let all = read.all::<RolesOfAllGroups>(&(realm.clone(), RoleHolder::GROUP))?;
+    let group_grants = read.all::<RolesOfAllGroups>(&(realm.clone(), RoleHolder::GROUP))?;
     let with_group = |stored: &StoredRecord<RoleGrants>| match stored.key.1 {
         RoleHolder::Group(group) => Some((group, EffectiveRole::from_grant(stored))),
         RoleHolder::User(_) => None,
     };
-    Ok(all.iter().filter_map(with_group).collect())
+    Ok(group_grants.iter().filter_map(with_group).collect())
 }
 
 /// Returns the roles that a user currently has through [`RoleGrants`]: those granted to them, and those of their
@@ -71,13 +71,13 @@ pub(super) fn list_group_grants(
 /// # Errors
 /// When storage fails.
 pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveRole>, AbortError> {
-    let mut held = direct_grants(read, realm, RoleHolder::User(user))?;
+    let mut grants = direct_grants(read, realm, RoleHolder::User(user))?;
     let group_grants = list_group_grants(read, realm)?;
     if group_grants.is_empty() {
-        return Ok(held);
+        return Ok(grants);
     }
-    let (now, all) = (read.now(), group::list_memberships(read, realm, user)?);
-    let started = all.iter().filter(|item| item.row.starts_ms <= now.0);
+    let (now, memberships) = (read.now(), group::list_memberships(read, realm, user)?);
+    let started = memberships.iter().filter(|item| item.row.starts_ms <= now.0);
     let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.key.2, item.row.ends_ms)).collect();
     for (group, role) in group_grants {
         let Some(ends_ms) = ends.get(&group) else { continue };
@@ -85,10 +85,10 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
         let ancestry = group::load_ancestry(read, realm, group)?.unwrap_or_default();
         if !ancestry.is_empty() && ancestry.iter().all(|ancestor| ends.contains_key(&ancestor.key.1)) {
             let earliest = [role.ends_ms, *ends_ms].into_iter().filter(|end| *end != 0).min();
-            held.push(EffectiveRole { ends_ms: earliest.unwrap_or_default(), via_group: Some(group), ..role });
+            grants.push(EffectiveRole { ends_ms: earliest.unwrap_or_default(), via_group: Some(group), ..role });
         }
     }
-    Ok(held)
+    Ok(grants)
 }
 
 /// Returns the roles that a user has through [`RoleGrants`], or will have once a membership starts.
@@ -98,13 +98,13 @@ pub(crate) fn current_and_future_grants(
     user: UserId,
 ) -> Result<Vec<Role>, AbortError> {
     let mut roles: Vec<Role> =
-        direct_grants(read, realm, RoleHolder::User(user))?.into_iter().map(|held| held.role).collect();
+        direct_grants(read, realm, RoleHolder::User(user))?.into_iter().map(|grant| grant.role).collect();
     let group_grants = list_group_grants(read, realm)?;
     if !group_grants.is_empty() {
         let user_groups: BTreeSet<GroupId> =
             group::list_memberships(read, realm, user)?.into_iter().map(|item| item.key.2).collect();
         roles.extend(
-            group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, held)| held.role),
+            group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, grant)| grant.role),
         );
     }
     Ok(roles)
@@ -129,9 +129,10 @@ pub fn list_for_user(
 ) -> Result<Vec<EffectiveRole>, AbortError> {
     let id = user.key.1;
     let managed = group::list_managed_by(read, realm, id)?.into_iter().map(Role::Manager);
-    let mut all: Vec<EffectiveRole> = in_user_record(&user.row).chain(managed).map(EffectiveRole::permanent).collect();
-    all.extend(effective_grants(read, realm, id)?);
-    Ok(all)
+    let mut roles: Vec<EffectiveRole> =
+        in_user_record(&user.row).chain(managed).map(EffectiveRole::permanent).collect();
+    roles.extend(effective_grants(read, realm, id)?);
+    Ok(roles)
 }
 
 /// Returns the groups that a user currently manages, whether permanently, temporarily or through a group, sorted by ID.
@@ -139,9 +140,9 @@ pub fn list_for_user(
 /// # Errors
 /// When storage fails.
 pub fn groups_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
-    let mut all: BTreeSet<GroupId> = group::list_managed_by(read, realm, user)?.into_iter().collect();
-    all.extend(effective_grants(read, realm, user)?.into_iter().filter_map(|held| held.role.group()));
-    Ok(all.into_iter().collect())
+    let mut groups: BTreeSet<GroupId> = group::list_managed_by(read, realm, user)?.into_iter().collect();
+    groups.extend(effective_grants(read, realm, user)?.into_iter().filter_map(|grant| grant.role.group()));
+    Ok(groups.into_iter().collect())
 }
 
 /// Returns the roles of a group.

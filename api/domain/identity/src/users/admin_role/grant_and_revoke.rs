@@ -220,13 +220,13 @@ pub fn revoke(
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
         return reject(error);
     }
-    let is_granted = direct_grants(tx, realm, holder)?.iter().any(|held| held.role == role);
+    let is_granted = direct_grants(tx, realm, holder)?.iter().any(|grant| grant.role == role);
     if let RoleHolder::User(user) = holder {
         let is_permanent = has_permanently(tx, realm, role, user)?;
         if !is_permanent && !is_granted {
-            let via_group = effective::effective_grants(tx, realm, user)?.into_iter().find(|held| held.role == role);
+            let via_group = effective::effective_grants(tx, realm, user)?.into_iter().find(|grant| grant.role == role);
             return reject(
-                via_group.and_then(|held| held.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup),
+                via_group.and_then(|grant| grant.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup),
             );
         }
         // These calls also revoke a temporary grant of the role.
@@ -255,7 +255,7 @@ pub(crate) fn has_permanently(
 ) -> Result<bool, AbortError> {
     Ok(match role.legacy_storage() {
         Some(LegacyStorage::UserRecord(_)) => user::get(read, realm, user_id)?
-            .is_some_and(|user| effective::in_user_record(&user.row).any(|held| held == role)),
+            .is_some_and(|user| effective::in_user_record(&user.row).any(|user_role| user_role == role)),
         Some(LegacyStorage::GroupManagers(group)) => group::list_managed_by(read, realm, user_id)?.contains(&group),
         None => false,
     })
@@ -324,9 +324,9 @@ pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<us
     if tx.level() < RoleGrants::SINCE {
         return Ok(0);
     }
-    let all = tx.all::<RolesOfHolder>(&(realm.clone(), RoleHolder::User(user)))?;
-    for role in &all {
+    let grants = tx.all::<RolesOfHolder>(&(realm.clone(), RoleHolder::User(user)))?;
+    for role in &grants {
         tx.delete::<RoleGrants>(&role.key)?;
     }
-    Ok(all.len())
+    Ok(grants.len())
 }

@@ -32,7 +32,7 @@ fn revoke_role(fixture: &TestRealm, role: Role, holder: RoleHolder) -> Result<()
 
 fn roles_of(fixture: &TestRealm, user: UserId) -> Vec<(Role, u64, Option<GroupId>)> {
     let roles = fixture.store.with_view(|view| list_for_user(view, &vo(), &user::get(view, &vo(), user)?.unwrap()));
-    roles.unwrap().into_iter().map(|held| (held.role, held.ends_ms, held.via_group)).collect()
+    roles.unwrap().into_iter().map(|grant| (grant.role, grant.ends_ms, grant.via_group)).collect()
 }
 
 fn count_grants(fixture: &TestRealm) -> usize {
@@ -73,8 +73,9 @@ fn roles_can_expire_and_be_held_through_groups() {
     grant_role(&scene, Role::Manager(gid(1)), RoleHolder::Group(gid(5)), Some(soon)).unwrap();
     assert_eq!(roles_of(&scene, BEN), [(Role::Reader, soon, None)]);
     scene.join(2, 5);
-    let all = [(Role::Reader, soon, None), (Role::Auditor, 0, Some(TEAM)), (Role::Manager(gid(1)), soon, Some(gid(5)))];
-    assert_eq!(roles_of(&scene, BEN), all);
+    let expected =
+        [(Role::Reader, soon, None), (Role::Auditor, 0, Some(TEAM)), (Role::Manager(gid(1)), soon, Some(gid(5)))];
+    assert_eq!(roles_of(&scene, BEN), expected);
     assert_eq!(revoke_role(&scene, Role::Auditor, RoleHolder::User(BEN)), Err(RoleError::HeldThroughGroup(TEAM)));
     scene.advance_seconds(6);
     assert_eq!(roles_of(&scene, BEN), [(Role::Auditor, 0, Some(TEAM))]);
@@ -113,7 +114,7 @@ fn roles_are_deleted_with_their_holder_or_managed_group() {
     while scene.store.run(|tx| user::purge_step(tx, &vo(), BEN)).unwrap() == PurgeProgress::More {}
     assert_eq!(count_grants(&scene), 0);
     let new = NewGroup { id: gid(5), name: "night".into(), parent: Some(TEAM), ..NewGroup::default() };
-    scene.transact(|tx| group::create(tx, &vo(), &new, &root())).expect("its id is free again, and has no role");
+    scene.transact(|tx| group::create(tx, &vo(), &new, &root())).expect("the deleted group's ID can be reused");
 }
 
 #[test]
@@ -135,7 +136,11 @@ fn invalid_grants_are_rejected() {
         grant_role(&scene, Role::Manager(gid(n)), team, None).unwrap();
     }
     assert_eq!(grant_role(&scene, Role::Auditor, team, None), Err(RoleError::TooManyHolderRoles));
-    assert_eq!(grant_role(&scene, Role::Manager(gid(100)), team, Some(START.0 + 9)), Ok(()), "it has that one");
+    assert_eq!(
+        grant_role(&scene, Role::Manager(gid(100)), team, Some(START.0 + 9)),
+        Ok(()),
+        "a role that the group already has can be granted again at the limit"
+    );
 }
 
 /// Nodes of 0.2 would not enforce the new roles.
@@ -161,7 +166,7 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
         let try_grant = |tx: &mut Tx<'_>| {
             grant(tx, &vo(), role, ben, None, &root())?.into_inner().unwrap();
             assert_eq!(list_for_user(tx, &vo(), &user::get(tx, &vo(), BEN)?.unwrap())?.len(), 1);
-            revoke(tx, &vo(), role, ben, &root()).map(|done| TxDecision::NoWrite(done.into_inner()))
+            revoke(tx, &vo(), role, ben, &root()).map(|decision| TxDecision::NoWrite(decision.into_inner()))
         };
         let expected = if role == Role::Administrator {
             Err(RoleError::Status(UserStatusError::LastAdministrator))

@@ -8,11 +8,11 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::admin_role::RoleHolder;
 
 fn remove(tx: &mut Tx<'_>, realm: &RealmId, holder: RoleHolder, limit: usize) -> Result<usize, AbortError> {
-    let all = list_assignments(tx, realm, holder)?;
-    for assignment in all.iter().take(limit) {
+    let assignments = list_assignments(tx, realm, holder)?;
+    for assignment in assignments.iter().take(limit) {
         tx.delete::<RoleAssignments>(&assignment.key)?;
     }
-    Ok(all.len().min(limit))
+    Ok(assignments.len().min(limit))
 }
 
 /// Removes at most `limit` roles of a user who is being deleted, and returns how many were removed.

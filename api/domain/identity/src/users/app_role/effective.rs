@@ -108,7 +108,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
             holders
                 .extend(groups.into_iter().map(|group| (RoleHolder::Group(group.id), Some(group.id), group.ends_ms)));
         }
-        let mut held = Vec::new();
+        let mut held_roles = Vec::new();
         for (holder, via_group, member_until) in holders {
             for StoredRecord { key: (_, _, assigned), row, .. } in list_assignments(read, realm, holder)? {
                 if row.starts_ms > read.now().0 {
@@ -116,7 +116,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
                 }
                 let ends_ms = [row.ends_ms, member_until].into_iter().filter(|end| *end != 0).min().unwrap_or_default();
                 for role in self.expand(&assigned, row.created_revision, is_requested)? {
-                    held.push(EffectiveAppRole {
+                    held_roles.push(EffectiveAppRole {
                         included_by: (role != assigned).then(|| assigned.clone()),
                         role,
                         via_group,
@@ -125,8 +125,8 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
                 }
             }
         }
-        held.sort();
-        Ok(held)
+        held_roles.sort();
+        Ok(held_roles)
     }
 }
 
@@ -184,8 +184,8 @@ pub(crate) fn has_permanently(
     roles: &BTreeSet<RoleName>,
 ) -> Result<bool, AbortError> {
     let is_requested = |application: &str| roles.iter().any(|role| role.application() == application);
-    let held = CatalogueCache::new(read, realm).effective_roles(user, &is_requested)?;
-    Ok(roles.iter().all(|role| held.iter().any(|held| held.role == *role && held.ends_ms == 0)))
+    let held_roles = CatalogueCache::new(read, realm).effective_roles(user, &is_requested)?;
+    Ok(roles.iter().all(|role| held_roles.iter().any(|grant| grant.role == *role && grant.ends_ms == 0)))
 }
 
 /// Returns whether a user has, or will have, a role that needs approval.

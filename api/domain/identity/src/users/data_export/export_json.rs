@@ -39,21 +39,21 @@ pub(super) fn is_empty(value: &Value) -> bool {
         Value::Bool(true) => false,
         Value::Number(number) => number.as_u64() == Some(0),
         Value::String(text) => text.is_empty(),
-        Value::Array(all) => all.is_empty(),
-        Value::Object(all) => all.is_empty(),
+        Value::Array(items) => items.is_empty(),
+        Value::Object(fields) => fields.is_empty(),
     }
 }
 
 /// Builds an object from named fields, omitting unset ones. Fields that end in `_ms` are formatted as timestamps.
 pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> Value {
-    let mut all = Map::new();
+    let mut object = Map::new();
     for (name, value) in fields.into_iter().filter(|(_, value)| !is_empty(value)) {
         match (name.strip_suffix("_ms"), value.as_u64()) {
-            (Some(name), Some(at)) => all.insert(name.to_owned(), format_timestamp(Timestamp(at))),
-            _ => all.insert(name.to_owned(), value),
+            (Some(name), Some(at)) => object.insert(name.to_owned(), format_timestamp(Timestamp(at))),
+            _ => object.insert(name.to_owned(), value),
         };
     }
-    Value::Object(all)
+    Value::Object(object)
 }
 
 /// Formats a timestamp according to RFC 3339.

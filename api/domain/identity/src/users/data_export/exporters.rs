@@ -84,9 +84,9 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         })
     }),
     (tables::SCOPE_POLICIES, "scope_policies", |view, user| {
-        let mut found = view.all::<RealmPolicies>(&user.key.0)?;
-        found.retain(|policy| policy.row.account == user.key.1.0);
-        Ok(found.iter().map(|policy| policy.row.to_export_json()).collect())
+        let mut policies = view.all::<RealmPolicies>(&user.key.0)?;
+        policies.retain(|policy| policy.row.account == user.key.1.0);
+        Ok(policies.iter().map(|policy| policy.row.to_export_json()).collect())
     }),
     (tables::HELD_END_DATES, "held_end_dates", |view, user| {
         export_set::<HeldDatesOfUser>(view, &user.key, |item| {
@@ -94,9 +94,9 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         })
     }),
     (tables::SCHEDULED_EVENTS, "scheduled_events", |view, user| {
-        let all =
+        let events =
             view.scan::<ScheduledEvents>(&(user.key.0.clone(), RoleHolder::User(user.key.1)), None, usize::MAX)?;
-        Ok(all
+        Ok(events
             .iter()
             .map(|item| KeyFields(vec![("event", json!(item.key.2.to_string()))]).merge_with(&item.row))
             .collect())
@@ -131,11 +131,11 @@ struct KeyFields(Vec<(&'static str, Value)>);
 
 impl KeyFields {
     fn merge_with(self, row: &impl ToExportJson) -> Value {
-        let mut all = object(self.0);
-        if let (Some(all), Value::Object(row)) = (all.as_object_mut(), row.to_export_json()) {
-            all.extend(row);
+        let mut fields = object(self.0);
+        if let (Some(fields), Value::Object(row)) = (fields.as_object_mut(), row.to_export_json()) {
+            fields.extend(row);
         }
-        all
+        fields
     }
 }
 
@@ -160,7 +160,7 @@ fn export_set<S: RecordSet>(
     export: impl Fn(&StoredRecord<S::Table>) -> Result<Value, AbortError>,
 ) -> Result<Value, AbortError> {
     match view.all::<S>(prefix) {
-        Ok(found) => found.iter().map(export).collect(),
+        Ok(records) => records.iter().map(export).collect(),
         Err(unavailable) if unavailable.needs_level().is_some() || unavailable.is_backfilling() => Ok(Value::Null),
         Err(error) => Err(error),
     }
@@ -169,23 +169,23 @@ fn export_set<S: RecordSet>(
 /// Exports the emails sent to addresses that only this user has. Their content is sealed, and is deleted once they are
 /// delivered.
 fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value, AbortError> {
-    let mut own = Vec::new();
+    let mut addresses = Vec::new();
     for email in &user.row.emails {
         // A user who enters another's address must not learn what was sent to it.
         let is_trusted = email.verified || email.provenance != Provenance::SelfService.to_stored();
         if is_trusted && user::find_by_email(view, &user.key.0, &email.value)?.iter().all(|item| item.key == user.key) {
-            own.push(&email.value);
+            addresses.push(&email.value);
         }
     }
-    let is_own_address = |to: &str| own.iter().any(|address| address.eq_ignore_ascii_case(to));
-    let mut found = Vec::new();
+    let is_own_address = |to: &str| addresses.iter().any(|address| address.eq_ignore_ascii_case(to));
+    let mut messages = Vec::new();
     for message in view.scan::<Outbox>(&user.key.0, None, usize::MAX)? {
         if is_own_address(&message.row.to) {
-            found.push(
+            messages.push(
                 KeyFields(vec![("state", json!(message.row.state().ok().map(MessageState::name)))])
                     .merge_with(&message.row),
             );
         }
     }
-    Ok(Value::Array(found))
+    Ok(Value::Array(messages))
 }

@@ -31,12 +31,12 @@ pub fn export_records(
 ) -> Result<Option<Value>, AbortError> {
     access::authorize(view, realm, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(view, realm, id)? else { return Ok(None) };
-    let mut all = Map::new();
+    let mut sections = Map::new();
     for (_, name, export) in exporters::EXPORTERS {
         let value = export(view, &user)?;
         if !export_json::is_empty(&value) {
-            all.insert((*name).to_owned(), value);
+            sections.insert((*name).to_owned(), value);
         }
     }
-    Ok(Some(Value::Object(all)))
+    Ok(Some(Value::Object(sections)))
 }

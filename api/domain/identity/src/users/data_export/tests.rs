@@ -44,10 +44,11 @@ fn every_field_of_a_user_record_is_exported() {
 
 #[test]
 fn every_table_with_user_data_is_exported() {
-    let known: BTreeSet<_> = EXPORTERS.iter().map(|(table, ..)| *table).collect();
-    let held =
+    let exported_tables: BTreeSet<_> = EXPORTERS.iter().map(|(table, ..)| *table).collect();
+    let personal_tables =
         PERSONAL_DATA.iter().filter(|(_, what)| matches!(what, PersonalData::Purged(..) | PersonalData::UserRecord));
-    let missing: Vec<_> = held.filter(|(table, _)| !known.contains(table)).map(|(table, _)| *table).collect();
+    let missing: Vec<_> =
+        personal_tables.filter(|(table, _)| !exported_tables.contains(table)).map(|(table, _)| *table).collect();
     assert_eq!(missing, [], "the data export must define how these records are shown to the user");
 }
 
@@ -83,7 +84,7 @@ fn export_has_all_records_and_audit_events_but_no_secrets_or_other_users() {
     assert_eq!(audit_events.next, None);
     assert!(
         fixture.store.with_view(|view| export_records(view, &vo(), BERT, &mira)).is_err(),
-        "others' data is others'"
+        "a user cannot export another user's data"
     );
     assert!(fixture.store.with_view(|view| export_records(view, &vo(), BERT, &root())).unwrap().is_some());
 }

@@ -58,10 +58,10 @@ impl Default for NewGroup {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateGroupError {
     /// A group with this ID already exists.
-    #[error("the id is in use")]
+    #[error("the ID is in use")]
     IdInUse,
     /// A group with this ID was deleted, and some of its memberships have not been removed yet.
-    #[error("the id belongs to a deleted group that is still being removed; try again in a moment")]
+    #[error("the ID belongs to a deleted group that is still being removed; try again in a moment")]
     BeingRemoved,
     /// A sibling group has this name.
     #[error("a group with this name already exists under the same parent")]

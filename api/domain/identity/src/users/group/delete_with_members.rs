@@ -1,4 +1,4 @@
-//! Deletes a group that has members: one write deletes the group, and a job removes the memberships (store.md 4).
+//! Deletes a group that has members: one write deletes the group, and a job removes the memberships.
 
 use raft_store_core::{AbortError, Read, Table, TableId, Tx, TxDecision, View};
 
@@ -115,7 +115,7 @@ mod tests {
         create_group(&fixture, GROUP).unwrap();
         let users: Vec<UserId> = (0..250_u8).map(|n| UserId([n; 16])).collect();
         for (n, id) in users.iter().enumerate() {
-            let fields = UserPatch { user_name: Some(format!("person{n}")), ..UserPatch::default() };
+            let fields = UserPatch { user_name: Some(format!("user{n}")), ..UserPatch::default() };
             let new = NewUser { id: *id, fields, provenance: Provenance::Administrator };
             let realm = fixture.realm();
             fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
@@ -126,20 +126,20 @@ mod tests {
             }
         }
         fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
-        let of = |id: UserId| {
+        let load_memberships = |id: UserId| {
             fixture.store.with_view(|view| Ok((effective_groups(view, &vo(), id)?, list_memberships(view, &vo(), id)?)))
         };
-        let (counted, rows) = of(users[0]).unwrap();
-        assert_eq!((counted.len(), rows.len()), (0, 1), "the row is there, the membership is not");
-        create_group(&fixture, GroupId([8; 16])).expect("its name is free");
-        assert!(create_group(&fixture, GROUP).is_err(), "its id is not");
+        let (effective, rows) = load_memberships(users[0]).unwrap();
+        assert_eq!((effective.len(), rows.len()), (0, 1), "the row remains, but the membership has no effect");
+        create_group(&fixture, GroupId([8; 16])).expect("the deleted group's name can be reused");
+        assert!(create_group(&fixture, GROUP).is_err(), "the deleted group's ID cannot be reused yet");
 
         // The leader runs one step and fails. The next leader finds the rest in the replicated state and continues.
         let pending = || fixture.store.with_view(|view| list_being_removed(view, 10)).unwrap();
         let step = || fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap();
         assert_eq!((pending(), step()), (vec![(vo(), GROUP)], PurgeProgress::More));
         assert_eq!((pending(), step(), step()), (vec![(vo(), GROUP)], PurgeProgress::More, PurgeProgress::Done));
-        assert_eq!((pending(), step()), (Vec::new(), PurgeProgress::Done), "once more does no harm");
-        assert!(users.iter().all(|id| of(*id).unwrap().1.is_empty()));
+        assert_eq!((pending(), step()), (Vec::new(), PurgeProgress::Done), "a further step has no effect");
+        assert!(users.iter().all(|id| load_memberships(*id).unwrap().1.is_empty()));
     }
 }

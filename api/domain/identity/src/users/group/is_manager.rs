@@ -22,7 +22,7 @@ pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupI
     let covers_group =
         |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.key.1 == managed));
     Ok(!ancestry.is_empty()
-        && admin_role::effective_grants(read, realm, user)?.iter().any(|held| covers_group(held.role)))
+        && admin_role::effective_grants(read, realm, user)?.iter().any(|grant| covers_group(grant.role)))
 }
 
 /// Returns whether a user manages any group.

@@ -30,18 +30,18 @@ pub fn find_by_full_name(
     realm: &RealmId,
     full_name: &str,
 ) -> Result<Option<StoredRecord<Groups>>, AbortError> {
-    let mut found: Option<StoredRecord<Groups>> = None;
+    let mut current: Option<StoredRecord<Groups>> = None;
     for (depth, leaf) in full_name.split('/').enumerate() {
         if depth == MAX_DEPTH {
             return Ok(None);
         }
-        let parent = found.map_or(ROOT, |group| group.key.1);
-        found = read.find::<GroupByName>(&(realm.clone(), parent, fold::group_name(leaf)))?;
-        if found.is_none() {
+        let parent = current.map_or(ROOT, |group| group.key.1);
+        current = read.find::<GroupByName>(&(realm.clone(), parent, fold::group_name(leaf)))?;
+        if current.is_none() {
             return Ok(None);
         }
     }
-    Ok(found)
+    Ok(current)
 }
 
 /// Returns a group's full name, such as `a/b/c`, or `None` if the group does not exist.
@@ -142,7 +142,7 @@ pub fn list_members(
         let remaining = limit - out.len();
         let from = after.as_ref().map(|(index_key, record)| (index_key, record));
         let page = view.page_index::<MembersByGroup>(&(realm.clone(), group), from, remaining)?;
-        let done = page.len() < remaining;
+        let is_last_page = page.len() < remaining;
         for member in page {
             let user = member.key.1;
             after = Some(cursor_for(user));
@@ -150,7 +150,7 @@ pub fn list_members(
                 out.push(member);
             }
         }
-        if done {
+        if is_last_page {
             break;
         }
     }

@@ -41,7 +41,7 @@ impl MembershipPeriod {
     fn intersect(self, other: Self) -> Self {
         let ends_ms = match (self.ends_ms, other.ends_ms) {
             (0, end) | (end, 0) => end,
-            (one, other) => one.min(other),
+            (left, right) => left.min(right),
         };
         Self { starts_ms: self.starts_ms.max(other.starts_ms), ends_ms }
     }
@@ -196,14 +196,15 @@ pub fn add_member(
     let confirms_end = period.is_some_and(|period| period.ends_ms != 0)
         && tx.get::<Memberships>(&key)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
     let replaced = if confirms_end { restore::pending_held_date(tx, &key, ends_ms)? } else { None };
-    let replaced = replaced.filter(|held| period.is_some_and(|period| period.ends_ms != held.row.extended_ms));
+    let replaced =
+        replaced.filter(|held_date| period.is_some_and(|period| period.ends_ms != held_date.row.extended_ms));
     let changed = plan.len() > 0 || replaced.is_some();
     if changed {
         plan.authorize(tx, realm, (user, group), caller)?;
         plan.write(tx, realm, user, group, &allowed)?;
     }
-    if let Some(held) = replaced {
-        restore::delete_held_date(tx, &held, caller)?;
+    if let Some(held_date) = replaced {
+        restore::delete_held_date(tx, &held_date, caller)?;
     }
     let stored = tx.get::<Memberships>(&key)?.ok_or_else(|| AbortError::corrupt("membership"))?;
     Ok(if changed { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) })
@@ -259,8 +260,8 @@ pub(super) fn plan_join(
     // Go from the top down, because each membership must lie within the one in the parent group.
     let mut allowed = MembershipPeriod::PERMANENT;
     let mut changes: Vec<(GroupId, Membership)> = Vec::new();
-    for (height, one) in ancestry.iter().enumerate().rev() {
-        let id = one.key.1;
+    for (height, ancestor) in ancestry.iter().enumerate().rev() {
+        let id = ancestor.key.1;
         let existing = memberships.get(&id);
         let target = match existing {
             Some(row) if height > 0 => MembershipPeriod::from_membership(row),

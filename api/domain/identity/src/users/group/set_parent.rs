@@ -181,12 +181,12 @@ fn plan_joins(
 
 /// Returns a group's members, excluding users who are being deleted, or `None` if there are too many.
 fn load_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(UserId, Membership)>>, AbortError> {
-    let all: Vec<StoredRecord<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
-    if all.len() > MAX_MOVED_MEMBERS {
+    let memberships: Vec<StoredRecord<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
+    if memberships.len() > MAX_MOVED_MEMBERS {
         return Ok(None);
     }
     let mut out = Vec::new();
-    for member in all {
+    for member in memberships {
         if user::get(tx, realm, member.key.1)?.is_some() {
             out.push((member.key.1, member.row));
         }
@@ -203,7 +203,7 @@ fn check_subtree_fits(
     depth: usize,
     length: usize,
 ) -> Result<Result<BTreeSet<GroupId>, MoveGroupError>, AbortError> {
-    let mut found = BTreeSet::new();
+    let mut descendant_ids = BTreeSet::new();
     let mut pending = vec![(group.key.1, depth + 1, length + group.row.name.chars().count())];
     while let Some((id, depth, length)) = pending.pop() {
         if depth > MAX_DEPTH {
@@ -213,14 +213,14 @@ fn check_subtree_fits(
             return Ok(Err(MoveGroupError::NameTooLong));
         }
         for below in tx.all::<Subgroups>(&(realm.clone(), id))? {
-            found.insert(below.key.1);
-            if found.len() > MAX_DESCENDANTS {
+            descendant_ids.insert(below.key.1);
+            if descendant_ids.len() > MAX_DESCENDANTS {
                 return Ok(Err(MoveGroupError::TooManyDescendants));
             }
             pending.push((below.key.1, depth + 1, length + 1 + below.row.name.chars().count()));
         }
     }
-    Ok(Ok(found))
+    Ok(Ok(descendant_ids))
 }
 
 #[cfg(test)]
@@ -246,7 +246,7 @@ mod tests {
     }
 
     fn create_user(fixture: &TestRealm, n: u8) -> UserId {
-        let fields = UserPatch { user_name: Some(format!("person{n}")), ..UserPatch::default() };
+        let fields = UserPatch { user_name: Some(format!("user{n}")), ..UserPatch::default() };
         let new = NewUser { id: UserId([n; 16]), fields, provenance: Provenance::Administrator };
         let realm = fixture.realm();
         fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
@@ -270,7 +270,7 @@ mod tests {
         assert_eq!(move_group(&fixture, 9, None), Err(MoveGroupError::NotFound));
         assert_eq!(move_group(&fixture, 2, None), Err(MoveGroupError::NameTaken));
         assert_eq!(move_group(&fixture, 2, Some(3)), Ok(()));
-        assert_eq!(move_group(&fixture, 2, Some(3)), Ok(()), "it is there already");
+        assert_eq!(move_group(&fixture, 2, Some(3)), Ok(()), "a move to the current parent succeeds");
         let long = "x".repeat(200);
         for (n, parent) in [(10, None), (11, Some(10)), (12, Some(1))] {
             create_group(&fixture, n, &long, parent);
@@ -290,8 +290,8 @@ mod tests {
         let user = create_user(&fixture, 7);
         join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 5_000 });
         move_group(&fixture, 2, Some(1)).unwrap();
-        let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
-        let ends: Vec<(GroupId, u64)> = theirs.iter().map(|item| (item.key.2, item.row.ends_ms)).collect();
+        let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
+        let ends: Vec<(GroupId, u64)> = memberships.iter().map(|item| (item.key.2, item.row.ends_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
@@ -325,8 +325,8 @@ mod tests {
             }
             assert_eq!(fixture.revision(), before);
             assert_eq!(move_group(&fixture, 100, Some(u8::try_from(depth).unwrap())), Ok(()));
-            let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([1; 16]))).unwrap();
-            assert_eq!(theirs.len(), depth + 1);
+            let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([1; 16]))).unwrap();
+            assert_eq!(memberships.len(), depth + 1);
             join_group(&fixture, create_user(&fixture, 99), 100, MembershipPeriod::PERMANENT);
             assert_eq!(move_group(&fixture, 100, None), Err(MoveGroupError::TooManyMembers));
         }
@@ -350,8 +350,8 @@ mod tests {
                 }
             }
             assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
-            let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
-            let cut = theirs.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
+            let memberships = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
+            let cut = memberships.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
             assert_eq!(cut, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }
     }

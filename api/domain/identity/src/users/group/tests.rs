@@ -119,9 +119,9 @@ fn siblings_have_different_names() {
 fn only_one_of_two_concurrent_creations_with_the_same_name_succeeds() {
     let world = fixture();
     let new = |n, name: &str| NewGroup { id: gid(n), name: name.into(), parent: Some(gid(1)), ..NewGroup::default() };
-    let (one, same, other) = (new(8, "x"), new(9, "X"), new(9, "y"));
-    assert!(world.has_conflict(|tx| create(tx, &vo(), &one, &root()), |tx| create(tx, &vo(), &same, &root())));
-    assert!(!world.has_conflict(|tx| create(tx, &vo(), &one, &root()), |tx| create(tx, &vo(), &other, &root())));
+    let (first, same_name, other_name) = (new(8, "x"), new(9, "X"), new(9, "y"));
+    assert!(world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &same_name, &root())));
+    assert!(!world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &other_name, &root())));
 }
 
 #[test]
@@ -207,7 +207,7 @@ fn changes_carry_a_revision_and_are_audited() {
     assert_eq!(at(stored.revision), Err(UpdateGroupError::RevisionMismatch));
     let before = world.revision();
     patch_group(&world, 1, &patch).unwrap();
-    assert_eq!(world.revision(), before, "nothing to do");
+    assert_eq!(world.revision(), before, "an update without changes writes nothing");
     assert_eq!(patch_group(&world, 9, &patch), Err(UpdateGroupError::NotFound));
     let events = world.events();
     assert_eq!(
@@ -228,7 +228,7 @@ fn joining_includes_ancestors_and_leaving_includes_descendants() {
     assert_eq!((group_names(&world, 1).len(), count_memberships(&world, 1)), (0, 0));
     let before = world.revision();
     leave(&world, 1, 1).unwrap();
-    assert_eq!(world.revision(), before, "they are in none");
+    assert_eq!(world.revision(), before, "removing a non-member writes nothing");
     assert_eq!(join(&world, 9, 1, None), Err(MembershipError::UserNotFound));
     assert_eq!(join(&world, 1, 9, None), Err(MembershipError::GroupNotFound));
     assert_eq!(leave(&world, 9, 1), Err(MembershipError::UserNotFound));
@@ -393,7 +393,7 @@ fn manager_manages_the_group_and_its_descendants() {
     assert!(!manages(2, 2));
     let before = world.revision();
     world.transact(|tx| add_manager(tx, &vo(), gid(2), uid(1), &root())).unwrap();
-    assert_eq!(world.revision(), before, "they are one");
+    assert_eq!(world.revision(), before, "adding an existing manager writes nothing");
     assert_eq!(world.store.with_view(|view| list_managed_by(view, &vo(), uid(1))).unwrap(), [gid(2)]);
     assert_eq!(world.store.with_view(|view| list_managers(view, &vo(), gid(2))).unwrap().len(), 1);
     world.transact(|tx| remove_manager(tx, &vo(), gid(2), uid(1), &root())).unwrap();

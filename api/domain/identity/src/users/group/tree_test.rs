@@ -136,9 +136,9 @@ fn check(fixture: &TestRealm, model: &Model) {
     for (group, parent) in &model.parents {
         let name = fixture.store.with_view(|view| full_name(view, &vo(), gid(*group))).unwrap().unwrap();
         assert_eq!(name.split('/').count(), model.ancestors(*group).len() + 1);
-        let found = fixture.store.with_view(|view| find_by_full_name(view, &vo(), &name)).unwrap().unwrap();
-        assert_eq!((found.key.1, found.row.parent()), (gid(*group), parent.map(gid)));
-        assert!(names.insert(name), "no two groups have one name");
+        let stored = fixture.store.with_view(|view| find_by_full_name(view, &vo(), &name)).unwrap().unwrap();
+        assert_eq!((stored.key.1, stored.row.parent()), (gid(*group), parent.map(gid)));
+        assert!(names.insert(name), "full names are unique");
     }
     for user in 1..=USERS {
         let now = current_groups(fixture, user);
@@ -146,7 +146,7 @@ fn check(fixture: &TestRealm, model: &Model) {
             assert!(model.parents.contains_key(group), "a deleted group has no members");
             assert!(
                 model.ancestors(*group).iter().all(|ancestor| now.contains(ancestor)),
-                "member below, member above"
+                "a member of a group is also a member of its ancestors"
             );
         }
         let effective = group_names(fixture, user);
@@ -156,7 +156,7 @@ fn check(fixture: &TestRealm, model: &Model) {
             let expected = std::iter::once(*group).chain(model.ancestors(*group));
             let expected = expected.into_iter().any(|item| model.managers.contains(&(user, item)));
             let manages = fixture.store.with_view(|view| is_manager(view, &vo(), uid(user), gid(*group))).unwrap();
-            assert_eq!(manages, expected, "a manager has to do with the group and those below alone");
+            assert_eq!(manages, expected, "a manager manages only the group and its descendants");
         }
     }
 }

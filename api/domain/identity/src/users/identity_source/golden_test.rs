@@ -73,7 +73,7 @@ fn record_encoding_is_stable() {
     };
     let session =
         crate::authentication::session::Session { idp_session: Some(Box::new(idp_session)), ..Default::default() };
-    let all = [
+    let encoded = [
         source.encode_to_vec(),
         key.encode_to_vec(),
         runs.encode_to_vec(),
@@ -81,5 +81,5 @@ fn record_encoding_is_stable() {
         session.encode_to_vec(),
         PostedSamlResponse { sealed_content: vec![1], expires_ms: 2 }.encode_to_vec(),
     ];
-    compare("identity-managers.txt", &(all.map(|bytes| hex(&bytes)).join("\n") + "\n"));
+    compare("identity-managers.txt", &(encoded.map(|bytes| hex(&bytes)).join("\n") + "\n"));
 }

@@ -17,8 +17,8 @@ pub(crate) fn is_last_administrator(
         return Ok(false);
     }
     let has_no_end_time = |user: &StoredRecord<Users>| user.row.end_time_ms == 0;
-    let all = active_administrators(read, realm)?;
-    Ok(!all.iter().any(|other| other.key != user.key && (has_no_end_time(other) || !has_no_end_time(user))))
+    let administrators = active_administrators(read, realm)?;
+    Ok(!administrators.iter().any(|other| other.key != user.key && (has_no_end_time(other) || !has_no_end_time(user))))
 }
 
 /// Lists the realm's administrators who may sign in.
@@ -26,7 +26,7 @@ pub(crate) fn is_last_administrator(
 /// # Errors
 /// When storage fails.
 pub fn active_administrators(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut all = read.all::<RealmAdministrators>(realm)?;
-    all.retain(|item| is_active(&item.row, read.now()));
-    Ok(all)
+    let mut administrators = read.all::<RealmAdministrators>(realm)?;
+    administrators.retain(|item| is_active(&item.row, read.now()));
+    Ok(administrators)
 }

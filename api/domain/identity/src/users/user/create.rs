@@ -37,10 +37,10 @@ pub(super) const ERASED_MESSAGE: &str =
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateUserError {
     /// A user or client already has this ID, so tokens of both would have the same `sub`.
-    #[error("the id is in use")]
+    #[error("the ID is in use")]
     IdInUse,
     /// A user with this ID was deleted, and some of their records have not been removed yet.
-    #[error("the id belongs to a deleted user who is still being removed; try again in a moment")]
+    #[error("the ID belongs to a deleted user who is still being removed; try again in a moment")]
     BeingRemoved,
     /// Another user has this user name, or has it as an email address.
     #[error("the user name is taken")]
@@ -49,7 +49,7 @@ pub enum CreateUserError {
     #[error("the email address is taken")]
     EmailTaken,
     /// The ID, the name, an email address or another identifier belonged to an erased user.
-    #[error("the user name, the id or an email address {}", ERASED_MESSAGE)]
+    #[error("the user name, the ID or an email address {}", ERASED_MESSAGE)]
     Erased,
     /// A field has an invalid value.
     #[error(transparent)]

@@ -127,6 +127,6 @@ pub(crate) fn write_tombstone(tx: &mut Tx<'_>, user: &StoredRecord<Users>) -> Re
 /// When storage fails.
 pub fn list_being_deleted(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, AbortError> {
     let erased = erasure::users_being_erased(view)?;
-    let found = view.scan_index::<UsersBeingDeleted>(&())?.into_iter().map(|stored| stored.key);
-    Ok(found.filter(|key| !erased.contains(key)).collect())
+    let keys = view.scan_index::<UsersBeingDeleted>(&())?.into_iter().map(|stored| stored.key);
+    Ok(keys.filter(|key| !erased.contains(key)).collect())
 }

@@ -97,16 +97,16 @@ impl DistinguishedName {
     pub fn from_x509(name: &X509Name<'_>) -> Result<Self, InvalidDnError> {
         let mut out = String::new();
         let rdns: Vec<_> = name.iter_rdn().collect();
-        for (position, one) in rdns.into_iter().rev().enumerate() {
-            for (part, attribute) in one.iter().enumerate() {
+        for (position, rdn) in rdns.into_iter().rev().enumerate() {
+            for (part, attribute) in rdn.iter().enumerate() {
                 if part > 0 {
                     out.push('+');
                 } else if position > 0 {
                     out.push(',');
                 }
                 let id = attribute.attr_type().to_id_string();
-                let known = KEYWORDS.iter().find(|(_, oid)| *oid == id);
-                match (known, decode_string(attribute.attr_value())) {
+                let known_keyword = KEYWORDS.iter().find(|(_, oid)| *oid == id);
+                match (known_keyword, decode_string(attribute.attr_value())) {
                     (Some((keyword, _)), Some(text)) => write_attribute(&mut out, keyword, &AttributeValue::Text(text)),
                     (Some((keyword, _)), None) => {
                         write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?);
@@ -263,7 +263,7 @@ fn unescape(raw: &str) -> Result<String, InvalidDnError> {
     let text = quoted.unwrap_or_else(|| raw.trim_start_matches(' '));
     let mut out: Vec<u8> = Vec::new();
     // The length of the value without insignificant trailing spaces.
-    let mut kept = 0;
+    let mut kept_len = 0;
     let mut chars = text.chars();
     while let Some(c) = chars.next() {
         if c == '\\' {
@@ -276,17 +276,17 @@ fn unescape(raw: &str) -> Result<String, InvalidDnError> {
             } else {
                 return Err(InvalidDnError);
             }
-            kept = out.len();
+            kept_len = out.len();
         } else if c == '"' || (quoted.is_none() && matches!(c, '<' | '>')) {
             return Err(InvalidDnError);
         } else {
             out.extend_from_slice(c.encode_utf8(&mut [0; 4]).as_bytes());
             if c != ' ' || quoted.is_some() {
-                kept = out.len();
+                kept_len = out.len();
             }
         }
     }
-    out.truncate(kept);
+    out.truncate(kept_len);
     let text = String::from_utf8(out).map_err(|_| InvalidDnError)?;
     // An escape may have introduced a character that the check of the whole name did not see.
     if text.is_empty() || crate::text::validate(&text, 1, MAX_NAME_BYTES).is_ok() {
@@ -345,7 +345,7 @@ mod tests {
 
     #[test]
     fn each_name_has_one_canonical_form() {
-        for (input, kept) in [
+        for (input, expected) in [
             ("CN=Alice,O=Example,C=IT", "CN=Alice,O=Example,C=IT"),
             ("cn = Alice , o=Example; c=IT", "CN=Alice,O=Example,C=IT"),
             ("CN=Alice Liddell+UID=al,DC=example,DC=org", "CN=Alice Liddell+UID=al,DC=example,DC=org"),
@@ -361,7 +361,7 @@ mod tests {
             ("oid.2.5.4.3=x", "CN=x"),
             ("CN=", "CN="),
         ] {
-            assert_eq!(parse_to_string(input).as_deref(), Ok(kept), "{input}");
+            assert_eq!(parse_to_string(input).as_deref(), Ok(expected), "{input}");
         }
     }
 
@@ -369,14 +369,14 @@ mod tests {
     fn names_are_parsed_in_common_spellings() {
         let read = |text: &str| DistinguishedName::parse_lenient(text).map(|name| name.0);
         let jana = "CN=Jana Nováčková,O=České učení,STREET=Dlouhá 15/3,ST=Praha\\, venkov,C=CZ";
-        for (input, kept) in [
+        for (input, expected) in [
             (r"/C=CZ/ST=Praha, venkov/street=Dlouhá 15\/3/O=České učení/CN=Jana Nováčková", jana),
             (r"/c=CZ/st=Praha, venkov/Street=Dlouh\xC3\xA1 15/3/o=České učení/cn=Jana Nováčková", jana),
             (r"cn=Jana Nov\C3\A1\C4\8Dkov\C3\A1, o=České učení, street=Dlouhá 15/3, st=Praha\, venkov, c=CZ", jana),
             ("/DC=org/postalcode=10115/SN=Vogt/CN=M", "CN=M,2.5.4.4=#0c04566f6774,2.5.4.17=#0c053130313135,DC=org"),
             ("CN=M,sn=Vogt,postalCode=10115,DC=org", "CN=M,2.5.4.4=#0c04566f6774,2.5.4.17=#0c053130313135,DC=org"),
         ] {
-            assert_eq!(read(input).as_deref(), Ok(kept), "{input}");
+            assert_eq!(read(input).as_deref(), Ok(expected), "{input}");
         }
         for bad in ["", "/", "Jana", "/CN", "/X=a", &format!("/CN={}", "x".repeat(MAX_NAME_BYTES))] {
             assert_eq!(read(bad), Err(InvalidDnError), "{bad:.40}");

@@ -124,22 +124,26 @@ fn deletion_leaves_only_what_the_tables_declare() {
     create_user(&fixture, &new_user(0xb2, "ben", &[])).unwrap();
     fixture.commit(|tx| put_all_user_records(tx, anna, ben));
     let user_id = |predicate: fn(&PersonalData) -> bool| -> BTreeSet<TableId> {
-        PERSONAL_DATA.iter().filter(|(_, what)| predicate(what)).map(|(table, _)| *table).collect()
+        PERSONAL_DATA.iter().filter(|(_, kind)| predicate(kind)).map(|(table, _)| *table).collect()
     };
     let removed = user_id(|name| matches!(name, PersonalData::Purged(..) | PersonalData::UserRecord));
     let missing: Vec<_> = removed.difference(&tables_referring_to(&fixture, anna)).copied().collect();
-    assert_eq!(missing, [], "this test has to put a record into each table from which a deletion removes some");
+    assert_eq!(missing, [], "this test must add a record to every table that a deletion purges");
 
     fixture.transact(|tx| delete(tx, &vo(), anna, &root())).unwrap();
     while fixture.store.run(|tx| purge_step(tx, &vo(), anna)).unwrap() == PurgeProgress::More {}
     let stays = user_id(|name| matches!(name, PersonalData::Retained));
     let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
     assert_eq!(left, []);
-    assert!(!fixture.state_contains(b"s3cret-anna"), "the audit chain has no names either");
+    assert!(!fixture.state_contains(b"s3cret-anna"), "the user name is not stored anywhere, including the audit log");
     let registered = fixture
         .store
         .with_view(|view| crate::clients::client::registration::load_registration(view, &vo(), &id("fts")));
-    assert_eq!(registered.unwrap().unwrap().registrant().unwrap(), Some(ben), "another owner answers for the client");
+    assert_eq!(
+        registered.unwrap().unwrap().registrant().unwrap(),
+        Some(ben),
+        "another owner becomes the client's registrant"
+    );
 }
 
 /// Nodes of 0.2 do not maintain the indexes and sets that this release added for finding records.
@@ -183,7 +187,7 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
         while fixture.store.run(|tx| purge_step(tx, &vo(), user_id)).unwrap() == PurgeProgress::More {}
         fixture.store.with_view(|view| view.scan::<RefreshFamilies>(&vo(), None, 9)).unwrap().len()
     };
-    assert_eq!(left_without(users[0]), 2, "it ends by time");
+    assert_eq!(left_without(users[0]), 2, "the token family is left to expire");
     for late in crate::late_indexes() {
         while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap()
             != BackfillProgress::Complete

@@ -181,9 +181,9 @@ pub fn add_certificate(
             other.primary = false;
         }
     }
-    for (one, before) in row.certificates.iter_mut().zip(&stored.row.certificates) {
-        if one != before {
-            one.modified_ms = now;
+    for (current, before) in row.certificates.iter_mut().zip(&stored.row.certificates) {
+        if current != before {
+            current.modified_ms = now;
         }
     }
     let count = row.certificates.len();
@@ -232,9 +232,9 @@ pub fn add_ssh_key(
             other.primary = false;
         }
     }
-    for (one, before) in row.ssh_keys.iter_mut().zip(&stored.row.ssh_keys) {
-        if one != before {
-            one.modified_ms = now;
+    for (current, before) in row.ssh_keys.iter_mut().zip(&stored.row.ssh_keys) {
+        if current != before {
+            current.modified_ms = now;
         }
     }
     let count = row.ssh_keys.len();
@@ -256,7 +256,7 @@ pub fn link_identity(
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
     let Some(kind) = IdentityKind::from_linked_kind(new.kind) else {
-        return reject(InvalidUserError { field: "linked.kind", reason: "is neither oidc nor saml" }.into());
+        return reject(InvalidUserError { field: "linked.kind", reason: "must be oidc or saml" }.into());
     };
     for (field, value) in [("linked.issuer", &new.issuer), ("linked.subject", &new.subject)] {
         if let Err(invalid) = validation::check_text(field, value, limits::IDENTITY) {

@@ -44,11 +44,15 @@ fn one_certificate_is_primary_at_any_time() {
     let world = fixture();
     assert_eq!(add(&world, 1, &certificate("CN=a", "one", false)).unwrap(), [entry("CN=a", "one", true)]);
     let two = add(&world, 1, &certificate("CN=b", "two", true)).unwrap();
-    assert_eq!(two, [entry("CN=a", "one", false), entry("CN=b", "two", true)], "the second demotes the first");
+    assert_eq!(
+        two,
+        [entry("CN=a", "one", false), entry("CN=b", "two", true)],
+        "a new primary certificate replaces the previous one as primary"
+    );
     let three = add(&world, 1, &certificate("CN=c", "three", false)).unwrap();
     assert_eq!(three.iter().filter(|one| one.2).count(), 1);
     let again = add(&world, 1, &certificate("cn = a", "again", true)).unwrap();
-    assert_eq!(again[0], entry("CN=a", "again", true), "the same name in another form");
+    assert_eq!(again[0], entry("CN=a", "again", true), "another spelling of the subject matches the same certificate");
     let identity = CertificateIdentity::from_names("CN=a", "CN=CA, O=Example").unwrap();
     let left = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
     assert_eq!(certificate_entries(&left.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
@@ -81,7 +85,7 @@ fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
     link(1, &google).unwrap();
     let before = world.revision();
     link(1, &google).unwrap();
-    assert_eq!(world.revision(), before, "they have it");
+    assert_eq!(world.revision(), before, "linking an already linked identity writes nothing");
     assert_eq!(link(2, &google).unwrap_err(), LinkIdentityError::Taken(IdentityKind::OpenIdConnect));
     link(2, &account(2, "https://accounts.google.com", "114")).unwrap();
     for bad in [account(0, "a", "b"), account(1, "", "b"), account(1, "a", ""), account(1, "a\n", "b")] {
@@ -141,7 +145,7 @@ fn one_ssh_key_is_primary_at_any_time() {
 #[test]
 fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
     let world = fixture();
-    let of = |subject: &str| CertificateIdentity::from_names(subject, "/C=DE/CN=CA").unwrap();
+    let identity_for = |subject: &str| CertificateIdentity::from_names(subject, "/C=DE/CN=CA").unwrap();
     let holder = |identity: &CertificateIdentity| {
         let found = world.store.with_view(|view| find_by_certificate(view, &vo(), identity)).unwrap();
         found.map(|user| user.key.1)
@@ -159,13 +163,16 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         "CN=Mira Vogt,2.5.4.17=#13053130313135,C=DE",
     ];
     for spelling in spellings {
-        let new = NewCertificate { identity: of(spelling), label: String::new(), primary: false };
+        let new = NewCertificate { identity: identity_for(spelling), label: String::new(), primary: false };
         assert_eq!(add(&world, 1, &new).unwrap().len(), 1);
         assert_eq!(holder(&presented), Some(uid(1)), "{spelling}");
         for again in spellings {
-            assert_eq!(add(&world, 1, &NewCertificate { identity: of(again), ..new.clone() }).unwrap().len(), 1);
+            assert_eq!(
+                add(&world, 1, &NewCertificate { identity: identity_for(again), ..new.clone() }).unwrap().len(),
+                1
+            );
         }
-        world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &of(spellings[0]), &root())).unwrap();
+        world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity_for(spellings[0]), &root())).unwrap();
         assert_eq!(holder(&presented), None);
     }
     // The spelling in older records.
@@ -176,7 +183,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         tx.put::<Users>((vo(), uid(2)), row).unwrap().unwrap();
     });
     assert_eq!(holder(&presented), Some(uid(2)));
-    world.transact(|tx| remove_certificate(tx, &vo(), uid(2), &of(spellings[0]), &root())).unwrap();
+    world.transact(|tx| remove_certificate(tx, &vo(), uid(2), &identity_for(spellings[0]), &root())).unwrap();
 }
 
 #[test]
@@ -203,7 +210,7 @@ fn links_follow_a_renamed_ca() {
     assert_eq!(moved.certificates.iter().filter(|one| one.primary).count(), 1);
     let before = world.revision();
     move_of(2).unwrap();
-    assert_eq!(world.revision(), before, "no other change was made");
+    assert_eq!(world.revision(), before, "the move writes nothing");
     add(&world, 2, &by("CN=a", "CN=Grid CA 1")).unwrap();
     assert_eq!(move_of(2), Err(LinkIdentityError::Taken(IdentityKind::Certificate)));
 }

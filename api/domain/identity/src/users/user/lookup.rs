@@ -36,9 +36,9 @@ pub fn find_by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Opt
 /// # Errors
 /// When storage fails.
 pub fn find_by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut found = read.all::<UsersWithEmail>(&(realm.clone(), email_key(email)))?;
-    found.retain(is_not_deleted);
-    Ok(found)
+    let mut users = read.all::<UsersWithEmail>(&(realm.clone(), email_key(email)))?;
+    users.retain(is_not_deleted);
+    Ok(users)
 }
 
 /// Finds the users with this external ID from a provisioning client.
@@ -64,19 +64,20 @@ pub fn find_by_identity(
     (kind, first, second): (u8, String, String),
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let names = (kind == CERTIFICATE).then(|| (first.clone(), second.clone()));
-    let mut found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, first, second))?;
+    let mut holder = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, first, second))?;
     // A record holds a certificate's names either as the certificate spells them, or normalised by
     // `DistinguishedName::normalised`.
-    if let (None, Some((subject, issuer))) = (&found, names) {
+    if let (None, Some((subject, issuer))) = (&holder, names) {
         let normalise = |name: &str| {
             DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.normalised().into())
         };
         let (normalised_subject, normalised_issuer) = (normalise(&subject), normalise(&issuer));
         if (&normalised_subject, &normalised_issuer) != (&subject, &issuer) {
-            found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, normalised_subject, normalised_issuer))?;
+            holder =
+                read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, normalised_subject, normalised_issuer))?;
         }
     }
-    Ok(found.filter(is_not_deleted))
+    Ok(holder.filter(is_not_deleted))
 }
 
 /// Finds the user who has this certificate.
@@ -106,8 +107,9 @@ pub fn find_by_subject(
     spellings.dedup();
     let mut out = Vec::new();
     for spelling in spellings {
-        let found = view.scan_index::<UserByLinkedIdentity>(&(realm.clone(), CERTIFICATE, String::from(spelling)))?;
-        for user in found.into_iter().filter(is_not_deleted) {
+        let candidates =
+            view.scan_index::<UserByLinkedIdentity>(&(realm.clone(), CERTIFICATE, String::from(spelling)))?;
+        for user in candidates.into_iter().filter(is_not_deleted) {
             let certificates = user.row.certificates.iter();
             let identities =
                 certificates.filter_map(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
@@ -137,10 +139,10 @@ pub fn list(
     while out.len() < limit {
         let remaining = limit - out.len();
         let page = view.scan::<Users>(realm, after.as_ref(), remaining)?;
-        let done = page.len() < remaining;
+        let is_last_page = page.len() < remaining;
         after = page.last().map(|last| last.key.clone());
         out.extend(page.into_iter().filter(is_not_deleted));
-        if done {
+        if is_last_page {
             break;
         }
     }

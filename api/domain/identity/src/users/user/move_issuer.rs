@@ -41,7 +41,7 @@ pub fn move_issuer(
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
     let (mut row, now) = (stored.row.clone(), raft_store_core::Read::now(tx).0);
-    let mut kept: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
+    let mut certificates: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
     for certificate in row.certificates.drain(..) {
         let certificate = if is_issued_by(from, &certificate) {
             Certificate {
@@ -53,13 +53,13 @@ pub fn move_issuer(
         } else {
             certificate
         };
-        match kept.iter_mut().find(|other| other.identity_key() == certificate.identity_key()) {
+        match certificates.iter_mut().find(|other| other.identity_key() == certificate.identity_key()) {
             // The user already had the certificate with the new issuer.
             Some(duplicate) => duplicate.primary |= certificate.primary,
-            None => kept.push(certificate),
+            None => certificates.push(certificate),
         }
     }
-    row.certificates = kept;
+    row.certificates = certificates;
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }

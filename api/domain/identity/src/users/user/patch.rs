@@ -110,7 +110,7 @@ impl UserPatch {
                 && name.as_str() != row.user_name
                 && UserId::parse(name.as_str()).is_ok()
             {
-                return Err(InvalidUserError { field: "userName", reason: "must not have the form of an id" });
+                return Err(InvalidUserError { field: "userName", reason: "must not have the form of an ID" });
             }
             name.as_str().clone_into(&mut row.user_name);
         }

@@ -63,9 +63,9 @@ pub fn find_by_similar_name(
     name: &NameParts,
     limit: usize,
 ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut found: Vec<StoredRecord<Users>> = Vec::new();
+    let mut similar_users: Vec<StoredRecord<Users>> = Vec::new();
     if view.level() < UsersByFullName::SINCE {
-        return Ok(found);
+        return Ok(similar_users);
     }
     for similarity_key in similarity_keys(name) {
         let page = match view.page_index::<UsersByFullName>(&(realm.clone(), similarity_key), None, limit) {
@@ -74,13 +74,13 @@ pub fn find_by_similar_name(
         };
         let page = page.into_iter().filter(|user| user.row.status != UserStatus::Deleting.to_stored());
         for user in page {
-            if found.iter().all(|existing| existing.key != user.key) {
-                found.push(user);
+            if similar_users.iter().all(|existing| existing.key != user.key) {
+                similar_users.push(user);
             }
         }
     }
-    found.truncate(limit);
-    Ok(found)
+    similar_users.truncate(limit);
+    Ok(similar_users)
 }
 
 #[cfg(test)]

@@ -66,7 +66,7 @@ impl SourceLink {
     pub(super) fn identity_keys(&self, id: UserId) -> impl Iterator<Item = (u8, String, String)> {
         let external_id = (!self.external_id.is_empty()).then(|| (EXTERNAL_ID, self.external_id.clone()));
         let login = self.provisioned.then(|| (LOGIN, fold::user_name(&self.login)));
-        let all = external_id.into_iter().chain(login).chain([(MEMBER, id.to_string())]);
-        all.map(|(kind, value)| (kind, self.manager.clone(), value))
+        let entries = external_id.into_iter().chain(login).chain([(MEMBER, id.to_string())]);
+        entries.map(|(kind, value)| (kind, self.manager.clone(), value))
     }
 }

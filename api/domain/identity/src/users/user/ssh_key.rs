@@ -258,15 +258,15 @@ mod tests {
     #[test]
     fn key_is_parsed_however_it_was_pasted() {
         let key = key("ssh-ed25519", &[&[7; 32]]);
-        let (one, rest) = key.split_at(40);
-        for pasted in [format!("{key} alice@laptop\r\n"), format!("\n {one}\r\n{rest} alice@laptop")] {
+        let (head, rest) = key.split_at(40);
+        for pasted in [format!("{key} alice@laptop\r\n"), format!("\n {head}\r\n{rest} alice@laptop")] {
             let (parsed, comment) = SshPublicKey::parse_pasted(&pasted).unwrap();
             assert_eq!((parsed.as_str(), comment.as_str()), (key.as_str(), "alice@laptop"));
         }
         assert_eq!(
             SshPublicKey::parse_pasted(&format!("{key}\n{key}")),
             Err(SshKeyError::InvalidFormat),
-            "one at a time"
+            "input with two keys is rejected"
         );
         for private in ["-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNza\n", "PuTTY-User-Key-File-3: ssh-ed25519\n"] {
             assert_eq!(SshPublicKey::parse_pasted(private), Err(SshKeyError::PrivateKey));
@@ -276,8 +276,8 @@ mod tests {
     #[test]
     fn fingerprint_matches_ssh_keygen() {
         // Both values come from OpenSSH.
-        let known = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGxO6LCePDmozlx8E1XIY8MPbwYtNksB3dqXALrCbt3L";
-        let parsed = SshPublicKey::parse(known).unwrap();
+        let sample_key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGxO6LCePDmozlx8E1XIY8MPbwYtNksB3dqXALrCbt3L";
+        let parsed = SshPublicKey::parse(sample_key).unwrap();
         assert_eq!(parsed.fingerprint(), "LYT1g+d8i0zt+0prs9kFC5eRt31ilFbaGYW3xmdMyR8");
     }
 

@@ -157,16 +157,16 @@ pub fn set_authority(
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
-    let (held, name, role) = match authority {
+    let (flag, name, role) = match authority {
         Authority::Administrator => (&mut row.administrator, "ROLE_ADMIN", Role::Administrator),
         Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
     };
     // Also revoke a temporary grant of the role.
     let revoked = !granted && admin_role::delete_grant(tx, realm, role, RoleHolder::User(id), &allowed)?;
-    if *held == granted {
+    if *flag == granted {
         return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
-    *held = granted;
+    *flag = granted;
     if granted {
         access::authorize_permanent_grant(tx, realm, caller, (role, id))?;
     } else {

@@ -47,7 +47,7 @@ fn suspension_revokes_access_and_resuming_revives_nothing() {
 
     let before = fixture.revision();
     suspend(&fixture, 1).unwrap();
-    assert_eq!(fixture.revision(), before, "nothing to do");
+    assert_eq!(fixture.revision(), before, "suspending a suspended user writes nothing");
 
     let restored = fixture.transact(|tx| set_status(tx, &vo(), uid(1), true, &root())).unwrap();
     assert!(is_active(&restored.row, START));
@@ -80,7 +80,7 @@ fn end_time_takes_effect_when_reached() {
     let fixture = TestRealm::new();
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let row = set_end(&fixture, 1, Some(START.0 + 1000)).unwrap();
-    assert_eq!(last_revocation(&fixture, 1), None, "not yet");
+    assert_eq!(last_revocation(&fixture, 1), None, "a future end time revokes nothing");
     assert!(is_active(&row, Timestamp(START.0 + 999)));
     assert!(!is_active(&row, Timestamp(START.0 + 1000)));
     let row = set_end(&fixture, 1, None).unwrap();
@@ -121,7 +121,7 @@ fn new_password_revokes_access_and_is_sealed() {
     let stronger = password::hash(HashParams { passes: 2, ..params }, [4; 16], "tea-pot at 5").unwrap();
     let at = last_revocation(&fixture, 1);
     fixture.commit(|tx| password::rehash(tx, &vo(), uid(1), &stronger).unwrap());
-    assert_eq!(last_revocation(&fixture, 1), at, "it is the same password");
+    assert_eq!(last_revocation(&fixture, 1), at, "rehashing a password revokes nothing");
     assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap().unwrap().0, stronger);
 
     fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root())).unwrap();

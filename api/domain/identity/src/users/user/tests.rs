@@ -133,7 +133,7 @@ fn realm_can_let_users_share_an_email() {
 fn only_one_of_two_concurrent_creations_with_the_same_name_or_email_succeeds() {
     let fixture = TestRealm::new();
     let realm = fixture.realm();
-    for (one, other, conflict) in [
+    for (first, second, conflict) in [
         (new_user(1, "alice", &[]), new_user(2, "ALICE", &[]), true),
         (new_user(1, "alice", &["a@example.org"]), new_user(2, "bob", &["A@example.org"]), true),
         (new_user(1, "alice", &["bob@example.org"]), new_user(2, "Bob@example.org", &[]), true),
@@ -141,9 +141,11 @@ fn only_one_of_two_concurrent_creations_with_the_same_name_or_email_succeeds() {
         (new_user(1, "alice", &[]), new_user(1, "bob", &[]), true),
         (new_user(1, "alice", &["a@example.org"]), new_user(2, "bob", &["b@example.org"]), false),
     ] {
-        let conflicts = fixture
-            .has_conflict(|tx| create(tx, &realm, &one, None, &root()), |tx| create(tx, &realm, &other, None, &root()));
-        assert_eq!(conflicts, conflict, "{:?} {:?}", one.fields.user_name, other.fields.user_name);
+        let conflicts = fixture.has_conflict(
+            |tx| create(tx, &realm, &first, None, &root()),
+            |tx| create(tx, &realm, &second, None, &root()),
+        );
+        assert_eq!(conflicts, conflict, "{:?} {:?}", first.fields.user_name, second.fields.user_name);
     }
 }
 
@@ -272,10 +274,10 @@ fn audit_event_names_changed_fields_but_not_their_values() {
     let row = update_user(&fixture, 1, &patch).unwrap();
     assert_eq!((row.title.as_str(), row.user_name.as_str()), ("Queen", "alicia"));
     let events = fixture.events();
-    let (made, changed) = (&events[events.len() - 2], &events[events.len() - 1]);
-    assert_eq!(made["what"], "user.create");
-    assert_eq!(made["object"], uid(1).to_string());
-    assert_eq!(made["changes"].to_string(), r#"{"fields":["userName","emails"],"active":true,"password":false}"#);
+    let (created, changed) = (&events[events.len() - 2], &events[events.len() - 1]);
+    assert_eq!(created["what"], "user.create");
+    assert_eq!(created["object"], uid(1).to_string());
+    assert_eq!(created["changes"].to_string(), r#"{"fields":["userName","emails"],"active":true,"password":false}"#);
     assert_eq!(changed["what"], "user.update");
     assert_eq!(changed["changes"].to_string(), r#"{"fields":["userName","nickName","title"]}"#);
     let text = serde_json::to_string(&events).unwrap();
@@ -291,7 +293,7 @@ fn update_without_changes_writes_nothing() {
     let realm = fixture.realm();
     let same = UserPatch { active: Some(true), ..rename_patch("alice") };
     let response = fixture.transact(|tx| update(tx, &realm, uid(1), &same, None, Provenance::Administrator, &root()));
-    assert_eq!(response.unwrap(), stored, "with the revision it has");
+    assert_eq!(response.unwrap(), stored, "an update without changes keeps the revision");
     assert_eq!((fixture.revision(), fixture.events().len()), (before, events));
 }
 
@@ -354,7 +356,7 @@ fn single_attribute_or_label_can_be_set_and_removed() {
     let set = fixture.transact(|tx| set_label(tx, &realm, uid(1), &label, &root())).unwrap();
     assert_eq!(set.row.labels, [label]);
     let other = fixture.transact(|tx| remove_label(tx, &realm, uid(1), "", "status", &root())).unwrap();
-    assert_eq!(other.row.labels.len(), 1, "another prefix is another label");
+    assert_eq!(other.row.labels.len(), 1, "a label with a different prefix is not removed");
     let gone = fixture.transact(|tx| remove_label(tx, &realm, uid(1), "hr.cern", "status", &root())).unwrap();
     assert_eq!(gone.row.labels, []);
 }
@@ -400,5 +402,5 @@ fn reading_a_user_conflicts_with_a_concurrent_change() {
             Ok(TxDecision::Commit(()))
         },
     );
-    assert!(conflicts, "a suspension that commits first is seen");
+    assert!(conflicts, "a suspension that commits first causes a conflict");
 }

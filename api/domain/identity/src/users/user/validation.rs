@@ -177,10 +177,10 @@ fn check_single_primary(field: &'static str, primary: impl Iterator<Item = bool>
 
 pub(super) fn check_unique<K: Ord>(field: &'static str, keys: impl Iterator<Item = K>) -> Result<(), InvalidUserError> {
     let mut keys: Vec<K> = keys.collect();
-    let all = keys.len();
+    let total = keys.len();
     keys.sort();
     keys.dedup();
-    if keys.len() == all { Ok(()) } else { invalid(field, "has a duplicate value") }
+    if keys.len() == total { Ok(()) } else { invalid(field, "has a duplicate value") }
 }
 
 pub(super) fn check_emails(emails: &[Email]) -> Result<Vec<Email>, InvalidUserError> {

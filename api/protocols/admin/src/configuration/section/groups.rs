@@ -32,7 +32,7 @@ struct GroupConfig {
 pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option<&str>) -> ConfigResult<NamePage> {
     let (access, after) = (
         context.authorize_read(view)?,
-        after.map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?,
+        after.map(GroupId::parse).transpose().map_err(|_| bad_request("after must be a group ID"))?,
     );
     let (page, mut names) = (access.groups(after, PAGE_SIZE)?, Vec::new());
     for group in page.iter().filter(|group| group.row.source.is_empty()) {
@@ -88,8 +88,8 @@ fn split_full_name<'a>(
     name: &'a str,
 ) -> ConfigResult<(Option<GroupId>, &'a str)> {
     let Some((parent_name, leaf)) = name.rsplit_once('/') else { return Ok((None, name)) };
-    let found = context.authorize_read(tx)?.group_by_full_name(parent_name)?;
-    Ok((Some(found.ok_or_else(|| not_found(&format!("group: {parent_name}"), "no-such-group"))?.key.1), leaf))
+    let parent_group = context.authorize_read(tx)?.group_by_full_name(parent_name)?;
+    Ok((Some(parent_group.ok_or_else(|| not_found(&format!("group: {parent_name}"), "no-such-group"))?.key.1), leaf))
 }
 
 /// Rejects a different spelling of a group's name: the files would keep the group under one spelling and delete it
@@ -98,9 +98,9 @@ fn validate_spelling(tx: &Tx<'_>, context: &ConfigContext, name: &str) -> Config
     let access = context.authorize_read(tx)?;
     let stored_name =
         access.group_by_full_name(name)?.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
-    stored_name
-        .filter(|stored_name| stored_name != name)
-        .map_or(Ok(()), |stored_name| Err(bad_request(format!("This group is called {stored_name}")).into()))
+    stored_name.filter(|stored_name| stored_name != name).map_or(Ok(()), |stored_name| {
+        Err(bad_request(format!("This group's name must be written as {stored_name}")).into())
+    })
 }
 
 fn rename(tx: &mut Tx<'_>, context: &ConfigContext, id: GroupId, (old_name, name): (&str, &str)) -> ConfigResult<()> {

@@ -91,13 +91,13 @@ fn build_values(
     desired: &DesiredItem,
     fields: &ItemFields,
 ) -> Result<BTreeMap<String, Option<Zeroizing<String>>>, Problem> {
-    let mut all = BTreeMap::new();
+    let mut values = BTreeMap::new();
     // A federation member is its own client, with an ID that is filled in when the source is created.
     for entry in
         non_secret_settings(preset).filter(|entry| preset.id != FEDERATED || entry.name != setting::CLIENT_ID.name)
     {
         let value = default_value(preset, &desired.name, entry);
-        all.insert(entry.name.to_owned(), (value != entry.default).then(|| value.to_owned().into()));
+        values.insert(entry.name.to_owned(), (value != entry.default).then(|| value.to_owned().into()));
     }
     for (name, value) in fields.iter().filter(|(name, _)| *name != PRESET) {
         let text = match value {
@@ -110,10 +110,10 @@ fn build_values(
             Value::Bool(_) | Value::Number(_) => value.to_string(),
             _ => return Err(bad_request(format!("{name}: must be a string, a number, true or false"))),
         };
-        all.insert(name.clone(), Some(text.into()));
+        values.insert(name.clone(), Some(text.into()));
     }
-    all.extend(desired.secrets.iter().map(|(name, secret)| (name.clone(), Some(secret.0.clone()))));
-    Ok(all)
+    values.extend(desired.secrets.iter().map(|(name, secret)| (name.clone(), Some(secret.0.clone()))));
+    Ok(values)
 }
 
 /// Builds the change that gives the identity source its desired state, including the key that a new source needs.
@@ -160,7 +160,7 @@ pub(super) fn validate_group_parent(
         && context.authorize_read(tx)?.group_by_full_name(parent)?.is_some()
     {
         return Err(bad_request(format!(
-            "Its groups are below {parent}: add `{field}: {parent}`, or specify another parent"
+            "This source's groups are below {parent}: add `{field}: {parent}`, or specify another parent"
         ))
         .into());
     }

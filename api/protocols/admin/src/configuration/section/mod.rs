@@ -48,7 +48,7 @@ pub(super) fn list_names(
     section: ConfigSection,
     after: Option<&str>,
 ) -> ConfigResult<NamePage> {
-    let all = match section {
+    let names = match section {
         ConfigSection::Groups => return groups::list_names(view, context, after),
         ConfigSection::Clients => return clients::list_names(view, context, after),
         ConfigSection::Scopes => scopes::list_names(view, context)?,
@@ -66,7 +66,7 @@ pub(super) fn list_names(
     // An application's policies can take megabytes.
     let page_size = if section == ConfigSection::ApplicationPolicies { 5 } else { 100 };
     let sorted: std::collections::BTreeSet<String> =
-        all.into_iter().filter(|name| Some(name.as_str()) > after).collect();
+        names.into_iter().filter(|name| Some(name.as_str()) > after).collect();
     let page: Vec<String> = sorted.into_iter().take(page_size).collect();
     let next = page.last().filter(|_| page.len() == page_size).cloned();
     Ok((page, next))
@@ -189,6 +189,6 @@ fn delete(
         ConfigSection::Realm
         | ConfigSection::Settings
         | ConfigSection::ScopePolicies
-        | ConfigSection::ExchangePolicies => Err(bad_request("This section can't be deleted").into()),
+        | ConfigSection::ExchangePolicies => Err(bad_request("This section cannot be deleted").into()),
     }
 }

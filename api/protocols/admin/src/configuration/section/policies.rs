@@ -37,8 +37,8 @@ fn to_list_item(entries: Vec<ItemFields>) -> StoredItem {
 }
 
 /// Removes the first equal element from the list. Returns whether there was one.
-fn remove_first<T: PartialEq>(all: &mut Vec<T>, target: &T) -> bool {
-    all.iter().position(|other| other == target).map(|position| all.remove(position)).is_some()
+fn remove_first<T: PartialEq>(items: &mut Vec<T>, target: &T) -> bool {
+    items.iter().position(|other| other == target).map(|position| items.remove(position)).is_some()
 }
 
 pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {

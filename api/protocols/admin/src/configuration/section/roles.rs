@@ -26,7 +26,7 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext) -> ConfigResu
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let role_name = role::parse_name(name)?;
     if role_name.to_string() != name {
-        return Err(bad_request(format!("This role is called {role_name}")).into());
+        return Err(bad_request(format!("This role's name must be written as {role_name}")).into());
     }
     Ok(role::find_with_groups(read, &context.realm, &role_name, &context.caller)?.map(|(role_fields, groups)| {
         let RoleSettings { description, includes, needs_approval } = role_fields;

@@ -44,7 +44,7 @@ pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Cre
     let id = GroupId::from_random(call.services.random()?);
     let extension = input.indigo.unwrap_or_default();
     let parent_id = extension.parent_group.map(|parent| parent.value).filter(|parent| !parent.is_empty());
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::CreateSubgroups)?;
         let leaf = name::parse_leaf(&input.display_name)?;
         let mut full_name = leaf.to_owned();
@@ -69,7 +69,7 @@ pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Cre
             Err(other) => Err(map_domain_error(other)),
         }
     });
-    let revision = done.await?.revision;
+    let revision = result.await?.revision;
     call.read_at(revision, |view| load_group_object(&call, view, Permission::ManageGroup(id), id))
         .await
         .map(|group| ScimResponse(CreatedResponse(group)))

@@ -96,12 +96,12 @@ pub(super) async fn handle(call: IamCall<PatchGroupRequest, IdPath>) -> Result<(
     let operations = call.body(permission).await?.operations;
     let members: Result<Vec<(PatchOp, Vec<UserId>)>, IamError> =
         operations.iter().map(|entry| Ok((entry.op, entry.parse_members()?))).collect();
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, permission)?;
         let (id, members) = (id.clone()?, members.clone()?);
         load_group(&call, tx, permission, id)?;
         if members.iter().map(|(_, members)| members.len()).sum::<usize>() > MAX_MEMBER_CHANGES {
-            let text = format!("One request adds or removes at most {MAX_MEMBER_CHANGES} members");
+            let text = format!("A request can add or remove at most {MAX_MEMBER_CHANGES} members");
             return Err(IamError::Message(StatusCode::PAYLOAD_TOO_LARGE, text).into());
         }
         for (op, members) in members {
@@ -121,5 +121,5 @@ pub(super) async fn handle(call: IamCall<PatchGroupRequest, IdPath>) -> Result<(
         }
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

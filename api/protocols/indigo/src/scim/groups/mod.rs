@@ -23,11 +23,12 @@ use crate::path::IdPath;
 const PATH: &str = "/scim/Groups";
 const ITEM_PATH: &str = "/scim/Groups/{id}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let list = Operation::get(PATH, "Groups").query(&["count", "startIndex", "attributes"]);
     let members = Operation::get("/scim/Groups/{id}/members", "List a group's members").query(PAGE_PARAMS);
     let subgroups = Operation::get("/scim/Groups/{id}/subgroups", "List a group's direct subgroups").query(PAGE_PARAMS);
-    all.with(&list.scim(), list::list_groups)
+    table
+        .with(&list.scim(), list::list_groups)
         .with(&Operation::post(PATH, "Create a group").scim(), create::handle)
         .with(&Operation::get(ITEM_PATH, "Get a group").scim(), show)
         .with(&Operation::put(ITEM_PATH, "Rename a group").scim(), replace::handle)
@@ -79,7 +80,7 @@ async fn show(call: IamCall<(), IdPath>) -> Result<ScimResponse<Json<GroupObject
 async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         call.authorize(tx, permission)?;
         let id = id.clone()?;
         match group::delete(tx, call.realm_id(), id, &call.caller)?.into_inner() {
@@ -89,7 +90,7 @@ async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
             Err(error @ DeleteGroupError::InUse(_)) => Err(IamError::bad_request(error.to_string()).into()),
         }
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
 /// Converts any other error, keeping the domain's message.

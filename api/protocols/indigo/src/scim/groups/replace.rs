@@ -14,7 +14,7 @@ use crate::path::IdPath;
 
 pub(super) async fn handle(call: IamCall<GroupInput, IdPath>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
     let (input, id) = (call.body(Permission::Provision).await?, parse_group_id(&call.path));
-    let done = call.transact(|tx| {
+    let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
         load_group(&call, tx, Permission::Provision, id)?;
@@ -31,7 +31,8 @@ pub(super) async fn handle(call: IamCall<GroupInput, IdPath>) -> Result<ScimResp
             Err(other) => Err(map_domain_error(other)),
         }
     });
-    let done = done.await?;
-    let group = call.read_at(done.revision, |view| load_group_object(&call, view, Permission::Provision, done.value));
+    let result = result.await?;
+    let group =
+        call.read_at(result.revision, |view| load_group_object(&call, view, Permission::Provision, result.value));
     group.await.map(|group| ScimResponse(Json(group)))
 }

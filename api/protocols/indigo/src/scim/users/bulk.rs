@@ -75,8 +75,9 @@ struct ErrorResponse {
 
 fn parse_data<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError> {
     // serde's message would quote the value, which may be a password.
-    serde_json::from_value(data)
-        .map_err(|_| IamError::bad_request("Failed to process operation data: it has another form"))
+    serde_json::from_value(data).map_err(|_| {
+        IamError::bad_request("Failed to process operation data: the data does not have the expected structure")
+    })
 }
 
 /// Runs one operation, and returns its status and the user's location.

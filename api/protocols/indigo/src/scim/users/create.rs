@@ -1,4 +1,4 @@
-//! `POST /scim/Users`.
+//! `POST /scim/Users`: creates a user.
 
 use raft_store_core::Revision;
 use woad_http::IamError;
@@ -24,7 +24,7 @@ pub(super) async fn create_user(call: &AuthenticatedCall, input: &UserInput) -> 
         ))
     });
     let password = NewPassword::from_input(call, input.password.as_ref()).await?;
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         call.authorize(tx, Permission::Provision)?;
         let (fields, identities) = validated.clone()?;
         let realm = call.load_realm(tx)?;
@@ -47,7 +47,7 @@ pub(super) async fn create_user(call: &AuthenticatedCall, input: &UserInput) -> 
         }
         identities.add(tx, &realm.key, id, &call.caller)
     });
-    Ok((id, done.await?.revision))
+    Ok((id, transaction.await?.revision))
 }
 
 pub(super) async fn handle(call: IamCall<UserInput>) -> Result<ScimResponse<CreatedResponse<UserObject>>, IamError> {

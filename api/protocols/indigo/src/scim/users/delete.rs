@@ -1,4 +1,4 @@
-//! `DELETE /scim/Users/{id}`.
+//! `DELETE /scim/Users/{id}`: deletes a user.
 
 use woad_http::IamError;
 use woad_identity::access::Permission;
@@ -12,14 +12,14 @@ use crate::path::IdPath;
 
 pub(super) async fn handle(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let id = parse_user_id(&call.path);
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
         access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
         user::delete(tx, call.realm_id(), id, &call.caller).into_result()?;
         Ok(id)
     });
-    let id = done.await?.value;
+    let id = transaction.await?.value;
     purge(&call.services.store, &call.store_request(), call.realm_id(), id).await;
     Ok(())
 }

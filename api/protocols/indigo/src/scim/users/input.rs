@@ -198,12 +198,12 @@ impl UserInput {
         let mut name = current.name.clone().unwrap_or_default();
         if let Some(input) = &self.name {
             let part = |field, text: Option<&String>| text.map(|text| validate_name(field, text)).transpose();
-            let given = part("givenName", input.given_name.as_ref())?;
-            let family = part("familyName", input.family_name.as_ref())?;
-            if given.is_some() || family.is_some() {
+            let given_name = part("givenName", input.given_name.as_ref())?;
+            let family_name = part("familyName", input.family_name.as_ref())?;
+            if given_name.is_some() || family_name.is_some() {
                 name = NameParts {
-                    given: given.unwrap_or(name.given),
-                    family: family.unwrap_or(name.family),
+                    given: given_name.unwrap_or(name.given),
+                    family: family_name.unwrap_or(name.family),
                     formatted: String::new(),
                     ..name
                 };
@@ -254,11 +254,11 @@ fn merge_emails(input: &[EmailInput], current: &[Email]) -> Option<Vec<Email>> {
         verified: true,
         ..Email::default()
     };
-    let kept = current
+    let other_emails = current
         .iter()
         .enumerate()
         .filter(|(index, email)| *index != replaced && !email.value.eq_ignore_ascii_case(value));
-    Some(std::iter::once(new).chain(kept.map(|(_, email)| email.clone())).collect())
+    Some(std::iter::once(new).chain(other_emails.map(|(_, email)| email.clone())).collect())
 }
 
 /// Returns the pictures, with the first replaced by the submitted one.

@@ -1,4 +1,4 @@
-//! `GET /scim/Users`.
+//! `GET /scim/Users`: lists users.
 
 use axum::Json;
 use woad_http::IamError;

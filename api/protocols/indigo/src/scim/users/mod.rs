@@ -30,9 +30,10 @@ pub(super) use patch::{PatchTarget, patch_user};
 const PATH: &str = "/scim/Users";
 const ITEM_PATH: &str = "/scim/Users/{id}";
 
-pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+pub(super) fn add_operations(table: OperationTable) -> OperationTable {
     let list = Operation::get(PATH, "List users").query(&["count", "startIndex", "attributes", "filters", "filter"]);
-    all.with(&list.scim(), list::handle)
+    table
+        .with(&list.scim(), list::handle)
         .with(&Operation::post(PATH, "Create a user").scim(), create::handle)
         .with(&Operation::post("/scim/Users/Bulk", "Create and update users in bulk").scim(), bulk::handle)
         .with(&Operation::get(ITEM_PATH, "Get a user").scim(), show)

@@ -208,7 +208,7 @@ pub(in crate::scim) async fn patch_user(
             "Invalid Scim Patch Request: [scimUserPatchRequest.operations : must not be empty]",
         )),
         1..=MAX_OPERATIONS => patch.operations.iter().try_for_each(|operation| operation.validate(target)),
-        _ => Err(IamError::bad_request(format!("A request has at most {MAX_OPERATIONS} operations"))),
+        _ => Err(IamError::bad_request(format!("A request must have at most {MAX_OPERATIONS} operations"))),
     };
     let mut operations = Vec::new();
     if validated.is_ok() {
@@ -216,7 +216,7 @@ pub(in crate::scim) async fn patch_user(
             operations.push(operation.prepare(call).await?);
         }
     }
-    let done = call.transact(|tx| {
+    let transaction = call.transact(|tx| {
         let access = call.authorize_read(tx, target.permission())?;
         let mut user = access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
         validated.clone()?;
@@ -226,7 +226,7 @@ pub(in crate::scim) async fn patch_user(
         }
         Ok(())
     });
-    done.await.map(drop)
+    transaction.await.map(drop)
 }
 
 impl PreparedOperation {

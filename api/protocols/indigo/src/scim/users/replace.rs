@@ -21,7 +21,7 @@ pub(super) async fn handle(call: IamCall<UserInput, IdPath>) -> Result<ScimRespo
         input.validate_required().and_then(|()| UserIdentities::from_input(input.extension())),
     );
     let password = NewPassword::from_input(&call, input.password.as_ref()).await?;
-    let done = call.transact(|tx| {
+    let outcome = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
         let user = access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
@@ -36,7 +36,8 @@ pub(super) async fn handle(call: IamCall<UserInput, IdPath>) -> Result<ScimRespo
         identities.replace(tx, &changed, &call.caller)?;
         Ok(id)
     });
-    let done = done.await?;
-    let user = call.read_at(done.revision, |view| load_user_object(&call, view, Permission::Provision, done.value));
+    let outcome = outcome.await?;
+    let user =
+        call.read_at(outcome.revision, |view| load_user_object(&call, view, Permission::Provision, outcome.value));
     user.await.map(|user| ScimResponse(Json(user)))
 }

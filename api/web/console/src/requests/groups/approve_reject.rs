@@ -53,8 +53,8 @@ async fn decide_one(
     });
     match result.await {
         Ok(result) => {
-            if let Err(refused) = result.value {
-                tracing::info!(%refused, request = %id, "group membership request could not be decided");
+            if let Err(error) = result.value {
+                tracing::info!(refused = %error, request = %id, "group membership request could not be decided");
             }
             Ok(())
         }

@@ -91,8 +91,10 @@ fn build_page(
     group: GroupId,
 ) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let Some(found) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else { return Ok(None) };
-    let rows = found.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
+    let Some(expiring) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else {
+        return Ok(None);
+    };
+    let rows = expiring.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
         id: user.key.1.to_string(),
         name: display_name(&user.row),
         // An expiry at midnight is shown as the day before.
@@ -107,13 +109,13 @@ fn build_page(
         by: visitor.user_id().to_string(),
         shell,
         group: group.to_string(),
-        group_name: found.group_name,
+        group_name: expiring.group_name,
         notice: None,
         error: None,
         errors: FormErrors::empty(),
-        count: lang.with("group-ends-count", "count", found.count),
+        count: lang.with("group-ends-count", "count", expiring.count),
         lines: rows.collect(),
-        more: found.count > PAGE_SIZE,
+        more: expiring.count > PAGE_SIZE,
         ends: FormInput {
             value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),

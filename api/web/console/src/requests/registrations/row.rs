@@ -99,8 +99,8 @@ pub(super) fn describe_invitation(
     let (lang, Some(id)) = (visit.lang, row.invitation()?) else { return Ok(None) };
     Ok(Some(match invitation::get(view, &visit.call.realm.key, id)? {
         None => plain(&lang.text("requests-invited-gone")),
-        Some(found) if mailbox::is_same(&found.row.email, &row.email) => plain(&lang.text("requests-invited-lapsed")),
-        Some(found) => message_with_text(lang, "requests-invited", "address", &found.row.email),
+        Some(invite) if mailbox::is_same(&invite.row.email, &row.email) => plain(&lang.text("requests-invited-lapsed")),
+        Some(invite) => message_with_text(lang, "requests-invited", "address", &invite.row.email),
     }))
 }
 

@@ -73,14 +73,14 @@ async fn apply_to_user(
     action: BulkAction,
 ) -> Result<Result<ActionEffect, SkipReason>, PageError> {
     let request = visitor.page.call.context.store_request();
-    let done = visitor.page.services.store.transact(&request, |tx| {
+    let outcome = visitor.page.services.store.transact(&request, |tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
         };
         action.apply(tx, &realm, UserId(id), &visitor.caller)
     });
-    match done.await.map(|done| done.value) {
-        Ok(done) => Ok(done.map_err(|failure| SkipReason::Rejected(failure.code))),
+    match outcome.await.map(|outcome| outcome.value) {
+        Ok(outcome) => Ok(outcome.map_err(|failure| SkipReason::Rejected(failure.code))),
         Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
             Ok(Err(SkipReason::Denied))
         }
@@ -159,25 +159,25 @@ impl BulkActionSummary {
         return_to: &ReturnTarget,
     ) -> Result<FlashMessage, PageError> {
         let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.rejected.len());
-        let mut all = Vec::new();
+        let mut messages = Vec::new();
         if changed > 0 {
             let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
-            all.push(confirm::format_for_users(
+            messages.push(confirm::format_for_users(
                 lang,
                 result_keys(action.kind()),
                 &load_names(visitor, &single).await?,
                 changed,
             ));
         } else if failure == 0 {
-            all.push(lang.text("users-was-so"));
+            messages.push(lang.text("users-was-so"));
         }
         let listed: Vec<(ResourceId, SkipReason)> = self.rejected.iter().copied().take(MAX_LISTED_NAMES).collect();
         let names = load_names(visitor, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
-        all.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
+        messages.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
         if failure > MAX_LISTED_NAMES {
-            all.push(lang.with("users-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
+            messages.push(lang.with("users-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
         }
-        Ok(self.with_undo(multiline_outcome(all, failure == 0), return_to))
+        Ok(self.with_undo(multiline_outcome(messages, failure == 0), return_to))
     }
 
     fn with_undo(&self, outcome: FlashMessage, return_to: &ReturnTarget) -> FlashMessage {
@@ -213,7 +213,7 @@ pub(super) async fn undo_memberships(
     let before = MembershipUndo::parse(previous).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let (lang, mut failure) = (visitor.lang(), 0_usize);
     for (user, previous) in before.by_user() {
-        let done = visitor.transact(|tx| {
+        let outcome = visitor.transact(|tx| {
             match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {
                 Err(abort)
                     if matches!(
@@ -223,10 +223,10 @@ pub(super) async fn undo_memberships(
                 {
                     Ok(TxDecision::NoWrite(false))
                 }
-                decided => Ok(decided?.map(|done| done.is_ok())),
+                decided => Ok(decided?.map(|outcome| outcome.is_ok())),
             }
         });
-        failure += usize::from(!done.await?);
+        failure += usize::from(!outcome.await?);
     }
     Ok(match failure {
         0 => FlashMessage::success(lang.text("users-back")),

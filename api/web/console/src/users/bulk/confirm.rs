@@ -88,11 +88,11 @@ fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
 /// Describes the action's effects on the users.
 async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -> Result<Vec<String>, PageError> {
     let lang = visitor.lang();
-    let one = match prompt.found.ids.as_slice() {
+    let single_user = match prompt.found.ids.as_slice() {
         [id] => Some(UserId(*id)),
         _ => None,
     };
-    Ok(match (prompt.kind, one) {
+    Ok(match (prompt.kind, single_user) {
         (BulkActionKind::Suspend, Some(id)) => {
             let counts = visitor.read(|view| {
                 // Help desk staff may lack the permission to see a user's sessions and clients.
@@ -106,11 +106,11 @@ async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -
                 return Ok(vec![lang.text("users-ask-suspended")]);
             };
             let counted = [("users-ask-sessions", sessions), ("users-ask-applications", clients)];
-            let mut all = vec![lang.text("users-ask-suspended-one")];
-            all.extend(
+            let mut sentences = vec![lang.text("users-ask-suspended-one")];
+            sentences.extend(
                 counted.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", count)),
             );
-            all
+            sentences
         }
         (BulkActionKind::Suspend, None) => vec![lang.text("users-ask-suspended")],
         (BulkActionKind::Resume, _) => vec![lang.text("users-ask-resume-means")],

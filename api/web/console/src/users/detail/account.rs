@@ -83,7 +83,7 @@ pub(super) fn extra_buttons(
         is_allowed(visitor, view, Permission::ManageLinks(id))?,
     );
     let can_link_certificate = is_allowed(visitor, view, Permission::LinkCertificate(id))?;
-    let all = [
+    let buttons = [
         (is_administrator, UserAction::GrantRole, "user-give-role"),
         (can_link_certificate, UserAction::AddCertificate, "user-add-certificate"),
         (can_link, UserAction::AddKey, "user-add-key"),
@@ -91,8 +91,8 @@ pub(super) fn extra_buttons(
         (is_administrator, UserAction::SetAttribute, "user-set-attribute"),
         (is_administrator, UserAction::SetLabel, "user-set-label"),
     ];
-    let all = all.into_iter().filter(|(allowed, ..)| *allowed);
-    Ok(all.map(|(_, step, key)| SectionButton::user_action(lang.text(key), id, step, &[])).collect())
+    let buttons = buttons.into_iter().filter(|(allowed, ..)| *allowed);
+    Ok(buttons.map(|(_, step, key)| SectionButton::user_action(lang.text(key), id, step, &[])).collect())
 }
 
 /// Builds the section with the account's expiry and the buttons that suspend, delete or erase it.

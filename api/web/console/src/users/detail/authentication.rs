@@ -20,12 +20,12 @@ fn label_or(label: &str, fallback: &str) -> String {
 
 /// Builds the row for the user's second factors. Returns `None` if there are none.
 fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> Result<Option<SectionRow>, AbortError> {
-    let (lang, all) = (visitor.lang(), visitor.authorize_read(view, Permission::ReadUser(id))?.factors(id)?);
-    if all.is_empty() {
+    let (lang, factors) = (visitor.lang(), visitor.authorize_read(view, Permission::ReadUser(id))?.factors(id)?);
+    if factors.is_empty() {
         return Ok(None);
     }
-    let app = all.app.iter().map(|_| lang.text("factor-app"));
-    let passkeys = (!all.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", all.passkeys.len()));
+    let app = factors.app.iter().map(|_| lang.text("factor-app"));
+    let passkeys = (!factors.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", factors.passkeys.len()));
     let reset = is_allowed(visitor, view, Permission::ResetFactors(id))?
         .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
     Ok(Some(SectionRow {

@@ -84,12 +84,15 @@ fn deletion_counts(
     let (id, row) = (user.key.1, &user.row);
     let groups = visitor.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
-    let mut all = vec![("user-loses-groups", groups), ("user-loses-identities", identities)];
-    all.extend(usage_counts(visitor, view, user)?);
+    let mut counts = vec![("user-loses-groups", groups), ("user-loses-identities", identities)];
+    counts.extend(usage_counts(visitor, view, user)?);
     if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        all.push(("user-loses-own", visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len()));
+        counts.push((
+            "user-loses-own",
+            visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len(),
+        ));
     }
-    Ok(all)
+    Ok(counts)
 }
 
 /// Counts the user's sessions and the clients that have access to the account.
@@ -131,7 +134,7 @@ fn role_input(lang: Lang) -> FormInput {
 async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
     let lang = visitor.lang();
     let day = |key, hint| make_optional(FormInput { max: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
-    let mut all = match action {
+    let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
             make_optional(
                 FormInput {
@@ -182,13 +185,13 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
         ],
         _ => Vec::new(),
     };
-    all = all.into_iter().map(|input| input.with_submitted(visitor.form())).collect();
+    form_inputs = form_inputs.into_iter().map(|input| input.with_submitted(visitor.form())).collect();
     if action == UserAction::GrantRole {
         let group = FormInput { required: false, ..text_input(lang, GROUP, "user-role-group") };
         let group = picker::build_inputs(visitor, group, &GroupScope::managed(visitor).await?).await?;
-        drop(all.splice(1..1, group));
+        drop(form_inputs.splice(1..1, group));
     }
-    for input in &mut all {
+    for input in &mut form_inputs {
         // A radio group always has a selection.
         if let (true, InputKind::Radio(choices)) = (input.value.is_empty(), &input.typed)
             && let Some(first) = choices.first()
@@ -196,7 +199,7 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
             input.value.clone_from(&first.value);
         }
     }
-    Ok(all)
+    Ok(form_inputs)
 }
 
 /// Returns the value that the user confirms.

@@ -23,18 +23,19 @@ pub(super) fn groups_section(
 ) -> Result<UserSection, AbortError> {
     let (lang, id, now_ms) = (visitor.lang(), user.key.1, view.now().0);
     let reader = visitor.authorize_read(view, Permission::ReadUserGroups(id))?;
-    let mut all = Vec::new();
+    let mut memberships = Vec::new();
     for item in reader.user_memberships(id)? {
-        all.extend(reader.full_name(item.key.2)?.map(|name| (name, item.key.2, item.row)));
+        memberships.extend(reader.full_name(item.key.2)?.map(|name| (name, item.key.2, item.row)));
     }
-    all.sort_by(|(item, ..), (other, ..)| item.cmp(other));
+    memberships.sort_by(|(item, ..), (other, ..)| item.cmp(other));
     let check = |permission: fn(woad_identity::GroupId) -> Permission| {
-        let permissions: Vec<Permission> = all.iter().map(|(_, group, _)| permission(*group)).collect();
+        let permissions: Vec<Permission> = memberships.iter().map(|(_, group, _)| permission(*group)).collect();
         access::check_permissions(view, visitor.realm(), &visitor.caller, &permissions)
     };
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
-    let (mut lines, are_few) = (Vec::new(), all.len() <= MAX_GROUPS_WITH_BUTTONS);
-    for ((name, group, row), (_, can_manage)) in all.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read) {
+    let (mut lines, are_few) = (Vec::new(), memberships.len() <= MAX_GROUPS_WITH_BUTTONS);
+    for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
+    {
         let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
         let from = (row.starts_ms > now_ms).then(|| day("user-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
@@ -77,23 +78,24 @@ pub(super) fn roles_section(
     let reader = visitor.authorize_read(view, Permission::ReadAccount(id))?;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();
-    for held in reader.user_roles(user)? {
+    for assignment in reader.user_roles(user)? {
         let group_name =
-            held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
+            assignment.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
         let item_label =
-            roles::label(lang, held.role).unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
-        let by = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
-        let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).text);
+            roles::label(lang, assignment.role).unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
+        let by = assignment.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
+        let until = (assignment.ends_ms != 0)
+            .then(|| time_format::format_date(lang, assignment.ends_ms.saturating_sub(1)).text);
         let until = until.map(|day| lang.with("user-group-until", "day", day));
         let is_direct = by.is_none();
         let revoke = || {
             let label = lang.with("user-revoke-role", "role", item_label.as_str());
-            SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &held.role.to_string())])
+            SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &assignment.role.to_string())])
         };
         lines.push(SectionRow {
             buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
             details: by.map(|group| lang.with("user-role-by", "group", group)).into_iter().chain(until).collect(),
-            href: held.role.group().map(|group| format!("/groups/{group}")),
+            href: assignment.role.group().map(|group| format!("/groups/{group}")),
             label: item_label,
         });
     }

@@ -1,4 +1,4 @@
-//! `GET /people/{id}`.
+//! `GET /people/{id}`: a user's detail page.
 
 use askama::Template;
 use axum::response::Response;
@@ -72,15 +72,15 @@ fn blocker_notice(
 /// Returns the profile fields to show, as labels and values.
 fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can_read: bool) -> Vec<(String, String)> {
     let (lang, row) = (visitor.lang(), &user.row);
-    let mut all = vec![("account-user-name", row.user_name.clone())];
+    let mut details = vec![("account-user-name", row.user_name.clone())];
     if can_read {
-        all.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
-        all.extend(row.managed.as_ref().map(|managed| ("source-one", managed.manager.clone())));
-        all.push(("field-affiliation", row.affiliation.clone()));
-        all.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
-        all.push(("account-since", time_format::format_date(lang, row.created_ms).text));
+        details.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
+        details.extend(row.managed.as_ref().map(|managed| ("source-one", managed.manager.clone())));
+        details.push(("field-affiliation", row.affiliation.clone()));
+        details.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
+        details.push(("account-since", time_format::format_date(lang, row.created_ms).text));
     }
-    all.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
+    details.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
 }
 
 fn build_page(

@@ -49,7 +49,7 @@ pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn reject(visit: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
-    tracing::info!(reason = %reason, "request from a SAML application rejected");
+    tracing::info!(reason = %reason, "request from a SAML client rejected");
     let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
     crate::saml::page::render_rejection(visit, "saml-application-rejected", &reason.to_string(), is_malformed).await
 }

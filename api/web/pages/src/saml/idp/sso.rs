@@ -95,7 +95,7 @@ pub(super) async fn send_response(services: Services, call: PageCall) -> Result<
     let identity_provider = load_identity_provider(&visit).await?;
     let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale)?;
     if let Err(status) = outcome {
-        tracing::info!(client_id = pending.client, reason = ?status, "responding to a SAML application without an assertion");
+        tracing::info!(client_id = pending.client, reason = ?status, "sending a SAML response without an assertion");
     }
     match identity_provider.build_response(
         &pending.request,

@@ -56,8 +56,8 @@ pub(crate) fn redirect_to_hinted(
     entity_id: &str,
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {
-    let found = idps::find_in_all_sources(read, &visit.call.realm.key, entity_id)?.into_iter().next();
-    Ok(found.map(|(source, _)| {
+    let idp = idps::find_in_all_sources(read, &visit.call.realm.key, entity_id)?.into_iter().next();
+    Ok(idp.map(|(source, _)| {
         page::see_other(&urls::build(&start_path(&source), &[(IDP, entity_id), ("continue", continuation)]))
     }))
 }

@@ -27,7 +27,7 @@ use crate::page_request::PageRequest;
 use crate::path::SourcePath;
 use crate::{language, page};
 
-/// The maximum number of IdPs shown at once.
+/// The maximum number of IdPs on the page.
 const MAX_RESULTS: usize = 20;
 /// How long a browser remembers its user's IdP.
 const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
@@ -101,16 +101,16 @@ pub(crate) async fn show_discovery(
         name: entry.name(lang.tag()).to_owned(),
         domain: entry.domain.clone(),
     };
-    let found = search.find(search_text, MAX_RESULTS + 1);
-    let (status, listed) = match found.len() {
+    let matches = search.find(search_text, MAX_RESULTS + 1);
+    let (status, listed) = match matches.len() {
         _ if search.count() == 0 => (lang.with("provider-down", "provider", source.display_name()), 0),
         0 => (lang.text("saml-none-found"), 0),
         count if count <= MAX_RESULTS => (lang.with("saml-found", "count", count), count),
         _ if search_text.is_empty() => (lang.with("saml-type", "number", lang.format_number(search.count())), 0),
         _ => (lang.text("saml-many-found"), MAX_RESULTS),
     };
-    let mut found: Vec<IdpOption> = found.into_iter().take(listed).map(to_option).collect();
-    found.sort_by_cached_key(|entry| entry.name.to_lowercase());
+    let mut options: Vec<IdpOption> = matches.into_iter().take(listed).map(to_option).collect();
+    options.sort_by_cached_key(|entry| entry.name.to_lowercase());
     let template = IdpDiscoveryPage {
         shell,
         action: format!("{}/institutes", start_path(source)),
@@ -122,7 +122,7 @@ pub(crate) async fn show_discovery(
         question: search_text.to_owned(),
         last: last.map(|entry| to_option(&IdpSummary::from_idp(&entry))),
         status,
-        found,
+        found: options,
         back: urls::build("/login", &[("continue", continuation)]),
     };
     Ok(page::render_console(StatusCode::OK, &template))
@@ -137,6 +137,6 @@ pub(crate) async fn list_idps(services: Services, call: PageCall) -> Result<Resp
             entry.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
         json!({ "entityId": entry.entity_id, "organizationName": entry.name("en"), "displayNames": names })
     };
-    let found = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
-    Ok(Json(found.into_iter().map(listed).collect::<Vec<_>>()).into_response())
+    let idps = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
+    Ok(Json(idps.into_iter().map(listed).collect::<Vec<_>>()).into_response())
 }

@@ -131,7 +131,7 @@ pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Res
             continuation::verify(view, realm, ContinuationKind::PostLogoutRedirect, cookie_value, MAX_LOGOUT_DURATION)
         })
         .await?;
-    Ok(match next.and_then(|opened| String::from_utf8(opened.payload).ok()) {
+    Ok(match next.and_then(|verified| String::from_utf8(verified.payload).ok()) {
         Some(next) => clear_login_state(page::see_other(&next)),
         None => page::see_other(SIGNED_OUT_URL),
     })

@@ -50,11 +50,11 @@ fn find_source(
 enum SamlMessageError {
     #[error(transparent)]
     Invalid(#[from] saml_sp::SamlError),
-    #[error("its issuer is not a SAML IdP of an enabled identity source")]
+    #[error("the issuer is not a SAML IdP of an enabled identity source")]
     UnknownIssuer,
-    #[error("it was used before")]
+    #[error("the message has already been used")]
     Replayed,
-    #[error("it was delivered to a browser that did not ask for it")]
+    #[error("the message was delivered to a browser that did not request it")]
     WrongBrowser,
 }
 

@@ -66,7 +66,7 @@ fn a_used_client_expires_after_its_last_refresh_token() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     let client = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
     assert!(fixture.record_client_use(&client));
-    assert!(!fixture.record_client_use(&client), "once a day");
+    assert!(!fixture.record_client_use(&client), "use is recorded at most once a day");
     fixture.advance_seconds(20 * DAY);
     assert!(fixture.record_client_use(&client));
     fixture.advance_seconds(31 * DAY);
@@ -134,7 +134,11 @@ fn a_client_with_an_owner_is_kept_and_one_without_expires() {
     let add = |owner| fixture.transact(|tx| add_owner(tx, &vo(), &client.id, owner, &root()));
     let remove = |owner| fixture.transact(|tx| remove_owner(tx, &vo(), &client.id, owner, &root()));
     assert_eq!((add(ANNA), add(BEN), add(ANNA)), (Ok(()), Ok(()), Ok(())));
-    assert_eq!(fixture.events().pop().unwrap()["changes"]["owner"], BEN.to_string(), "nothing happens the second time");
+    assert_eq!(
+        fixture.events().pop().unwrap()["changes"]["owner"],
+        BEN.to_string(),
+        "adding the same owner again records no event"
+    );
     assert!(fixture.record_client_use(&client));
     fixture.advance_seconds(400 * DAY);
     assert_eq!(fixture.expire_clients(), 0);

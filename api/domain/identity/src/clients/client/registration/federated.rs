@@ -65,8 +65,8 @@ fn apply_metadata(
     (member, old): (&FederationMember, Option<&Client>),
     new_secret: &ClientSecret,
 ) -> Result<Result<Client, RegistrationError>, AbortError> {
-    let (known, mut row) = (realm_scope::list_known(tx, &realm.key)?, old.cloned().unwrap_or_default());
-    let mut fields = match member.metadata.to_patch(&realm.row, &known, &row, false, tx.level())? {
+    let (known_scopes, mut row) = (realm_scope::list_known(tx, &realm.key)?, old.cloned().unwrap_or_default());
+    let mut fields = match member.metadata.to_patch(&realm.row, &known_scopes, &row, false, tx.level())? {
         Ok((fields, _)) => fields,
         Err(error) => return Ok(Err(error)),
     };
@@ -77,7 +77,9 @@ fn apply_metadata(
         fields.token_endpoint_auth_method.get_or_insert_with(|| default_method.name().to_owned()),
     );
     if member.request_id.is_none() && !method.is_some_and(AuthMethod::needs_keys) {
-        return Ok(Err(InvalidClientError { field: "token_endpoint_auth_method", reason: "private_key_jwt" }.into()));
+        return Ok(Err(
+            InvalidClientError { field: "token_endpoint_auth_method", reason: "must be private_key_jwt" }.into()
+        ));
     }
     if old.is_some() {
         locked_values::ignore_locked_changes(&row, &mut fields);

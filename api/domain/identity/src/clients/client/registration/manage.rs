@@ -111,9 +111,9 @@ fn apply_metadata(
     metadata: &ClientMetadata,
     caller: &Caller,
 ) -> Result<Result<(Client, ScopeList), RegistrationError>, AbortError> {
-    let (old, known) = (&stored.row, realm_scope::list_known(tx, &realm.key)?);
+    let (old, known_scopes) = (&stored.row, realm_scope::list_known(tx, &realm.key)?);
     let by_user = load_registration(tx, &realm.key, request.id)?.is_some_and(|row| !row.registered_by.is_empty());
-    let (mut fields, rejected_scopes) = match metadata.to_patch(&realm.row, &known, old, by_user, tx.level())? {
+    let (mut fields, rejected_scopes) = match metadata.to_patch(&realm.row, &known_scopes, old, by_user, tx.level())? {
         Ok(fields) => fields,
         Err(error) => return Ok(Err(error)),
     };
@@ -127,7 +127,7 @@ fn apply_metadata(
         provenance::record_administrator_update(tx, &realm.row, stored, &fields, &mut client)?;
         return Ok(Ok((client, rejected_scopes)));
     }
-    let checked = provenance::record_owner_update(tx, (&realm.row, &known), old, &mut client)?
+    let checked = provenance::record_owner_update(tx, (&realm.row, &known_scopes), old, &mut client)?
         .and_then(|()| sector::enforce(tx, (&realm.key, request.id), Some(old), &client));
     Ok(checked.map(|()| (client, rejected_scopes)).map_err(Into::into))
 }
@@ -150,7 +150,7 @@ pub fn replace(
         Err(error) => return reject(error),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != request.id.as_str()) {
-        return reject(InvalidClientError { field: "client_id", reason: "it cannot be changed" }.into());
+        return reject(InvalidClientError { field: "client_id", reason: "cannot be changed" }.into());
     }
     let (mut client, rejected_scopes) = match apply_metadata(tx, realm, &stored, request, metadata, caller)? {
         Ok(updated) => updated,

@@ -78,7 +78,7 @@ impl ClientMetadata {
     pub(super) fn to_patch(
         &self,
         realm: &Realm,
-        known: &[KnownScope],
+        known_scopes: &[KnownScope],
         row: &Client,
         by_user: bool,
         level: ClusterLevel,
@@ -87,7 +87,7 @@ impl ClientMetadata {
             return Ok(Err(error));
         }
         let ScopeSelection { granted, rejected } =
-            match scopes::select(realm, known, row, non_empty(self.scope.as_ref()))? {
+            match scopes::select(realm, known_scopes, row, non_empty(self.scope.as_ref()))? {
                 Ok(chosen) => chosen,
                 Err(invalid) => return Ok(Err(invalid.into())),
             };
@@ -164,7 +164,7 @@ impl ClientMetadata {
         match non_empty(self.subject_type.as_ref()) {
             None | Some("public") => return Ok(None),
             Some("pairwise") if level >= ClusterLevel::RELEASE_0_3 => {}
-            Some(_) => return invalid("subject_type", "a method that the discovery document lists"),
+            Some(_) => return invalid("subject_type", "must be a type that the discovery document lists"),
         }
         if !row.pairwise_sector.is_empty() {
             return Ok(None);
@@ -193,25 +193,25 @@ impl ClientMetadata {
         }
         for (field, uri) in [("logo_uri", &self.logo_uri), ("sector_identifier_uri", &self.sector_identifier_uri)] {
             if non_empty(uri.as_ref()).is_some_and(|uri| !uris::is_page_url(uri)) {
-                return invalid(field, "a URL of at most 2048 bytes");
+                return invalid(field, "must be a URL of at most 2048 bytes");
             }
         }
         // Our own responses contain both, and clients send them back.
         if let (Some(jwks), Some(jwk)) = (self.inline_jwks(), non_empty(self.jwk.as_ref()))
             && serde_json::from_str::<Value>(jwk).ok().as_ref() != Some(jwks)
         {
-            return invalid("jwks", "the same keys as in jwk, or left out");
+            return invalid("jwks", "must contain the same keys as jwk, or be omitted");
         }
         // The name is shown to users on the consent page.
         if non_empty(self.client_name.as_ref()).is_some_and(|name| name.contains(['<', '>'])) {
-            return invalid("client_name", "no < or >");
+            return invalid("client_name", "must not contain < or >");
         }
         let method = non_empty(self.token_endpoint_auth_method.as_ref());
         let is_supported = |name: &str| {
             AuthMethod::from_name(name).is_some_and(|candidate| discovery::AUTH_METHODS.contains(&candidate))
         };
         if method.is_some_and(|name| !is_supported(name)) {
-            return invalid("token_endpoint_auth_method", "a method that the discovery document lists");
+            return invalid("token_endpoint_auth_method", "must be a method that the discovery document lists");
         }
         Ok(())
     }
@@ -224,7 +224,9 @@ impl ClientMetadata {
     ) -> Result<Vec<GrantType>, RegistrationError> {
         let mut grants = Vec::new();
         for name in self.grant_types.iter().flatten() {
-            let Some(grant) = GrantType::from_name(name) else { return invalid("grant_types", "unknown value") };
+            let Some(grant) = GrantType::from_name(name) else {
+                return invalid("grant_types", "contains an unknown value");
+            };
             let open = OPEN_GRANTS.contains(&grant) || (by_user && grant == GrantType::ClientCredentials);
             if !open && !row.allows_grant(grant) {
                 return Err(RegistrationError::GrantNotAllowed(grant.name()));
@@ -234,8 +236,8 @@ impl ClientMetadata {
         if locked_fields::is_locked(row, locked_fields::GRANT_TYPES) {
             // The response lists the grant types that were accepted (RFC 7591 §3.2.1).
             grants.retain(|grant| row.allows_grant(*grant));
-            let held = row.grant_types.iter().flat_map(|stored| GrantType::from_stored(*stored));
-            return Ok(if grants.is_empty() { held.collect() } else { grants });
+            let current_grants = row.grant_types.iter().flat_map(|stored| GrantType::from_stored(*stored));
+            return Ok(if grants.is_empty() { current_grants.collect() } else { grants });
         }
         if grants.is_empty() {
             grants.push(GrantType::AuthorizationCode);
@@ -254,7 +256,7 @@ impl ClientMetadata {
         }
         let mut requested = self.response_types.iter().flatten().peekable();
         if requested.peek().is_some() && !requested.any(|name| name == ResponseType::Code.name()) {
-            return invalid("response_types", "code, for authorization_code");
+            return invalid("response_types", "must include code for the authorization_code grant");
         }
         Ok(vec![ResponseType::Code])
     }

@@ -19,8 +19,8 @@ pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) 
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
-    let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
-    Ok(all.into_iter().map(|owner| owner.key.2).collect())
+    let owners = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
+    Ok(owners.into_iter().map(|owner| owner.key.2).collect())
 }
 
 /// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by
@@ -33,8 +33,8 @@ pub(crate) fn list_accountable_owners(
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
-    let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
-    Ok(all.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
+    let owners = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
+    Ok(owners.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
 }
 
 /// Returns the clients that a user owns.
@@ -42,8 +42,8 @@ pub(crate) fn list_owned_clients(read: &impl Read, realm: &RealmId, user: UserId
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
-    let all = read.all::<ClientsOfOwner>(&(realm.clone(), user))?;
-    Ok(all.into_iter().map(|owner| owner.key.1).collect())
+    let ownerships = read.all::<ClientsOfOwner>(&(realm.clone(), user))?;
+    Ok(ownerships.into_iter().map(|owner| owner.key.1).collect())
 }
 
 /// Whether a user owns the maximum number of clients.
@@ -127,9 +127,9 @@ pub(crate) fn purge_ownerships(
     user: UserId,
     limit: usize,
 ) -> Result<usize, AbortError> {
-    let all = list_owned_clients(tx, realm, user)?;
-    for client in all.iter().take(limit) {
+    let clients = list_owned_clients(tx, realm, user)?;
+    for client in clients.iter().take(limit) {
         release_ownership(tx, realm, client, user)?;
     }
-    Ok(all.len().min(limit))
+    Ok(clients.len().min(limit))
 }

@@ -16,18 +16,19 @@ pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 /// chose.
 pub(super) fn record_owner_update(
     read: &impl Read,
-    (realm, known): (&Realm, &[KnownScope]),
+    (realm, known_scopes): (&Realm, &[KnownScope]),
     old: &Client,
     new: &mut Client,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
-    let (held, gains_own_tokens) = (new.scopes()?, new.can_act_for_itself() && !old.can_act_for_itself());
-    if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known, &held)?) {
+    let (new_scopes, gains_own_tokens) = (new.scopes()?, new.can_act_for_itself() && !old.can_act_for_itself());
+    if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known_scopes, &new_scopes)?) {
         return Ok(Err(invalid));
     }
     if read.level() >= SINCE {
         let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
         let exempt = HeldScopes::new(&exempt, &realm.path_scopes);
-        new.owner_scope = held.iter().filter(|scope| !exempt.allows(scope)).cloned().collect::<ScopeList>().to_string();
+        new.owner_scope =
+            new_scopes.iter().filter(|scope| !exempt.allows(scope)).cloned().collect::<ScopeList>().to_string();
         // Without a chosen scope the owners are no longer checked, which would revive the tokens of a blocked one.
         if new.owner_scope.is_empty() && !old.owner_scope.is_empty() {
             new.status_changed_revision = read.revision().0;
@@ -62,10 +63,10 @@ pub(in crate::clients::client) fn record_administrator_update(
 
 /// Returns the owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
 fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, AbortError> {
-    let ((chosen, exempt), held) = (old.scopes_by_origin()?, new.scopes()?);
-    let removed: ScopeList = chosen.iter().filter(|scope| !held.has(scope.as_str())).cloned().collect();
+    let ((chosen, exempt), new_scopes) = (old.scopes_by_origin()?, new.scopes()?);
+    let removed: ScopeList = chosen.iter().filter(|scope| !new_scopes.has(scope.as_str())).cloned().collect();
     let removed = HeldScopes::new(&removed, &realm.path_scopes);
-    let remaining = held
+    let remaining = new_scopes
         .iter()
         .filter(|scope| chosen.has(scope.as_str()) || (removed.allows(scope) && !exempt.has(scope.as_str())));
     Ok(remaining.cloned().collect())

@@ -100,10 +100,12 @@ pub fn register(
         Err(error) => return reject(error),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty()) {
-        return reject(InvalidClientError { field: "client_id", reason: "it is assigned by the server" }.into());
+        return reject(
+            InvalidClientError { field: "client_id", reason: "must be omitted: it is assigned by the server" }.into(),
+        );
     }
-    let known = realm_scope::list_known(tx, &realm.key)?;
-    let fields = metadata.to_patch(&realm.row, &known, &Client::default(), user_id.is_some(), tx.level())?;
+    let known_scopes = realm_scope::list_known(tx, &realm.key)?;
+    let fields = metadata.to_patch(&realm.row, &known_scopes, &Client::default(), user_id.is_some(), tx.level())?;
     let (mut fields, rejected_scopes) = match fields {
         Ok(fields) => fields,
         Err(error) => return reject(error),

@@ -27,7 +27,7 @@ pub fn renew_secret(
         Err(error) => return reject(error),
     };
     if !stored.row.auth_method()?.needs_secret() {
-        let reason = "a method that uses a secret";
+        let reason = "must be a method that uses a secret";
         return reject(InvalidClientError { field: "token_endpoint_auth_method", reason }.into());
     }
     if access::is_privileged_client(&stored.row)? {

@@ -29,16 +29,16 @@ pub(crate) fn is_offerable(scope: &Scope) -> bool {
 }
 
 /// Returns all scopes that a self-registering client may have.
-fn list_offered(realm: &Realm, known: &[KnownScope]) -> Result<ScopeList, AbortError> {
-    let open = known.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str());
-    let all = open.chain([WLCG_GROUPS_SCOPE, realm.registration_scopes.as_str()]).collect::<Vec<_>>().join(" ");
-    let all = ScopeList::parse(&all).map_err(|_| AbortError::corrupt("registration scopes"))?;
-    Ok(all.into_iter().filter(|scope| is_offerable(scope)).cloned().collect())
+fn list_offered(realm: &Realm, known_scopes: &[KnownScope]) -> Result<ScopeList, AbortError> {
+    let open = known_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str());
+    let offered = open.chain([WLCG_GROUPS_SCOPE, realm.registration_scopes.as_str()]).collect::<Vec<_>>().join(" ");
+    let offered = ScopeList::parse(&offered).map_err(|_| AbortError::corrupt("registration scopes"))?;
+    Ok(offered.into_iter().filter(|scope| is_offerable(scope)).cloned().collect())
 }
 
 /// Whether a client could have registered with all of these scopes.
-pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeList) -> Result<bool, AbortError> {
-    let offered = list_offered(realm, known)?;
+pub(super) fn are_offered(realm: &Realm, known_scopes: &[KnownScope], scopes: &ScopeList) -> Result<bool, AbortError> {
+    let offered = list_offered(realm, known_scopes)?;
     let offered = HeldScopes::new(&offered, &realm.path_scopes);
     Ok(scopes.iter().all(|scope| offered.allows(scope)))
 }
@@ -47,24 +47,24 @@ pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeLis
 /// granted them. If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
 pub(super) fn select(
     realm: &Realm,
-    known: &[KnownScope],
+    known_scopes: &[KnownScope],
     client: &Client,
     requested: Option<&str>,
 ) -> Result<Result<ScopeSelection, InvalidClientError>, AbortError> {
-    let held = client.scopes()?;
+    let current_scopes = client.scopes()?;
     let offered = if locked_fields::is_locked(client, locked_fields::SCOPE) {
         ScopeList::default()
     } else {
-        list_offered(realm, known)?
+        list_offered(realm, known_scopes)?
     };
-    let possible: ScopeList = offered.iter().chain(&held).cloned().collect();
+    let possible: ScopeList = offered.iter().chain(&current_scopes).cloned().collect();
     let requested = match requested.map(|requested| parse_scope_list(requested, &realm.path_scopes)).transpose() {
         Ok(requested) => requested.filter(|requested| !requested.is_empty()),
         Err(invalid) => return Ok(Err(invalid)),
     };
     let Some(requested) = requested else {
         return Ok(Ok(ScopeSelection {
-            granted: if held.is_empty() { possible } else { held },
+            granted: if current_scopes.is_empty() { possible } else { current_scopes },
             rejected: ScopeList::default(),
         }));
     };
@@ -74,7 +74,7 @@ pub(super) fn select(
     // A client that still requests a scope which an administrator has narrowed keeps the narrower one.
     let rejected: ScopeList = rejected.into_iter().collect();
     let wider = HeldScopes::new(&rejected, &realm.path_scopes);
-    granted.extend(held.iter().filter(|scope| wider.allows(scope)).cloned());
+    granted.extend(current_scopes.iter().filter(|scope| wider.allows(scope)).cloned());
     if granted.is_empty() {
         let reason = "only an operator can give these scopes to a client";
         return Ok(Err(InvalidClientError { field: "scope", reason }));

@@ -206,7 +206,7 @@ fn a_registration_token_manages_only_its_own_client() {
         );
     }
     assert_eq!(try_read(&fixture, &first, None, &anonymous_caller()), Err(RegistrationError::LoginRequired));
-    assert!(!fixture.state_contains(first.token.as_bytes()), "only its hash is kept");
+    assert!(!fixture.state_contains(first.token.as_bytes()), "only the token's hash is stored");
     let request = ManagementRequest { id: &first.id, token: Some(&first.token) };
     fixture.transact(|tx| remove(tx, &vo(), request, &anonymous_caller())).unwrap();
     assert_eq!(
@@ -263,7 +263,7 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
         ("openid storage.modify:/a", "iam:admin.read".into())
     );
     assert_eq!((object.allow_introspection, object.access_token_validity_seconds), (true, Some(60)));
-    assert!(!changed.uses_secret, "it keeps its secret");
+    assert!(!changed.uses_secret, "the client keeps its secret");
     let other = json!({"client_id": "other", "redirect_uris": ["https://rp.example/cb"]});
     let rejected = super::tests::update_client(&fixture, &client.id, Some(&client.token), &other, &anonymous_caller());
     assert!(rejected.is_err());
@@ -284,7 +284,7 @@ fn owners_and_administrators_manage_a_client_without_its_token() {
     assert_eq!(
         try_read(&fixture, &nothing, None, &ben),
         Err(RegistrationError::NotOwner),
-        "whether there is one stays secret"
+        "the error does not reveal whether the client exists"
     );
 
     let redeem = |token: &str, caller: &Caller| {
@@ -327,8 +327,14 @@ fn an_ip_address_can_register_five_hundred_clients_an_hour() {
         register_client(&fixture, &web_metadata(), &anonymous_caller()).err(),
         Some(RegistrationError::RateLimited { retry_after_seconds: 8 })
     );
-    assert!(register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(), "another address");
-    assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(), "a signed-in user");
+    assert!(
+        register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(),
+        "another IP address is not limited"
+    );
+    assert!(
+        register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(),
+        "a signed-in user is not limited"
+    );
     fixture.advance_seconds(8);
     assert!(register_client(&fixture, &web_metadata(), &anonymous_caller()).is_ok());
 }

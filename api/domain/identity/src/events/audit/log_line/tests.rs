@@ -57,7 +57,7 @@ fn a_line_has_indigos_fields_in_its_order_followed_by_ours() {
         "at_ms": START.0,
         "changes": {"fields": ["userName"], "active": true, "password": false}, "index": 7,
     });
-    assert_eq!(created.to_string(), expected.to_string(), "order counts");
+    assert_eq!(created.to_string(), expected.to_string(), "the order of fields matters");
 }
 
 #[test]
@@ -84,7 +84,10 @@ fn names_come_from_after_the_transaction_or_else_from_before_it() {
     let created_line =
         logged_line(&fixture, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
     assert_eq!(created_line["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
-    assert_eq!(created_line["message"], "Group created with name atlas/{account}", "a name is no place for another");
+    assert_eq!(
+        created_line["message"], "Group created with name atlas/{account}",
+        "placeholders in a name are not expanded"
+    );
     let joined = logged_line(&fixture, |tx| {
         group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &root())
     });
@@ -93,7 +96,7 @@ fn names_come_from_after_the_transaction_or_else_from_before_it() {
 
     let deleted = logged_line(&fixture, |tx| user::delete(tx, &vo(), ALICE, &root()));
     assert_eq!((&deleted["@type"], &deleted["account"]["name"]), (&json!("AccountRemovedEvent"), &json!("alicia")));
-    assert!(!fixture.state_contains(b"alicia"), "the state forgets the name");
+    assert!(!fixture.state_contains(b"alicia"), "the name is no longer stored");
 }
 
 #[test]
@@ -135,14 +138,14 @@ fn every_event_has_a_type() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../raft-store/src/trust/events.rs");
     let source = std::fs::read_to_string(source).unwrap();
     let constants = Regex::new(r#"pub const [A-Z_]+: &str = "([a-z_.]+)";"#).unwrap();
-    let of_store = constants.captures_iter(&source).map(|found| found.get(1).unwrap().as_str());
+    let of_store = constants.captures_iter(&source).map(|captures| captures.get(1).unwrap().as_str());
     let mut events: BTreeSet<&str> = crate::restore::event_names().collect();
     events.extend(of_store);
-    let known: BTreeSet<&str> = TYPES.iter().map(|row| row.event.split(' ').next().unwrap()).collect();
-    assert_eq!(known, events);
+    let typed_events: BTreeSet<&str> = TYPES.iter().map(|row| row.event.split(' ').next().unwrap()).collect();
+    assert_eq!(typed_events, events);
     let mut rows: Vec<&str> = TYPES.iter().map(|row| row.event).collect();
     rows.dedup();
-    assert_eq!(rows.len(), TYPES.len(), "a row is there twice");
+    assert_eq!(rows.len(), TYPES.len(), "TYPES has a duplicate row");
 }
 
 /// Checks the table in docs/reference/audit-events.md.

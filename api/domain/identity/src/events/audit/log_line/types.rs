@@ -148,7 +148,7 @@ types! {
         "OpenID Connect account removed from user {account}",
     "user.unlink_identity saml" "SamlAccountRemovedEvent" ACCOUNT Updater("ACCOUNT_REMOVE_SAML_ID")
         "SAML account removed from user {account}",
-    "user.move_certificates" "X509CertificateUpdatedEvent" ACCOUNT Account "Certificates of user {account} have another issuer",
+    "user.move_certificates" "X509CertificateUpdatedEvent" ACCOUNT Account "Issuer of the certificates of user {account} changed",
     "user.end_access" "AccountAccessEndedEvent" ACCOUNT Account "All sessions and tokens of user {account} revoked",
     "link.create" "OneTimeLinkCreatedEvent" ACCOUNT Account "One-time link created for user {account}",
     "link.redeem" "PasswordResetEvent" ACCOUNT Account "User {account} reset its password",
@@ -160,7 +160,7 @@ types! {
     "ending.approve" "EndsApprovedEvent" REALM None "Pending suspensions and removals approved",
 
     "registration.apply" "RegistrationRequestEvent" REGISTRATION None "New registration request {object}",
-    "registration.confirm" "RegistrationConfirmEvent" REGISTRATION None "The address of registration request {object} is proved",
+    "registration.confirm" "RegistrationConfirmEvent" REGISTRATION None "Email address of registration request {object} confirmed",
     "registration.approve" "RegistrationApproveEvent" REGISTRATION None "Registration request {object} approved",
     "registration.refuse" "RegistrationRejectEvent" REGISTRATION None "Registration request {object} rejected",
     "registration.offer" "RegistrationOfferedEvent" REGISTRATION None
@@ -245,7 +245,7 @@ types! {
 
     "rules.create" "AupCreatedEvent" AUP None "AUP created",
     "rules.update" "AupUpdatedEvent" AUP None "AUP updated",
-    "rules.touch" "AupUpdatedEvent" AUP None "AUP updated: everybody signs it again",
+    "rules.touch" "AupUpdatedEvent" AUP None "AUP updated: all users must sign it again",
     "rules.delete" "AupDeletedEvent" AUP None "AUP deleted",
     "rules.sign" "AupSignedEvent" AUP Account "User {account} signed the AUP",
     "rules.sign_for" "AupSignedOnBehalfEvent" AUP Account "AUP signed on behalf of user {account}",
@@ -346,6 +346,6 @@ types! {
     "node.joined" "NodeJoinedEvent" CLUSTER None "Node {object} joined",
     "node.moved" "NodeMovedEvent" CLUSTER None "Address of node {object} changed",
     "node.promoted" "NodePromotedEvent" CLUSTER None "Node {object} promoted to voter",
-    "node.demoted" "NodeDemotedEvent" CLUSTER None "Node {object} demoted to non-voter",
+    "node.demoted" "NodeDemotedEvent" CLUSTER None "Node {object} demoted to read replica",
     "node.removed" "NodeRemovedEvent" CLUSTER None "Node {object} removed",
 }

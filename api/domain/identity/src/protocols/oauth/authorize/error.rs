@@ -32,7 +32,7 @@ pub enum AuthorizePageError {
     #[error("redirect_uri is not registered for this client")]
     RedirectUriNotRegistered,
     /// The pushed request has expired, was already used for a code, or belongs to another client or browser.
-    #[error("request_uri is unknown, has expired or was used")]
+    #[error("request_uri is unknown, has expired or was already used")]
     RequestUriInvalid,
 }
 

@@ -117,8 +117,8 @@ pub fn resolve_redirect_uri(
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
 ) -> Result<Result<String, AuthorizePageError>, AbortError> {
-    let found = find_client_and_target(read, realm, &request.requested_target())?;
-    Ok(found.map(|(_, target)| target.uri))
+    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    Ok(lookup.map(|(_, target)| target.uri))
 }
 
 /// Rejects a well-formed request. The error is returned to the client if the client is valid and the redirect URI is
@@ -129,8 +129,8 @@ pub(super) fn reject_request(
     request: &AuthorizationRequest,
     error: AuthorizeError,
 ) -> Result<AuthorizeDecision, AbortError> {
-    let found = find_client_and_target(read, realm, &request.requested_target())?;
-    Ok(match found {
+    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    Ok(match lookup {
         Ok((_, target)) => target.build_error_response(error),
         Err(page_error) => AuthorizeDecision::ErrorPage(page_error),
     })
@@ -156,9 +156,9 @@ pub(super) fn evaluate_with(
     just_consented: bool,
 ) -> Result<AuthorizeDecision, AbortError> {
     let request = context.request;
-    let found = find_client_and_target(read, realm, &request.requested_target())?;
-    let (client, target) = match found {
-        Ok(found) => found,
+    let lookup = find_client_and_target(read, realm, &request.requested_target())?;
+    let (client, target) = match lookup {
+        Ok(client_and_target) => client_and_target,
         Err(page_error) => return Ok(AuthorizeDecision::ErrorPage(page_error)),
     };
     if let Err(error) = check_client(&realm.row, &client, &target, request)? {

@@ -75,11 +75,13 @@ pub(super) fn get_hint(parameters: &RequestParameters<'_>, name: &str) -> Option
 }
 
 pub(super) fn parse_audience(parameters: &RequestParameters<'_>) -> Result<Audience, AuthorizeError> {
-    let all = |name| parameters.get_all(name);
-    Audience::from_params(&all("resource"), &all("aud"), &all("audience")).map_err(|error| match error {
-        AudienceError::Malformed => invalid_parameter("audience", "contains a character that is not allowed"),
-        other => AuthorizeError::InvalidTarget(other.to_string()),
-    })
+    let values_of = |name| parameters.get_all(name);
+    Audience::from_params(&values_of("resource"), &values_of("aud"), &values_of("audience")).map_err(
+        |error| match error {
+            AudienceError::Malformed => invalid_parameter("audience", "contains a character that is not allowed"),
+            other => AuthorizeError::InvalidTarget(other.to_string()),
+        },
+    )
 }
 
 /// Parses the PKCE challenge. Only S256 is accepted: `plain`, which an omitted method also means, gives no protection

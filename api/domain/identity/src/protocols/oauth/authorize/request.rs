@@ -244,7 +244,7 @@ impl RequestFields {
             prompts.ok_or(invalid_parameter("prompt", "unknown value, or none combined with another value"))?.bits();
         self.max_age = parameters.get("max_age").map(parse_max_age).transpose()?;
         if parameters.get("display").is_some_and(|display| !DISPLAY_VALUES.contains(&display)) {
-            return Err(invalid_parameter("display", "unknown value"));
+            return Err(invalid_parameter("display", "must be page, popup, touch or wap"));
         }
         let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::from_name);
         if let Some(claims) = parameters.get("claims") {

@@ -67,11 +67,16 @@ impl ResponseTarget {
     /// Builds the response from the given parameters, followed by `state` and `iss` (RFC 9207).
     pub(super) fn build_response(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
         let state = self.state.as_deref().map(|state| ("state", state));
-        let all: Vec<_> = parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
+        let response_parameters: Vec<_> =
+            parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
         if self.is_saml {
-            return RedirectUrl::new(RESPONSE_PATH, &all);
+            return RedirectUrl::new(RESPONSE_PATH, &response_parameters);
         }
-        if self.form_post { RedirectUrl::new_form_post(&self.uri, &all) } else { RedirectUrl::new(&self.uri, &all) }
+        if self.form_post {
+            RedirectUrl::new_form_post(&self.uri, &response_parameters)
+        } else {
+            RedirectUrl::new(&self.uri, &response_parameters)
+        }
     }
 
     pub(super) fn build_error_response(&self, error: AuthorizeError) -> AuthorizeDecision {

@@ -268,7 +268,7 @@ impl FlowFixture {
                     presented.verifier = Some(VERIFIER);
                 })
             }
-            _ => panic!("no client for this"),
+            _ => panic!("the fixture has no such client"),
         };
         redeemed.unwrap().refresh.unwrap().reveal().to_owned()
     }

@@ -19,8 +19,8 @@ fn override_parameters(query: &str, changes: &str) -> String {
     let changes = parse_query(changes);
     let unchanged =
         parse_query(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
-    let all = unchanged.chain(changes.iter().filter(|(_, value)| !value.is_empty()).cloned());
-    url::form_urlencoded::Serializer::new(String::new()).extend_pairs(all).finish()
+    let pairs = unchanged.chain(changes.iter().filter(|(_, value)| !value.is_empty()).cloned());
+    url::form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish()
 }
 
 #[test]
@@ -28,10 +28,10 @@ fn errors_are_shown_to_the_user_until_the_client_is_validated() {
     let flow = FlowFixture::new();
     for (change, reason) in [
         ("client_id=", "client_id is missing"),
-        ("client_id=nobody", "client_id is unknown"),
+        ("client_id=unknown", "client_id is unknown"),
         ("client_id=a%20b", "client_id is unknown"),
         ("redirect_uri=https://evil.example/", "redirect_uri is not registered for this client"),
-        ("client_id=nobody&response_type=token", "client_id is unknown"),
+        ("client_id=unknown&response_type=token", "client_id is unknown"),
         ("redirect_uri=https://evil.example/&scope=%22", "redirect_uri is not registered for this client"),
     ] {
         assert_eq!(flow.outcome(&override_parameters(WEB_QUERY, change)), format!("page: {reason}"), "{change}");
@@ -140,10 +140,10 @@ fn public_clients_must_use_pkce_with_s256() {
     ] {
         assert_eq!(flow.outcome(&override_parameters(&app, &change)), "invalid_request", "{change}");
     }
-    assert_eq!(flow.outcome(WEB_QUERY), "consent", "a client with a secret may do without");
+    assert_eq!(flow.outcome(WEB_QUERY), "consent", "PKCE is optional for a confidential client");
     for method in ["S256", "plain"] {
         flow.patch_client("web", &ClientPatch { code_challenge_method: Some(method.into()), ..ClientPatch::default() });
-        assert_eq!(flow.outcome(WEB_QUERY), "invalid_request", "unless it is set not to");
+        assert_eq!(flow.outcome(WEB_QUERY), "invalid_request", "PKCE is required if the client is configured for it");
     }
 }
 
@@ -165,7 +165,7 @@ fn prompt_none_shows_no_page() {
     assert_eq!(flow.outcome(&silent), "consent_required");
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     assert_eq!(flow.outcome(&silent), "grant");
-    assert_eq!(flow.outcome(&format!("{silent}&max_age=0&state2=")), "grant", "just signed in");
+    assert_eq!(flow.outcome(&format!("{silent}&max_age=0&state2=")), "grant", "the user has just signed in");
     flow.fixture.advance_seconds(1);
     assert_eq!(flow.outcome(&format!("{silent}&max_age=0")), "login_required");
     set_active(&flow.fixture, ANNA, false);
@@ -190,8 +190,8 @@ fn only_a_login_after_the_request_satisfies_it() {
         assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{enough}")), "grant", "{enough}");
     }
     flow.patch_client("web", &ClientPatch { default_max_age: Some(50), ..ClientPatch::default() });
-    assert_eq!(flow.outcome(WEB_QUERY), "login", "the client's own limit");
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&max_age=100")), "grant", "which a request may change");
+    assert_eq!(flow.outcome(WEB_QUERY), "login", "the client's default_max_age applies");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&max_age=100")), "grant", "max_age overrides default_max_age");
 }
 
 #[test]
@@ -209,8 +209,9 @@ fn request_for_one_user_is_not_granted_to_another() {
         token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16])
             .unwrap();
     let hinted = format!("{WEB_QUERY}&prompt=none&id_token_hint={hint}");
-    let claimed =
-        |who| format!("{WEB_QUERY}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{who}%22%7D%7D%7D");
+    let claimed = |user_id| {
+        format!("{WEB_QUERY}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{user_id}%22%7D%7D%7D")
+    };
     assert_eq!((flow.outcome(&hinted), flow.outcome(&claimed(ANNA))), ("grant".into(), "grant".into()));
     assert_eq!(flow.outcome(&claimed(BEN)), "login");
     assert_eq!(
@@ -218,7 +219,7 @@ fn request_for_one_user_is_not_granted_to_another() {
         "login_required",
         "not an ID token"
     );
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&id_token_hint=x")), "grant", "a hint that says nothing");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&id_token_hint=x")), "grant", "an invalid hint is ignored");
     flow.sign_in(BEN);
     assert_eq!(flow.outcome(&hinted), "login_required");
     // If the user signed in with another account for this request, prompting again won't help, so the client gets an
@@ -253,7 +254,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
         scopes: Some(vec!["profile".into()]),
     };
     flow.fixture.transact(|tx| scope_policy::create(tx, &vo(), &fields, &root())).unwrap();
-    let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("no consent prompt") };
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("expected a consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access");
     assert_eq!(flow.redeem(&code).unwrap().permit.scopes().to_string(), "openid offline_access");
     let refreshed = flow.refresh_with("web", &token, None, &[]).unwrap();
@@ -261,7 +262,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
     assert_eq!(
         flow.outcome(&override_parameters(WEB_QUERY, "scope=profile")),
         "invalid_scope",
-        "nothing is left to ask for"
+        "no requested scope is allowed"
     );
 }
 
@@ -310,7 +311,7 @@ fn redirect_uri_defaults_to_the_only_registered_one() {
     let bare = bare.replace("redirect_uri=&", "");
     let code = flow.issue_code(&bare);
     assert!(flow.redeem_with("web", &code, |presented| presented.redirect_uri = None).is_ok());
-    assert!(flow.redeem(&flow.issue_code(&bare)).is_ok(), "naming it nevertheless does no harm");
+    assert!(flow.redeem(&flow.issue_code(&bare)).is_ok(), "redirect_uri may be sent even if the request omitted it");
     let two = Some(vec!["https://rp.example/cb".to_owned(), "https://rp.example/2".to_owned()]);
     flow.patch_client("web", &ClientPatch { redirect_uris: two, ..ClientPatch::default() });
     assert_eq!(flow.outcome(&bare), "page: redirect_uri is missing");
@@ -342,7 +343,11 @@ fn request_round_trips_through_its_encoding() {
     let large = override_parameters(&large, &format!("state={}", "s".repeat(2000)));
     assert_eq!(flow.outcome(&large), "consent");
     let wide: Vec<_> = (0..30).map(|n| format!("resource=https://{}{n}", "r".repeat(50))).collect();
-    assert_eq!(flow.outcome(&format!("{large}&{}", wide.join("&"))), "invalid_request", "more than a URL can carry");
+    assert_eq!(
+        flow.outcome(&format!("{large}&{}", wide.join("&"))),
+        "invalid_request",
+        "the request is too large for a URL"
+    );
 }
 
 proptest! {

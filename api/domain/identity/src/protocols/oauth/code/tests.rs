@@ -30,8 +30,11 @@ fn code_yields_the_granted_scopes_once() {
     assert_eq!((redeemed.nonce.as_deref(), redeemed.auth_time_requested), (Some("n1"), false));
     assert_eq!(redeemed.user.key.1, ANNA);
     assert!(redeemed.permit.has_id_token() && redeemed.refresh.is_some());
-    assert!(!flow.fixture.state_contains(code.as_bytes()), "a code is kept as its hash");
-    assert!(!flow.fixture.state_contains(redeemed.refresh.unwrap().reveal().as_bytes()), "and so is a refresh token");
+    assert!(!flow.fixture.state_contains(code.as_bytes()), "only the code's hash is stored");
+    assert!(
+        !flow.fixture.state_contains(redeemed.refresh.unwrap().reveal().as_bytes()),
+        "the refresh token is not stored"
+    );
 }
 
 #[test]
@@ -49,7 +52,7 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
 
     let before = flow.fixture.revision();
     assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
-    assert_eq!(flow.fixture.revision(), before, "noticed once");
+    assert_eq!(flow.fixture.revision(), before, "a reuse is recorded only once");
     let other = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
     assert!(flow.fixture.is_active(&flow.issue_access_token(&other.permit)), "another grant is untouched");
 }
@@ -165,7 +168,7 @@ fn unrelated_changes_do_not_invalidate_a_code() {
     flow.revoke_consent("other");
     let hash = flow.session.get();
     flow.fixture.transact(|tx| session::sign_out(tx, &vo(), &hash, &root())).unwrap();
-    assert!(flow.redeem(&code).is_ok(), "who signs out right after has still signed in");
+    assert!(flow.redeem(&code).is_ok(), "the code stays valid after a sign-out");
 }
 
 #[test]
@@ -193,7 +196,11 @@ fn an_audience_can_be_narrowed_and_not_widened() {
         aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(),
         GrantError::AudienceNotGranted.into()
     );
-    assert_eq!(aud(WEB_QUERY, &["https://c.example"]).unwrap(), json!("https://c.example"), "a part of anyone");
+    assert_eq!(
+        aud(WEB_QUERY, &["https://c.example"]).unwrap(),
+        json!("https://c.example"),
+        "a grant without an audience allows any audience"
+    );
 }
 
 #[test]

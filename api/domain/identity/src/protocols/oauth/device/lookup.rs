@@ -79,11 +79,11 @@ pub(super) fn find(
     if let Err(throttled) = throttle.check(tx) {
         return Ok(Err(throttled.into()));
     }
-    let found = tx.find::<DeviceCodeByUserCode>(&(realm.clone(), user_code))?;
-    if found.is_none() {
+    let device_code = tx.find::<DeviceCodeByUserCode>(&(realm.clone(), user_code))?;
+    if device_code.is_none() {
         throttle.record_failure(tx)?;
     }
-    Ok(found.ok_or(UserCodeError::NotFound))
+    Ok(device_code.ok_or(UserCodeError::NotFound))
 }
 
 /// Checks that a code is still awaiting a decision.
@@ -141,8 +141,8 @@ pub fn lookup(
     user_code: UserCode,
     caller: &Caller,
 ) -> TxResult<DeviceConsentPrompt, UserCodeError> {
-    let found = find(tx, &realm.key, session.user().key.1, user_code, caller)?;
-    let result = match found {
+    let lookup_result = find(tx, &realm.key, session.user().key.1, user_code, caller)?;
+    let result = match lookup_result {
         Ok(code) => match check_pending(tx, &code)? {
             Ok(()) => build_prompt(tx, realm, session, &code.row)?,
             Err(error) => Err(error),

@@ -90,14 +90,15 @@ impl DeviceCode {
     /// # Errors
     /// When the record holds a value this version does not know.
     pub fn state(&self) -> Result<DeviceCodeState, AbortError> {
-        let all = [
+        let states = [
             DeviceCodeState::Pending,
             DeviceCodeState::Approved,
             DeviceCodeState::Denied,
             DeviceCodeState::Redeemed,
             DeviceCodeState::Reused,
         ];
-        all.into_iter()
+        states
+            .into_iter()
             .find(|state| state.stored() == self.state)
             .ok_or_else(|| AbortError::corrupt("device code state"))
     }

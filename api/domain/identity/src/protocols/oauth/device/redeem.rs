@@ -65,7 +65,7 @@ impl PresentedDeviceCode<'_> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PollError {
     /// The user has not decided yet.
-    #[error("The user has not answered yet")]
+    #[error("The user has not yet approved or denied the request")]
     Pending,
     /// The user denied the request.
     #[error("The user denied the request")]

@@ -47,7 +47,7 @@ fn approved_device_gets_the_approved_scopes() {
     );
     assert!(
         devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh.is_none(),
-        "it could not refresh"
+        "a client without the refresh grant gets no refresh token"
     );
 }
 
@@ -59,7 +59,7 @@ fn device_that_lost_the_response_gets_the_same_refresh_token() {
         let token =
             |redeemed: crate::protocols::oauth::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
         let first = token(devices.poll(client, &codes).unwrap());
-        assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "a refresh token is kept as its hash");
+        assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "the refresh token is not stored");
         let before = devices.revision();
         devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000 - 1);
         assert_eq!(token(devices.poll(client, &codes).unwrap()), first);
@@ -80,14 +80,14 @@ fn late_reuse_of_a_code_revokes_the_grant() {
     let (access, refresh) = (devices.flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
     devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000);
     assert_eq!(devices.poll("other", &codes).unwrap_err(), PollError::ClientMismatch);
-    assert!(devices.flow.fixture.is_active(&access), "another client ends nothing");
+    assert!(devices.flow.fixture.is_active(&access), "a poll by another client revokes nothing");
     assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Reused);
     assert_eq!(devices.flow.last_event(), "device_code.reuse");
     assert!(!devices.flow.fixture.is_active(&access));
     assert!(devices.flow.refresh("web", refresh.reveal()).is_err());
     let before = devices.revision();
     assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Reused);
-    assert_eq!(devices.revision(), before, "noticed once");
+    assert_eq!(devices.revision(), before, "a reuse is recorded only once");
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn codes_expire_but_a_last_minute_approval_is_valid() {
     let forgotten = devices.request_and_approve("web");
     devices.flow.fixture.advance_seconds(700);
     assert_eq!(devices.poll("web", &forgotten).unwrap_err(), PollError::Expired);
-    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::NotFound, "gone by itself");
+    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::NotFound, "the expired code was removed");
 }
 
 #[test]
@@ -192,10 +192,10 @@ fn concurrent_polls_conflict() {
     let (audience, caller) = (Audience::default(), root());
     let code = codes.device_code.reveal();
     let presented = |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
-    let (one, two) = ([1; 32], [2; 32]);
+    let (first_secret, second_secret) = ([1; 32], [2; 32]);
     let race = devices.flow.fixture.has_conflict(
-        |tx| redeem(tx, &realm, &client, &presented(&one), &caller),
-        |tx| redeem(tx, &realm, &client, &presented(&two), &caller),
+        |tx| redeem(tx, &realm, &client, &presented(&first_secret), &caller),
+        |tx| redeem(tx, &realm, &client, &presented(&second_secret), &caller),
     );
     assert!(race);
 }

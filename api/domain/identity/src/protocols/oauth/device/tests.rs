@@ -29,7 +29,7 @@ fn prompt_shows_the_client_and_its_scopes() {
     assert_eq!(displayed.ip, Some("198.51.100.7".parse().unwrap()));
     assert!(
         !devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()),
-        "a device code is kept as its hash"
+        "only the device code's hash is stored"
     );
 
     // The client's own lifetime applies, and a request without scopes gets all of the client's scopes.
@@ -37,8 +37,8 @@ fn prompt_shows_the_client_and_its_scopes() {
     devices.flow.patch_client("web", &fields);
     let codes = devices.try_request_codes("web", "").unwrap();
     assert_eq!(codes.expires_in, 60);
-    let all = "openid profile email offline_access storage.read:/";
-    assert_eq!(devices.lookup(codes.user_code).unwrap().scopes.to_string(), all);
+    let all_scopes = "openid profile email offline_access storage.read:/";
+    assert_eq!(devices.lookup(codes.user_code).unwrap().scopes.to_string(), all_scopes);
 }
 
 #[test]
@@ -85,7 +85,11 @@ fn a_user_code_belongs_to_one_device() {
     let second = begin(3, [[1; 8], [1; 8], [2; 8], [3; 8]]).unwrap();
     assert_ne!(second.user_code, first.user_code);
     devices.flow.fixture.advance_seconds(600 + EXPIRED_RETENTION_MS / 1000);
-    assert_eq!(begin(4, [[1; 8]; 4]).unwrap().user_code, first.user_code, "free again once it is forgotten");
+    assert_eq!(
+        begin(4, [[1; 8]; 4]).unwrap().user_code,
+        first.user_code,
+        "the user code can be reused after its retention"
+    );
 }
 
 /// A lesson from INDIGO IAM, where an attacker who sends a user a link gets that user's tokens if the client was
@@ -94,7 +98,10 @@ fn a_user_code_belongs_to_one_device() {
 fn remembered_consent_never_approves_a_device() {
     let devices = DeviceFixture::new();
     devices.flow.approve(WEB_QUERY, Some((SCOPES, ConsentDuration::UntilRevoked))).unwrap();
-    assert!(matches!(devices.flow.evaluate(WEB_QUERY), AuthorizeDecision::Grant(_)), "remembered in the browser");
+    assert!(
+        matches!(devices.flow.evaluate(WEB_QUERY), AuthorizeDecision::Grant(_)),
+        "the browser flow remembers consent"
+    );
     let codes = devices.request_codes("web");
     devices.lookup(codes.user_code).unwrap();
     assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Pending);
@@ -103,14 +110,14 @@ fn remembered_consent_never_approves_a_device() {
 #[test]
 fn decision_applies_only_to_its_own_code() {
     let devices = DeviceFixture::new();
-    let (one, two) = (devices.request_codes("web"), devices.request_codes("other"));
-    devices.lookup(one.user_code).unwrap();
-    devices.lookup(two.user_code).unwrap();
-    devices.approve(one.user_code, SCOPES).unwrap();
-    assert!(devices.poll("web", &one).is_ok());
-    assert_eq!(devices.poll("other", &two).unwrap_err(), PollError::Pending);
-    devices.deny(two.user_code).unwrap();
-    assert_eq!(devices.poll("other", &two).unwrap_err(), PollError::Denied);
+    let (web_codes, other_codes) = (devices.request_codes("web"), devices.request_codes("other"));
+    devices.lookup(web_codes.user_code).unwrap();
+    devices.lookup(other_codes.user_code).unwrap();
+    devices.approve(web_codes.user_code, SCOPES).unwrap();
+    assert!(devices.poll("web", &web_codes).is_ok());
+    assert_eq!(devices.poll("other", &other_codes).unwrap_err(), PollError::Pending);
+    devices.deny(other_codes.user_code).unwrap();
+    assert_eq!(devices.poll("other", &other_codes).unwrap_err(), PollError::Denied);
     let events: Vec<_> = devices.flow.fixture.events().into_iter().rev().take(2).collect();
     assert_eq!((&events[0]["what"], &events[1]["what"]), (&json!("device_code.deny"), &json!("device_code.approve")));
     assert_eq!(events[1]["changes"]["asked_from"], "198.51.100.7");

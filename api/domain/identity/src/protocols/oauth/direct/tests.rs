@@ -101,7 +101,7 @@ fn token_expires_with_the_certificate() {
     fixture.transact(|tx| user::add_certificate(tx, &vo(), ANNA, &new, Provenance::Administrator, &root())).unwrap();
 
     let issued = give("cli", 7_200).unwrap();
-    assert_eq!(issued.permit.scopes().to_string(), "openid profile storage.read:/", "no refresh token is asked for");
+    assert_eq!(issued.permit.scopes().to_string(), "openid profile storage.read:/", "offline_access is not requested");
     assert!(issued.refresh.is_none());
     let lifetime = |issued: RedeemedGrant| {
         let signer =
@@ -136,14 +136,14 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
         let matching = if scope == "email" { MatchingPolicy::Equal } else { MatchingPolicy::Path };
         fixture.add_policy(rule, matching, selector, Some(&[scope])).unwrap();
     }
-    let issued = |held: Option<&[&str]>| {
-        let held = held.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
+    let issued = |proxy_groups: Option<&[&str]>| {
+        let proxy_groups = proxy_groups.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
         let (realm, client, audience) = (fixture.realm(), fixture.login("cli").unwrap(), Audience::default());
         let (ends, scopes) =
             (fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000), scope_list(scopes));
         let request = build_request(Some(&scopes), &audience, None);
         let presented =
-            PresentedCertificate { certificate: &identity, expires_at: ends, fqans: held.as_ref(), request };
+            PresentedCertificate { certificate: &identity, expires_at: ends, fqans: proxy_groups.as_ref(), request };
         let redeemed = fixture.transact(|tx| redeem_certificate(tx, &realm, &client, &presented));
         redeemed.unwrap().permit.scopes().to_string()
     };

@@ -25,7 +25,7 @@ pub enum ExchangeError {
     #[error("actor_token was not issued to this client")]
     ActorClientMismatch,
     /// The token in this parameter is sender-constrained, and the request does not prove its key or certificate.
-    #[error("{0} is bound to a key or certificate that this request does not prove")]
+    #[error("{0} is bound to a key or certificate, but the request has no proof of possession")]
     BindingNotProven(&'static str),
     /// Both tokens have the same subject.
     #[error("actor_token and subject_token have the same subject")]
@@ -34,12 +34,12 @@ pub enum ExchangeError {
     #[error("the token was exchanged {MAX_ACTORS} times already, which is the limit")]
     TooManyActors,
     /// The client requests a refresh token in exchange for its own access token, which INDIGO IAM forbids too.
-    #[error("a client can't exchange its own token for a refresh token")]
+    #[error("a client cannot exchange its own token for a refresh token")]
     OwnRefreshToken,
     /// The subject token is limited to some of its user's groups, like the proxy certificate that it was issued for. A
     /// refresh token's grant cannot store such a limit.
     #[error(
-        "a token issued for a proxy certificate with groups can't be exchanged for a refresh token: obtain it \
+        "a token issued for a proxy certificate with groups cannot be exchanged for a refresh token: obtain it \
          with a proxy that has no groups"
     )]
     ProxyGroupLimit,

@@ -186,13 +186,13 @@ fn unauthorized_exchanges_are_rejected() {
     assert_eq!(
         rejection("portal", &subject, "storage.modify:/"),
         ExchangeError::ScopeNotHeldByOrigin(scope("storage.modify:/")),
-        "a client that may add scopes adds none that the first client could not have"
+        "an added scope must be allowed for the origin client"
     );
     let more =
         fixture.exchange_with("portal", &build_request(&subject, Some(&scope_list("email storage.read:/b")))).unwrap();
     assert_eq!(more.permit.scopes().to_string(), "email storage.read:/b");
-    let own = fixture.issue_token("fts");
-    assert_eq!(rejection("fts", &own, "offline_access"), ExchangeError::OwnRefreshToken);
+    let own_token = fixture.issue_token("fts");
+    assert_eq!(rejection("fts", &own_token, "offline_access"), ExchangeError::OwnRefreshToken);
     fixture.advance_seconds(4000);
     assert_eq!(
         rejection("fts", &subject, "openid"),
@@ -237,12 +237,12 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     };
     let observed = || {
-        let all = fixture
+        let clients = fixture
             .store
             .with_view(|view| crate::tokens::consent::list_client_access(view, &vo(), uid(1)))
             .unwrap()
             .clients;
-        all.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
+        clients.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
     assert_eq!(observed(), ["fts: offline_access storage.read:/"]);
@@ -272,7 +272,7 @@ fn exchanged_refresh_tokens_are_exempt_from_the_family_limit() {
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     });
     let tokens: Vec<_> = tokens.collect();
-    assert!(fixture.refresh(tokens[0].reveal()).is_ok(), "each is a transfer that goes on");
+    assert!(fixture.refresh(tokens[0].reveal()).is_ok(), "each exchange has its own valid refresh token");
 }
 
 #[test]
@@ -326,8 +326,8 @@ fn actor_token_identifies_the_actor() {
     assert_eq!(fixture.claims(&exchanged.permit)["act"], json!({"sub": "fts"}));
     assert_eq!(with(&fixture.issue_token("rucio")).unwrap_err(), ExchangeError::ActorClientMismatch);
     assert!(matches!(with("x").unwrap_err(), ExchangeError::InvalidActorToken(_)));
-    let own = fixture.sign(&exchanged.permit);
-    assert_eq!(with(&own).unwrap_err(), ExchangeError::ActorIsSubject);
+    let exchanged_token = fixture.sign(&exchanged.permit);
+    assert_eq!(with(&exchanged_token).unwrap_err(), ExchangeError::ActorIsSubject);
 }
 
 #[test]
@@ -354,9 +354,9 @@ fn most_specific_policy_decides_and_deny_wins_ties() {
     let rule = |rule, matching, scope: &str| ScopeRule { rule, matching, scope: scope.into() };
     let permits = rule(PolicyRule::Permit, MatchingPolicy::Path, "storage.read:/");
     let scopes = vec![permits.clone(), rule(PolicyRule::Deny, MatchingPolicy::Equal, "storage.read:/a")];
-    let one = fixture.add_policy(&ExchangePolicyFields { scopes, ..closest.clone() });
+    let scoped_policy = fixture.add_policy(&ExchangePolicyFields { scopes, ..closest.clone() });
     assert_eq!(outcome(), Err(ExchangeError::ScopeDeniedByPolicy(scope("storage.read:/a"))));
-    fixture.transact(|tx| policy::delete(tx, &vo(), one, &root())).unwrap();
+    fixture.transact(|tx| policy::delete(tx, &vo(), scoped_policy, &root())).unwrap();
     fixture.add_policy(&ExchangePolicyFields { scopes: vec![permits], ..closest });
     assert_eq!(outcome(), Ok(()));
     assert_eq!(fixture.exchange(&subject, "openid").unwrap_err(), ExchangeError::ScopeDeniedByPolicy(scope("openid")));
@@ -387,11 +387,11 @@ fn invalid_policy_is_rejected() {
     let fixture = ExchangeFixture::with_permit_policy();
     let rejection =
         |fields: &ExchangePolicyFields| fixture.transact(|tx| policy::create(tx, &vo(), fields, &root())).unwrap_err();
-    let unknown_client = ClientSelector::ById(id("nobody"));
+    let unknown_client = ClientSelector::ById(id("unknown"));
     let text = |fields: ExchangePolicyFields| rejection(&fields).to_string();
     assert_eq!(
         text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
-        "no such client: nobody"
+        "no such client: unknown"
     );
     assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
     let rule =

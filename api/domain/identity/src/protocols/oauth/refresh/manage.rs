@@ -53,8 +53,8 @@ pub(crate) fn list_for_user(
     realm: &RealmId,
     user: UserId,
 ) -> Result<Vec<ActiveRefreshToken>, AbortError> {
-    let all = read.all::<FamiliesOfUser>(&(realm.clone(), user))?;
-    all.into_iter().filter_map(|family| validate_family(read, realm, family).transpose()).collect()
+    let families = read.all::<FamiliesOfUser>(&(realm.clone(), user))?;
+    families.into_iter().filter_map(|family| validate_family(read, realm, family).transpose()).collect()
 }
 
 /// Lists at most `limit` families, ordered by grant ID and starting after `after`, and never more than [`MAX_PAGE`].

@@ -38,7 +38,7 @@ fn a_refresh_replaces_the_token() {
         (validate_token(&flow, &first), validate_token(&flow, &second)),
         (Err(RefreshTokenError::Replaced), Ok(()))
     );
-    assert!(!flow.fixture.state_contains(second.as_bytes()), "a token is kept as a hash");
+    assert!(!flow.fixture.state_contains(second.as_bytes()), "the token itself is not stored");
     let refreshed = flow.refresh_with("web", &second, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid profile offline_access");
     assert_eq!(count_families(&flow), 1);
@@ -53,7 +53,7 @@ fn confidential_client_gets_the_same_successor_within_the_grace_period() {
     let before = flow.fixture.revision();
     flow.fixture.advance_seconds(9);
     assert_eq!(flow.refresh("web", &first).unwrap(), second);
-    assert_eq!(flow.fixture.revision(), before, "and nothing is written");
+    assert_eq!(flow.fixture.revision(), before, "a retry writes nothing");
     let third = flow.refresh("web", &second).unwrap();
     assert_ne!(third, second);
 }
@@ -69,7 +69,7 @@ fn reuse_after_the_grace_period_revokes_the_family() {
     assert_eq!(flow.refresh("web", &first).unwrap_err(), RefreshGrantError::Reused);
     assert_eq!(flow.last_event(), "refresh.reuse");
     assert_eq!(flow.refresh("web", refreshed.token.reveal()).unwrap_err(), RefreshGrantError::NotFound);
-    assert!(!flow.fixture.is_active(&access), "its access tokens end with it");
+    assert!(!flow.fixture.is_active(&access), "the family's access tokens are revoked too");
     assert_eq!(count_families(&flow), 0);
 }
 
@@ -139,16 +139,20 @@ fn grant_of_all_groups_allows_each_group_by_name() {
         let query = WEB_QUERY.replace("profile%20offline_access", &format!("offline_access%20{groups}"));
         flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned()
     };
-    let named = "wlcg.groups:/cms/ALARM";
-    let (all, one) = (create_family_with("wlcg.groups"), create_family_with(&named.replace(':', "%3A")));
-    for (token, requested) in [(&one, "wlcg.groups:/cms"), (&one, "wlcg.groups")] {
+    let group_scope = "wlcg.groups:/cms/ALARM";
+    let (all_groups_token, one_group_token) =
+        (create_family_with("wlcg.groups"), create_family_with(&group_scope.replace(':', "%3A")));
+    for (token, requested) in [(&one_group_token, "wlcg.groups:/cms"), (&one_group_token, "wlcg.groups")] {
         let error = flow.refresh_with("web", token, Some(requested), &[]).unwrap_err();
         assert!(matches!(error, RefreshGrantError::ScopeNotGranted(_)), "{requested}: {error}");
     }
     flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    for (token, requested) in
-        [(&all, named), (&all, "wlcg.groups:/cms wlcg.groups"), (&all, "wlcg.groups"), (&one, named)]
-    {
+    for (token, requested) in [
+        (&all_groups_token, group_scope),
+        (&all_groups_token, "wlcg.groups:/cms wlcg.groups"),
+        (&all_groups_token, "wlcg.groups"),
+        (&one_group_token, group_scope),
+    ] {
         assert_eq!(
             flow.refresh_with("web", token, Some(requested), &[]).unwrap().permit.scopes().to_string(),
             requested
@@ -163,7 +167,7 @@ fn user_without_a_provisioning_role_gets_the_self_service_scope() {
     let scope = Some("openid offline_access scim:read scim:write".into());
     flow.patch_client("web", &ClientPatch { scope, ..ClientPatch::default() });
     let query = WEB_QUERY.replace("profile%20offline_access", "offline_access%20scim%3Aread%20scim%3Awrite");
-    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("no consent prompt") };
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("expected a consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access iam:self.write");
     let url = flow.approve(&query, Some((&prompt.scopes.to_string(), ConsentDuration::Once))).unwrap();
     let token = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap().refresh.unwrap();
@@ -189,7 +193,7 @@ fn refresh_can_revoke_earlier_access_tokens() {
         let second = flow.issue_access_token(&refreshed.permit);
         assert!(!flow.fixture.is_active(&first) && flow.fixture.is_active(&second));
         let again = flow.refresh("web", refreshed.token.reveal());
-        assert!(again.is_ok(), "the family itself goes on");
+        assert!(again.is_ok(), "the family stays valid");
     }
 }
 
@@ -215,8 +219,9 @@ fn scope_and_audience_are_narrowed_and_never_widened() {
     let query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
         .replace("profile", "storage.read:/data");
     let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
-    let scope =
-        |requested| flow.refresh_with("web", &token, Some(requested), &[]).map(|done| done.permit.scopes().to_string());
+    let scope = |requested| {
+        flow.refresh_with("web", &token, Some(requested), &[]).map(|response| response.permit.scopes().to_string())
+    };
     // The client keeps its token, so that all cases below can use the same one.
     flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
     assert_eq!(scope("openid").unwrap(), "openid");
@@ -227,11 +232,15 @@ fn scope_and_audience_are_narrowed_and_never_widened() {
     assert_eq!(scope("").unwrap(), "openid storage.read:/data offline_access");
 
     let aud = |requested: &[&str]| {
-        let done = flow.refresh_with("web", &token, None, requested)?;
-        Ok::<_, RefreshGrantError>(decode_claims(&flow.issue_access_token(&done.permit))["aud"].clone())
+        let response = flow.refresh_with("web", &token, None, requested)?;
+        Ok::<_, RefreshGrantError>(decode_claims(&flow.issue_access_token(&response.permit))["aud"].clone())
     };
     assert_eq!(aud(&["https://a.example"]).unwrap(), json!("https://a.example"));
-    assert_eq!(aud(&[]).unwrap(), json!(["https://a.example", "https://b.example"]), "the family keeps its own");
+    assert_eq!(
+        aud(&[]).unwrap(),
+        json!(["https://a.example", "https://b.example"]),
+        "the family keeps its original audience"
+    );
     assert_eq!(aud(&["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
 }
 
@@ -244,7 +253,7 @@ fn scope_removed_from_the_client_is_not_refreshed() {
     assert_eq!(refreshed.permit.scopes().to_string(), "openid offline_access");
     flow.patch_client("web", &ClientPatch { scope: Some("email".into()), ..ClientPatch::default() });
     let error = flow.refresh("web", refreshed.token.reveal()).unwrap_err();
-    assert_eq!(error, RefreshGrantError::NoScope, "and nothing is not everything");
+    assert_eq!(error, RefreshGrantError::NoScope, "an empty set of scopes is rejected");
 }
 
 #[test]
@@ -298,7 +307,7 @@ fn family_created_after_a_revocation_is_valid() {
     let second = flow.issue_refresh_token("web");
     assert!(flow.refresh("web", &first).is_err());
     let second = flow.refresh("web", &second).unwrap();
-    assert!(flow.refresh("web", &second).is_ok(), "a replacement does not make a family younger or older");
+    assert!(flow.refresh("web", &second).is_ok(), "a rotation does not change the family's age");
 }
 
 #[test]
@@ -341,7 +350,7 @@ fn oldest_family_is_evicted_at_the_limit() {
     assert_eq!(
         (validate_token(&flow, &oldest), validate_token(&flow, &newest)),
         (Ok(()), Ok(())),
-        "another client's is not counted"
+        "another client's family is not counted"
     );
     seed(99);
     assert_eq!(count_families(&flow), MAX_FAMILIES_PER_CLIENT + 1);
@@ -360,7 +369,7 @@ fn concurrent_refreshes_conflict() {
     let use_it = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
     assert!(flow.fixture.has_conflict(use_it, use_it));
     let suspend = |tx: &mut raft_store_core::Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
-    assert!(flow.fixture.has_conflict(suspend, use_it), "and a suspension conflicts with a refresh");
+    assert!(flow.fixture.has_conflict(suspend, use_it), "a suspension conflicts with a refresh");
 }
 
 #[test]

@@ -8,7 +8,7 @@
 //! - `secret`: 256 bits, of which the store keeps the SHA-256 hash.
 //! - `tag`: 128 bits of an HMAC-SHA-256 over the grant and the secret, under the realm's key. It distinguishes a token
 //!   that was replaced long ago from one that was never issued, so an attacker who has seen a grant's ID in an access
-//!   token can't forge a "replaced" token to revoke the family.
+//!   token cannot forge a "replaced" token to revoke the family.
 //!
 //! A token imported from INDIGO IAM is an unsigned JWT. Its grant ID and secret are keyed hashes of its whole text.
 

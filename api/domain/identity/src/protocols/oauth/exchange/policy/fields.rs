@@ -65,7 +65,7 @@ pub enum InvalidExchangePolicyError {
     #[error("description: {0}")]
     Description(InvalidTextError),
     /// There are more than [`MAX_SCOPE_RULES`] scope rules.
-    #[error("more than {MAX_SCOPE_RULES} scope rules")]
+    #[error("a policy can have at most {MAX_SCOPE_RULES} scope rules")]
     TooManyRules,
     /// A policy that denies the whole exchange cannot have scope rules.
     #[error(
