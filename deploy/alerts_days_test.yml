@@ -35,7 +35,7 @@ tests:
           - exp_labels: {severity: critical, job: woad}
             exp_annotations: {summary: woad cannot verify that its latest backup can be restored}
 
-  - name: a certificate that nobody renewed
+  - name: a certificate that was not renewed
     interval: 5m
     input_series:
       - {series: 'woad_tls_certificate_not_after_timestamp_seconds{job="woad",instance="1"}', values: '1213200x50'}

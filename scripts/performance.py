@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The bench's figures for people.
+"""Formats and compares benchmark results.
 
     performance.py tables            writes them into the pages, from the JSON files in docs/
     performance.py compare A B       the ratios to peers in two files, and how far they lie apart; exit status 1 when

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# released.sh COMMIT: builds the node of an earlier release, once a machine, and prints where it is.
-# released.sh --bench COMMIT: builds what the bench measures, its node and its store alone, in release mode; prints their folder.
+# released.sh COMMIT: builds the node of an earlier release, once per machine, and prints its path.
+# released.sh --bench COMMIT: builds only the node and the store, for benchmarks, in release mode; prints their directory.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 [[ $1 != --bench ]] || export WOAD_RELEASE=1
@@ -23,8 +23,8 @@ if [[ ! -x $folder/${programs[-1]} ]]; then
     trap 'rm -rf "$source"' EXIT
     git archive "$commit" | tar -x -C "$source"
     printf 'Building %s of %s, once a machine: some minutes.\n' "${programs[*]}" "$commit" >&2
-    # Its own target folder, which is not kept; the compiled RocksDB is shared where the versions are the same.
-    # Flags and profiles are today's, so that crates of third parties that are compiled already are taken from there.
+    # A separate target directory, which is not kept; the compiled RocksDB is shared where the versions are the same.
+    # Use the current flags and profiles, so that third-party crates that are already compiled are reused.
     cp .cargo/config.toml "$source/.cargo/config.toml"
     cp scripts/cxx.sh "$source/scripts/"
     sed -i '/^\[profile/,$d' "$source/Cargo.toml"

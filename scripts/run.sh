@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# run.sh [-s TITLE] COMMAND...: runs it at the repository's root in the environment of env.sh; with -s as a named step, whose
-# time it prints. A step that has others within it lists at its end what each of them took.
+# run.sh [-s TITLE] COMMAND...: runs COMMAND at the repository's root in the environment of env.sh; with -s as a named step, whose
+# duration it prints. A step with nested steps finally lists the duration of each.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 [[ " $* " != *" --release "* ]] || export WOAD_RELEASE=1
@@ -13,7 +13,7 @@ fi
 
 title=$2
 shift 2
-# Where the step around this one, if any, has its list; and the list for those within.
+# The timing files of the enclosing step, if any, and of the steps nested in this one.
 outer=${STEPS:-}
 STEPS=$(mktemp)
 export STEPS

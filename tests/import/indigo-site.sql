@@ -7,7 +7,7 @@ SET @unsigned = 'eyJhbGciOiJub25lIn0.';
 INSERT INTO schema_version (version, script, installed_on, success) VALUES
     ('3', 'V3__basic_configuration.sql', @then, 1), ('121', 'V121__longer_values.sql', NOW(), 1);
 
--- People. An account's UUID ends with its number.
+-- Users. An account's UUID ends with its number.
 INSERT INTO iam_account (ID, USERNAME, active, end_time) VALUES
     (1, 'admin', 1, NULL), (2, 'mira', 1, '2040-01-15 12:00:00'), (3, 'bert', 1, '2040-07-15 12:00:00'), (4, 'locked', 0, NULL),
     (5, 'ended', 1, '2025-01-01 00:00:00'), (6, 'tove', 1, NULL), (7, 'applicant', 0, NULL), (8, 'unconfirmed', 0, NULL),
@@ -90,9 +90,9 @@ INSERT INTO approved_site (id, user_id, client_id, creation_date) VALUES (1, 'mi
 INSERT INTO approved_site_scope VALUES (1, 'openid');
 INSERT INTO pairwise_identifier VALUES (1, 'cccccccc-0000-4000-8000-000000000002', 'aaaaaaaa-0000-4000-8000-000000000002', 'survey.example.org');
 
--- Refresh tokens of the portal. The jti of each is its person's user name.
+-- Refresh tokens of the portal. The jti of each is its owner's user name.
 INSERT INTO saved_user_auth (id, name) VALUES (1, 'mira'), (2, 'ended'), (3, 'tove'),
-    (4, 'bert'), (5, 'gone'), (6, 'locked'); -- lost: older than the account, of nobody, of somebody who is suspended
+    (4, 'bert'), (5, 'gone'), (6, 'locked'); -- lost: older than the account, of an unknown user, of a suspended user
 INSERT INTO authentication_holder (id, user_auth_id, approved, client_id) SELECT id, id, 1, 'portal' FROM saved_user_auth;
 INSERT INTO authentication_holder_scope SELECT h.id, scope FROM authentication_holder h, client_scope WHERE owner_id = 2 AND scope != 'telescope';
 INSERT INTO authentication_holder_request_parameter VALUES (1, 'aud', 'https://se.example.org'), (1, 'nonce', 'n');

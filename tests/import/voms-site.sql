@@ -32,4 +32,4 @@ INSERT INTO requester_info (id, certificateSubject, certificateIssuer, emailAddr
 INSERT INTO req (request_id, status, requester_info_id, creationDate) VALUES (1, 'SUBMITTED', 1, NOW()), (2, 'CONFIRMED', 2, NOW()), (3, 'REJECTED', 2, NOW());
 INSERT INTO group_membership_req VALUES ('/test.vo/analysis', 1);
 INSERT INTO vo_membership_req VALUES ('c', 2), ('d', 3);
-INSERT INTO audit_event VALUES (1, 'somebody', NOW(), 'UserCreatedEvent');
+INSERT INTO audit_event VALUES (1, 'admin', NOW(), 'UserCreatedEvent');

@@ -72,7 +72,7 @@ class Browser:
         assert answer.status_code == 303, f"{answer.status_code} {answer.text}"
 
     def is_shut_out_of(self, url: str, issuer: str) -> bool:
-        """Waits until an application sends the person back to the sign-in page."""
+        """Waits until an application sends the user back to the sign-in page."""
         until = time.monotonic() + PATIENCE
         while not self.go(url).url.startswith(f"{issuer}/login"):
             if time.monotonic() > until:

@@ -1,7 +1,7 @@
 """An API that checks tokens by the function `check` of docs/integrate/token-validation.md.
 
 The function is in the file `api.py`.
-Reads one line of JSON from standard input; prints "done" and whose each token is, null for those that are refused.
+Reads one line of JSON from standard input; prints "done" and the subject of each token, or null if it is rejected.
 """
 
 import importlib
@@ -18,8 +18,8 @@ api = importlib.import_module("api")
 def whose(token: str) -> str | None:
     try:
         return str(api.check(f"Bearer {token}", asked["scope"])["sub"])
-    except jwt.PyJWTError as refused:
-        print(refused)
+    except jwt.PyJWTError as error:
+        print(error)
         return None
 
 

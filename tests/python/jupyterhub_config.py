@@ -1,4 +1,4 @@
-"""JupyterHub whose people sign in at a provider: set is what its guide says for any provider."""
+"""JupyterHub with sign-in at a provider, configured as its guide describes for a generic provider."""
 
 import json
 import os
@@ -10,7 +10,7 @@ asked = json.loads(os.environ["WOAD_ASKED"])
 
 
 class NoProxy(Proxy):  # type: ignore[misc]
-    """People see the hub's own pages alone, and these need no proxy."""
+    """Users see only the hub's own pages, which need no proxy."""
 
     should_start = False
     routes: ClassVar[dict[str, dict[str, Any]]] = {}

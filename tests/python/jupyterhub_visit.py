@@ -1,4 +1,4 @@
-"""A person who signs in at JupyterHub with a second factor, and signs out everywhere.
+"""A user who signs in at JupyterHub with a second factor, and signs out everywhere.
 
 Reads one line of JSON from standard input; prints "done" and a line of JSON.
 """
@@ -26,7 +26,7 @@ assert page.status_code == 200 and asked["user"] in page.text, f"{page.url}: {pa
 browser.sign_out_everywhere(asked["issuer"])
 until = time.monotonic() + PATIENCE
 while (page := browser.go(home)).url == home:
-    assert time.monotonic() < until, "JupyterHub lets the person in after they signed out everywhere"
+    assert time.monotonic() < until, "JupyterHub lets the user in after they signed out everywhere"
     time.sleep(0.2)
 assert "login" in page.url, page.url
 

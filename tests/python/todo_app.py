@@ -22,10 +22,10 @@ def woad(path: str, **arguments: Any) -> Any:  # noqa: ANN401
         return {}
 
 
-def is_permitted(token: str, person: str, action: str, todo: str) -> bool:
-    """Only status 200 with the boolean true lets anybody through."""
+def is_permitted(token: str, user_id: str, action: str, todo: str) -> bool:
+    """Only status 200 with the boolean true grants access."""
     question = {
-        "subject": {"type": "user", "id": person},
+        "subject": {"type": "user", "id": user_id},
         "action": {"name": action},
         "resource": {"type": "todo", "id": todo, "properties": TODOS.get(todo, {})},
     }
@@ -34,15 +34,15 @@ def is_permitted(token: str, person: str, action: str, todo: str) -> bool:
 
 
 def require(action: str, todo: str = "all") -> None:
-    """Ends the request unless the person whose token it has may do this."""
+    """Ends the request unless the token's user may perform this action."""
     client = (os.environ["CLIENT_ID"], os.environ["CLIENT_SECRET"])
     presented = request.headers.get("authorization", "").removeprefix("Bearer ")
-    person = woad("/introspect", auth=client, data={"token": presented})
-    if person.get("active") is not True:
+    claims = woad("/introspect", auth=client, data={"token": presented})
+    if claims.get("active") is not True:
         abort(401)
     # A real application keeps its token until it expires.
     own = woad("/token", auth=client, data={"grant_type": "client_credentials"}).get("access_token", "")
-    if not is_permitted(own, person["sub"], action, todo):
+    if not is_permitted(own, claims["sub"], action, todo):
         abort(403)
 
 

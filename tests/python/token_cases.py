@@ -1,4 +1,4 @@
-"""Makes the cases that both libraries are given. Each says why it is refused, or "passed".
+"""Makes the cases that both libraries are given. Each states why it is rejected, or "passed".
 
 token_cases.py key                 prints a new keystore
 token_cases.py KEYSTORE TOKEN      prints cases made of a good token of the realm that signs with that key
@@ -94,7 +94,7 @@ def cases(key: dict[str, str], good: str) -> list[dict[str, Any]]:
         "expired": {"ended": token({"exp": now - 1}), "not begun": token({"nbf": now + 3600})},
         "audience": {
             "for another": token({"aud": claims["aud"] + ".evil.example"}),
-            "for nobody": token({"aud": ...}),
+            "without an aud claim": token({"aud": ...}),
             "of another sector": token({"sub": str(uuid.uuid4()), "sector": "other.example"}),
         },
         "unproved": {

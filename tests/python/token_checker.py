@@ -29,8 +29,8 @@ def checked(case: dict[str, Any]) -> object:
     try:
         verifier = patient if case.get("patient") else usual
         token = verifier.check(case["authorization"], certificate=certificate, now=case["at"], **given)
-    except RefusedError as refused:
-        return refused.reason
+    except RefusedError as error:
+        return error.reason
     if "path" in case:
         return token.allows("storage.read", case["path"])
     return token.is_in(case["group"]) if "group" in case else "passed"

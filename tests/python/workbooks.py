@@ -1,4 +1,4 @@
-"""Writes one person into people.xlsx and people.ods in the folder that is named. Her last day is a date, not a text."""
+"""Writes one user to people.xlsx and people.ods in the given directory. The end time is a date, not a string."""
 
 import datetime
 import sys
@@ -19,7 +19,7 @@ def xlsx(path: Path) -> None:
     book = Workbook()
     sheet = book.worksheets[0]
     sheet.title = "People"
-    for row in (["Our people"], [], HEAD, [*ZOE, ENDS]):
+    for row in (["Our users"], [], HEAD, [*ZOE, ENDS]):
         sheet.append([None, *row])
     book.create_sheet("Notes").append(["Ask Zoë"])
     book.save(path)

@@ -3,7 +3,7 @@ realm:
   display_name: The Lab
 
 groups:
-  lab: {description: Everybody}
+  lab: {description: All users}
   lab/editors:
     labels: [{name: wlcg.optional-group}]
 

@@ -1,4 +1,4 @@
-@id("everybody reads")
+@id("every user reads")
 permit (principal, action in [Action::"can_read_user", Action::"can_read_todos"], resource);
 
 @id("editors create")

@@ -3,12 +3,12 @@
 import { join } from 'node:path';
 
 import { asked, done, ensure } from './conversation.mjs';
-import { clickAndLoad, closed, look, person } from './looking.mjs';
+import { clickAndLoad, closed, look, openWindow } from './page_checks.mjs';
 
 /** A browser window with one of the certificates. */
 const owner = (name) => {
   const [certPath, keyPath] = ['cert', 'key'].map((kind) => join(asked.pki, `${name}.${kind}.pem`));
-  return person({ clientCertificates: [{ origin: asked.certificates, certPath, keyPath }] });
+  return openWindow({ clientCertificates: [{ origin: asked.certificates, certPath, keyPath }] });
 };
 const here = async (page) => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 300)}`;
 const says = async (page, words) => ensure((await page.locator('main').innerText()).includes(words), `not “${words}” at ${await here(page)}`);

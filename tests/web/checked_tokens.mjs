@@ -10,8 +10,8 @@ const { check } = await import(pathToFileURL(join(asked.folder, 'api.mjs')));
 const whose = async (token) => {
   try {
     return (await check(`Bearer ${token}`, asked.scope)).sub;
-  } catch (refused) {
-    console.log(refused.message);
+  } catch (error) {
+    console.log(error.message);
     return null;
   }
 };

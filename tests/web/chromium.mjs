@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text as bodyOf } from 'node:stream/consumers';
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { clickAndLoad, closed, look as lookAt, onFirstScreen, person } from './looking.mjs';
+import { clickAndLoad, closed, look as lookAt, onFirstScreen, openWindow } from './page_checks.mjs';
 
 // ---- the client that the user signs in to ---------------------------------------------------------------------------
 
@@ -38,7 +38,7 @@ const authorize = (further = {}) => {
 
 // ---- the user -------------------------------------------------------------------------------------------------------
 
-const page = await person();
+const page = await openWindow();
 
 /** Checks the page, then switches to another node. */
 async function look(name) {
@@ -86,13 +86,13 @@ await login(asked.user, 'not the password');
 ensure(at('/login'), `after a wrong password: ${await here()}`);
 ensure((await page.locator('input[name=username]').inputValue()) === asked.user, 'what was typed is lost');
 ensure((await page.locator('[role=alert]').count()) > 0, `no word about the wrong password: ${await here()}`);
-ensure((await top()) === before, 'the refusal moves the card');
-await look('login-refused');
+ensure((await top()) === before, 'the error moves the card');
+await look('login-rejected');
 await login(asked.user, asked.password);
 
 // Denied, approved, remembered.
 ensure(at('/consent'), `no consent page: ${await here()}`);
-ensure(await onFirstScreen(page, '[name=authorize]'), 'people have to look for the button');
+ensure(await onFirstScreen(page, '[name=authorize]'), 'the button is not visible without scrolling');
 await look('consent');
 await clickAndLoad(page.locator('[name=abort]'));
 ensure((await visited(1)).error === 'access_denied', `denied: ${JSON.stringify(visits)}`);

@@ -3,9 +3,9 @@
 
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { keyboard } from './keyboard.mjs';
-import { closed, look as lookAt, person } from './looking.mjs';
+import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 
-const page = await person();
+const page = await openWindow();
 const { choose, enter, follow, here, menu, press, push, says, tick, type, unfold } = keyboard(page);
 
 /** Checks the page, then switches to another node. */
@@ -41,7 +41,7 @@ async function signIn() {
   ensure(await page.evaluate("document.activeElement.closest('main, footer') !== null"), 'the first link does not lead past the menu');
 }
 
-async function addPerson() {
+async function addUser() {
   await menu('People');
   await follow('Add somebody');
   await type('First name', 'Zoe');
@@ -49,11 +49,11 @@ async function addPerson() {
   await type('E-mail', 'zoe@example.org');
   await push('Create the account');
   await says('The account is there.');
-  await look('person');
+  await look('user');
 }
 
 /** The list updates during typing, a status line reports the results, and the focus does not move. */
-async function findPerson() {
+async function findUser() {
   await menu('People');
   await type('Name, user name', 'vog');
   await page.locator('#list-status[role=status]', { hasText: /^1 person, with .*vog/ }).waitFor();
@@ -273,14 +273,14 @@ async function manageRules() {
   await says('The rules of use are to be signed again.');
 }
 
-async function deletePerson() {
+async function deleteUser() {
   await open('Noa Lind');
   await confirm('Delete the account');
   await says('The account of Noa Lind is deleted.');
 }
 
-const FIRST = [signIn, addPerson, findPerson, makeGroup, addApplication, suspendByMistake];
-const FURTHER = [changeAccount, changeBelongings, manageGroup, decide, manageApplication, endAccess, manageScopes, manageRules, deletePerson];
+const FIRST = [signIn, addUser, findUser, makeGroup, addApplication, suspendByMistake];
+const FURTHER = [changeAccount, changeBelongings, manageGroup, decide, manageApplication, endAccess, manageScopes, manageRules, deleteUser];
 for (const task of asked.whole ? [...FIRST, ...FURTHER] : FIRST) {
   await task();
   await turn();

@@ -4,9 +4,9 @@
 import { code, virtualAuthenticator } from './authenticators.mjs';
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { keyboard } from './keyboard.mjs';
-import { closed, look as lookAt, person } from './looking.mjs';
+import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 
-const page = await person();
+const page = await openWindow();
 const keys = keyboard(page);
 const { devices, authenticatorId } = await virtualAuthenticator(page);
 
@@ -16,13 +16,13 @@ async function look(name) {
   await turn();
 }
 
-async function anew() {
+async function startNewSession() {
   await page.context().clearCookies();
   await page.goto(new URL('/account', asked.issuer).href);
 }
 
 async function withPassword() {
-  await anew();
+  await startNewSession();
   await keys.type('User name', asked.user);
   await keys.type('Password', asked.password);
   await keys.enter();
@@ -56,7 +56,7 @@ await withPassword();
 await keys.push('Use a passkey');
 await isIn();
 
-await anew();
+await startNewSession();
 await keys.follow('Sign in with a passkey');
 await look('passkey');
 await keys.push('Use a passkey');
@@ -64,7 +64,7 @@ await isIn();
 
 // An authenticator that cannot verify its user returns no credential.
 await devices.send('WebAuthn.setUserVerified', { authenticatorId, isUserVerified: false });
-await anew();
+await startNewSession();
 await keys.follow('Sign in with a passkey');
 await page.getByRole('button', { name: 'Use a passkey' }).click();
 await page.getByText('The passkey was cancelled').waitFor();

@@ -3,10 +3,10 @@
 
 import { code, virtualAuthenticator } from './authenticators.mjs';
 import { asked, done, ensure } from './conversation.mjs';
-import { closed, person } from './looking.mjs';
+import { closed, openWindow } from './page_checks.mjs';
 
 for (const user of asked.users) {
-  const page = await person();
+  const page = await openWindow();
   const main = page.locator('main');
   const here = async () => `${page.url()}: ${(await main.innerText()).slice(0, 600)}`;
   const fill = (label, text) => page.getByLabel(new RegExp(`^${label}`)).and(page.locator('input')).first().fill(text);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 
 import { asked, done, ensure } from './conversation.mjs';
-import { clickAndLoad, closed, look, onFirstScreen, person } from './looking.mjs';
+import { clickAndLoad, closed, look, onFirstScreen, openWindow } from './page_checks.mjs';
 
 const at = (path, issuer = asked.issuer) => new URL(path, issuer).href;
 const authorize = (client, further = {}) => {
@@ -26,7 +26,7 @@ async function signIn(page, password, user = asked.user) {
 
 // ---- before sign-in -------------------------------------------------------------------------------------------------
 
-const guest = await person();
+const guest = await openWindow();
 await guest.goto(at('/login'));
 ensure((await focused(guest)) === 'username', 'typing begins with the user name');
 await look(guest, 'login');
@@ -48,12 +48,12 @@ await guest.goto(at('/login'));
 await guest.context().clearCookies();
 await signIn(guest, asked.password);
 await look(guest, 'login-expired');
-for (let attempt = 0; (await guest.locator('#refusal:has-text("Try again in")').count()) === 0; attempt += 1) {
+for (let attempt = 0; (await guest.locator('#page-error:has-text("Try again in")').count()) === 0; attempt += 1) {
   ensure(attempt < 12, 'attempts are never delayed');
   await signIn(guest, 'not the password');
   if (attempt === 0) {
-    ensure((await focused(guest)) === 'password', 'after a refusal, typing begins with the password');
-    await look(guest, 'login-refused');
+    ensure((await focused(guest)) === 'password', 'after a failed sign-in, typing begins with the password');
+    await look(guest, 'login-rejected');
   }
 }
 await look(guest, 'login-throttled');
@@ -63,7 +63,7 @@ await look(guest, 'link');
 await unchecked(guest);
 await guest.fill('#password', 'short');
 await pressed(guest, 'main form button[type=submit]');
-await look(guest, 'link-refused');
+await look(guest, 'link-rejected');
 await guest.goto(asked.administrator_link);
 await look(guest, 'link-administrator');
 
@@ -71,7 +71,7 @@ for (const [name, address] of Object.entries({
   'error-link': at('/link/x'),
   'error-not-found': at('/nothing'),
   'error-expired': at('/login?continue=x'),
-  'error-client': authorize({ ...asked.reader, id: 'nobody' }),
+  'error-client': authorize({ ...asked.reader, id: 'unknown-client' }),
   'error-redirect': authorize({ ...asked.reader, redirect_uri: 'https://elsewhere.test/' }),
   'error-no-realm': at('/login', asked.nowhere),
 })) {
@@ -79,18 +79,18 @@ for (const [name, address] of Object.entries({
   await look(guest, name);
 }
 
-const newcomer = await person();
+const newcomer = await openWindow();
 await newcomer.goto(at('/login'));
 await signIn(newcomer, asked.password, asked.newcomer);
 await look(newcomer, 'choose-password');
 await newcomer.fill('#password', asked.password);
 await newcomer.fill('#again', asked.password);
 await pressed(newcomer, 'main form button[type=submit]');
-await look(newcomer, 'choose-password-refused');
+await look(newcomer, 'choose-password-rejected');
 
 // ---- a user with every feature --------------------------------------------------------------------------------------
 
-const alice = await person();
+const alice = await openWindow();
 await alice.goto(at('/login'));
 await signIn(alice, asked.password);
 ensure(new URL(alice.url()).pathname === '/home', `not signed in: ${await alice.locator('body').innerText()}`);
@@ -98,13 +98,13 @@ await alice.goto(authorize(asked.reader));
 await look(alice, 'consent');
 await alice.locator('summary').click();
 await look(alice, 'consent-details');
-ensure((await alice.locator('#remember').inputValue()) === 'until-revoked', 'who only reads may be remembered for long');
-const phone = await person({ locale: 'de-DE' });
+ensure((await alice.locator('#remember').inputValue()) === 'until-revoked', 'consent to a read-only client is remembered until revoked');
+const phone = await openWindow({ locale: 'de-DE' });
 await phone.goto(at('/login'));
 await signIn(phone, asked.password);
 await phone.goto(authorize(asked.worker));
-ensure((await phone.locator('#remember').inputValue()) === 'one-hour', 'who may act is asked about again after an hour');
-ensure(await onFirstScreen(phone, '[name=authorize]'), 'people have to look for the button');
+ensure((await phone.locator('#remember').inputValue()) === 'one-hour', 'consent to a client with write access is remembered for an hour');
+ensure(await onFirstScreen(phone, '[name=authorize]'), 'the button is not visible without scrolling');
 await look(phone, 'consent-acting-german');
 await phone.goto(authorize(asked.native));
 await look(phone, 'consent-native-german');
@@ -138,8 +138,8 @@ await alice.fill('#current', 'not the password');
 await alice.fill('#password', 'short');
 await alice.fill('#again', 'other');
 await pressed(alice, '[action="/account/password"] button');
-ensure(await alice.locator('#current').isVisible(), 'the form stays open for what is to be mended');
-await look(alice, 'account-password-refused');
+ensure(await alice.locator('#current').isVisible(), 'the form stays open so that the errors can be fixed');
+await look(alice, 'account-password-rejected');
 await alice.goto(at('/logout'));
 await look(alice, 'logout');
 await pressed(alice, 'main form button[type=submit]');
@@ -147,7 +147,7 @@ await look(alice, 'signed-out');
 
 // ---- the console: all linked pages ----------------------------------------------------------------------------------
 
-const rut = await person();
+const rut = await openWindow();
 await rut.goto(at('/login'));
 await signIn(rut, asked.password, asked.administrator);
 for (const [name, address] of Object.entries(asked.console)) {

@@ -31,7 +31,7 @@ export function keyboard(page) {
       if (pressed > PLACES) ensure(false, `the keyboard never gets to ${locator} at ${await here()}`);
       for (let times = 0; times < far; times += 1) await press('Tab');
     }
-    if (far === 'none') ensure(false, `nobody sees that the focus is on ${locator} at ${await here()}`);
+    if (far === 'none') ensure(false, `the focus is not visible on ${locator} at ${await here()}`);
   }
 
   /** Presses a button or follows a link, and waits for the next page. */

@@ -35,12 +35,12 @@ const userinfo = await client.fetchUserInfo(config, tokens.access_token, sub);
 const refreshed = await client.refreshTokenGrant(config, tokens.refresh_token);
 ensure(refreshed.access_token !== tokens.access_token, 'refresh gave the same access token');
 const again = await client.fetchUserInfo(config, refreshed.access_token, sub);
-ensure(again.sub === sub, 'another person after refresh');
+ensure(again.sub === sub, 'a different user after refresh');
 
 // The user is still signed in, so a second visit shows no page.
 const silent = await browser.go(client.buildAuthorizationUrl(config, { ...parameters, prompt: 'none' }), { stop: asked.redirect_uri });
 const second = await client.authorizationCodeGrant(config, new URL(silent.url), checks);
-ensure(second.claims().sub === sub, 'another person at the second visit');
+ensure(second.claims().sub === sub, 'a different user at the second visit');
 
 const leave = client.buildEndSessionUrl(config, {
   post_logout_redirect_uri: asked.post_logout_redirect_uri,

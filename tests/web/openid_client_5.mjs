@@ -1,4 +1,4 @@
-// The same on openid-client 5, which next-auth 4 and others use. It expects RS256 unless another algorithm is registered.
+// A web application on openid-client 5, which next-auth 4 and others use. It expects RS256 unless another algorithm is registered.
 
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
@@ -29,7 +29,7 @@ const checks = { code_verifier, state, nonce, response_type: 'code' };
 const tokens = await client.callback(asked.redirect_uri, client.callbackParams(back.url), checks);
 const userinfo = await client.userinfo(tokens);
 const refreshed = await client.refresh(tokens);
-ensure(refreshed.claims().sub === userinfo.sub, 'another person after refresh');
+ensure(refreshed.claims().sub === userinfo.sub, 'a different user after refresh');
 
 const left = await browser.go(client.endSessionUrl({ id_token_hint: refreshed.id_token }), { stop: asked.post_logout_redirect_uri });
 ensure(left.url.startsWith(asked.post_logout_redirect_uri), `logout ends at ${left.url}: ${left.status} ${left.page}`);

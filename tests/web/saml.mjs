@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs';
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { closed, look as lookAt, person } from './looking.mjs';
+import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 
 const at = (path) => new URL(path, asked.issuer).href;
-const page = await person();
+const page = await openWindow();
 const main = page.locator('main');
 const ours = (path) => page.waitForURL((url) => url.origin === asked.issuer && path.test(url.pathname));
 const says = async (words) => ensure((await main.innerText()).includes(words), `not “${words}” at ${page.url()}: ${await main.innerText()}`);
@@ -44,7 +44,7 @@ async function connect() {
   await look('federation');
 }
 
-const institutes = {
+const idps = {
   mira: {
     choose: () => press('link', 'Sign in with Lab'),
     prove: () => type('username', 'mira', asked.password),
@@ -75,11 +75,11 @@ const institutes = {
 
 if (asked.is_first) await connect();
 const codes = {};
-for (const [name, institute] of Object.entries(institutes)) {
+for (const [name, idp] of Object.entries(idps)) {
   await page.context().clearCookies();
   await page.goto(at(asked.authorize));
-  await institute.choose(false);
-  await institute.prove();
+  await idp.choose(false);
+  await idp.prove();
   await ours(/^\/(consent|readyz)$/);
   if (page.url().includes('/consent')) await main.locator('form button[type=submit]').first().click();
   await ours(/^\/readyz$/);
@@ -90,15 +90,15 @@ for (const [name, institute] of Object.entries(institutes)) {
   await page.goto(at('/account'));
   await press('button', 'Sign out');
   await page.waitForURL(at('/login?done=logout'));
-  await institute.choose(true);
-  await institute.prove();
+  await idp.choose(true);
+  await idp.prove();
   await ours(/^\/(home|account)$/);
-  await institute.signOut();
+  await idp.signOut();
   await page.goto(at('/account'));
   await ours(/^\/login$/);
 }
 
 await page.goto(at('/saml/SSO'));
-await look('refused');
+await look('rejected');
 // Ignore problems on the identity providers' own pages.
 done({ codes, screenshots: await closed((text) => /status of 40[034]/.test(text) || !text.includes(asked.issuer)) });

@@ -1,10 +1,10 @@
 // An administrator adds a client from its SAML metadata, signs in to it and to another, and signs out at each of the three sites.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { closed, look, person } from './looking.mjs';
+import { closed, look, openWindow } from './page_checks.mjs';
 
 const at = (path) => new URL(path, asked.issuer).href;
-const page = await person();
+const page = await openWindow();
 const main = page.locator('main');
 const press = (name) => page.getByRole('button', { name, exact: true }).first().click();
 const inside = (origin) => `${origin}/protected/page.shtml`;

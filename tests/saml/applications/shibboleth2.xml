@@ -9,7 +9,7 @@
       <Logout>SAML2 Local</Logout>
       <Handler type="MetadataGenerator" Location="/Metadata"/>
     </Sessions>
-    <Errors supportContact="nobody@example.org"/>
+    <Errors supportContact="support@example.org"/>
     <MetadataProvider type="XML" validate="true" path="FOLDER/woad.xml"/>
     <AttributeExtractor type="XML">
       <Attributes xmlns="urn:mace:shibboleth:2.0:attribute-map" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">

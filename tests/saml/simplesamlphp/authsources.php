@@ -1,7 +1,7 @@
 <?php
 
 $config = [
-    'people' => [
+    'users' => [
         'exampleauth:UserPass',
         'mira:' . getenv('PASSWORD') => [
             'uid' => ['mira'],

@@ -1,5 +1,5 @@
 <?php
-// SimpleSAMLphp as an identity provider. The test names its address, its folder and its person's password in the environment.
+// SimpleSAMLphp as an identity provider. The test passes its URL, its directory and its user's password in the environment.
 
 $folder = getenv('FOLDER');
 $sources = [['type' => 'flatfile', 'directory' => __DIR__]];

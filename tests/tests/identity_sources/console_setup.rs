@@ -126,7 +126,7 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
         "authorize": notebook.authorization_url(SCOPE, &[]), "directory": slapd.source_settings(), "domain_password": samba::PASSWORD,
         "provider": { "issuer": issuer, "client_secret": secret, "certificate": other.ca.pem() },
     });
-    let output = ExternalProgram::node(&modules, "identity_managers.mjs")
+    let output = ExternalProgram::node(&modules, "identity_sources.mjs")
         .run_interactive(&input, &fixture.load_balancer, TIMEOUT)
         .await?;
     let redeem = async |name: &str| {

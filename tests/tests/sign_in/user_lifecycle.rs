@@ -71,7 +71,7 @@ impl Fixture {
             anyhow::bail!("no object")
         };
         input_fields.extend(extra);
-        ExternalProgram::node(modules, "joining.mjs").run_interactive(&input, &self.load_balancer, TIMEOUT).await
+        ExternalProgram::node(modules, "registration.mjs").run_interactive(&input, &self.load_balancer, TIMEOUT).await
     }
 
     /// Stops all nodes and restarts them with their clocks `days` days ahead. Returns false if libfaketime is missing.

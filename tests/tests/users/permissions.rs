@@ -18,44 +18,44 @@ use woad_tests::{
 /// The expected responses to requests with an access token: `+` the caller has the permission, `-` the caller lacks it,
 /// `?` the caller is asked to authenticate. The columns are the callers in `tokens` in the test below.
 const TOKEN_MATRIX: &str = "
-                                  nobody stranger client reads provisions administers person self manager reader people administrator
-    GET    /userinfo              ?      ?        -      -     -          -           +      +    +       +      +      +
-    GET    /scim/v2/Me            ?      ?        -      -     -          -           +      +    +       +      +      +
-    PATCH  /scim/v2/Me            ?      ?        -      -     -          -           -      +    +       -      +      +
-    GET    /scim/v2/Users         ?      ?        -      +     -          +           -      -    -       +      +      +
-    POST   /scim/v2/Users         ?      ?        -      -     +          +           -      -    -       -      +      +
-    GET    /scim/v2/Users/OTHER   ?      ?        -      +     -          +           -      -    -       +      +      +
-    PATCH  /scim/v2/Users/OTHER   ?      ?        -      -     +          +           -      -    -       -      +      +
-    DELETE /scim/v2/Users/NONE    ?      ?        -      -     +          +           -      -    -       -      +      +
-    GET    /scim/v2/Groups        ?      ?        -      +     -          +           -      -    -       +      +      +
-    POST   /scim/v2/Groups        ?      ?        -      -     +          +           -      -    -       -      +      +
-    GET    /scim/v2/Groups/OURS   ?      ?        -      +     -          +           -      -    +       +      +      +
-    PATCH  /scim/v2/Groups/OURS   ?      ?        -      -     +          +           -      -    +       -      +      +
-    PATCH  /scim/v2/Groups/BELOW  ?      ?        -      -     +          +           -      -    +       -      +      +
-    PATCH  /scim/v2/Groups/THEIRS ?      ?        -      -     +          +           -      -    -       -      +      +
-    PATCH  /scim/v2/Users/ADMIN   ?      ?        -      -     +          +           -      -    -       -      -      +
-    DELETE /scim/v2/Groups/STAFF  ?      ?        -      -     +          +           -      -    -       -      -      +
+                                  anonymous stranger client reads provisions administers user self manager reader user-admin administrator
+    GET    /userinfo              ?         ?        -      -     -          -           +    +    +       +      +          +
+    GET    /scim/v2/Me            ?         ?        -      -     -          -           +    +    +       +      +          +
+    PATCH  /scim/v2/Me            ?         ?        -      -     -          -           -    +    +       -      +          +
+    GET    /scim/v2/Users         ?         ?        -      +     -          +           -    -    -       +      +          +
+    POST   /scim/v2/Users         ?         ?        -      -     +          +           -    -    -       -      +          +
+    GET    /scim/v2/Users/OTHER   ?         ?        -      +     -          +           -    -    -       +      +          +
+    PATCH  /scim/v2/Users/OTHER   ?         ?        -      -     +          +           -    -    -       -      +          +
+    DELETE /scim/v2/Users/NONE    ?         ?        -      -     +          +           -    -    -       -      +          +
+    GET    /scim/v2/Groups        ?         ?        -      +     -          +           -    -    -       +      +          +
+    POST   /scim/v2/Groups        ?         ?        -      -     +          +           -    -    -       -      +          +
+    GET    /scim/v2/Groups/OURS   ?         ?        -      +     -          +           -    -    +       +      +          +
+    PATCH  /scim/v2/Groups/OURS   ?         ?        -      -     +          +           -    -    +       -      +          +
+    PATCH  /scim/v2/Groups/BELOW  ?         ?        -      -     +          +           -    -    +       -      +          +
+    PATCH  /scim/v2/Groups/THEIRS ?         ?        -      -     +          +           -    -    -       -      +          +
+    PATCH  /scim/v2/Users/ADMIN   ?         ?        -      -     +          +           -    -    -       -      -          +
+    DELETE /scim/v2/Groups/STAFF  ?         ?        -      -     +          +           -    -    -       -      -          +
 ";
 
 /// The expected responses for browsers, by the owner of their session. They post a form taken from another user's page.
 const PAGE_MATRIX: &str = "
-                                     nobody stranger person reader administrator
-    GET    /account                  ?      ?        +      +      +
-    POST   /account/sessions/end     -      -        -      -      -
-    POST   /account/sessions/end-all -      -        -      -      -
-    POST   /account/approvals/remove -      -        -      -      -
-    POST   /account/password         -      -        -      -      -
+                                     anonymous stranger user reader administrator
+    GET    /account                  ?         ?        +    +      +
+    POST   /account/sessions/end     -         -        -    -      -
+    POST   /account/sessions/end-all -         -        -    -      -
+    POST   /account/approvals/remove -         -        -    -      -
+    POST   /account/password         -         -        -    -      -
 ";
 
 /// The expected results of `woadctl` commands, by the token that they are given.
 const COMMAND_MATRIX: &str = "
-                               nobody provisions administrator operator
-    realm list                 ?      ?          ?             +
-    user list main             ?      ?          ?             +
-    user list other            ?      ?          ?             +
-    client list other          ?      ?          ?             +
-    role list main             ?      ?          ?             +
-    cluster status             ?      ?          ?             +
+                               anonymous provisions administrator operator
+    realm list                 ?         ?          ?             +
+    user list main             ?         ?          ?             +
+    user list other            ?         ?          ?             +
+    client list other          ?         ?          ?             +
+    role list main             ?         ?          ?             +
+    cluster status             ?         ?          ?             +
 ";
 
 const OPERATOR_TOKEN: &str = "operator-token-that-only-this-test-knows";
@@ -162,10 +162,10 @@ impl Fixture {
     /// Creates a user with the role `people-administrator`, and a group of auditors. The group is not empty, so a
     /// caller who may delete it gets a conflict instead.
     async fn create_role_holders(&self) -> Result<(TestUser, String)> {
-        let (user_admin, staff) = (self.create_user("people").await?, self.scim.create_group("staff").await?);
+        let (user_admin, staff) = (self.create_user("staffer").await?, self.scim.create_group("staff").await?);
         self.create_subgroup("staff/trainees").await?;
         for role in
-            [json!({"role": "people-administrator", "user": "people"}), json!({"role": "auditor", "group": "staff"})]
+            [json!({"role": "people-administrator", "user": "staffer"}), json!({"role": "auditor", "group": "staff"})]
         {
             self.cluster.node(0)?.admin.post("/v1/realms/main/roles", &role).await?.expect_status(200)?;
         }
@@ -212,7 +212,7 @@ fn patch_body(field: &str) -> Value {
 #[tokio::test(flavor = "multi_thread")]
 async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (user, other_user) = (fixture.create_user("person").await?, fixture.create_user("somebody").await?);
+    let (user, other_user) = (fixture.create_user("member").await?, fixture.create_user("colleague").await?);
     let (manager, reader) = (fixture.create_user("manager").await?, fixture.create_user("reader").await?);
     let administrator = fixture.create_user("administrator").await?;
     for (holder, authority) in [(&reader, "reader"), (&administrator, "administrator")] {
@@ -229,7 +229,7 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
     let provisioner_token = fixture.issue_client_token(&own_realm, &fixture.realm, "provisions", "scim:write").await?;
     let admin_token = fixture.issue_user_token(&administrator, "openid scim:read scim:write").await?;
     let tokens = [
-        ("nobody", None),
+        ("anonymous", None),
         ("stranger", fixture.issue_client_token(&foreign_realm, &fixture.other_realm, "stranger", everything).await?),
         ("client", fixture.issue_client_token(&own_realm, &fixture.realm, "client", "storage.read:/").await?),
         ("reads", fixture.issue_client_token(&own_realm, &fixture.realm, "reads", "scim:read").await?),
@@ -238,11 +238,11 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
             "administers",
             fixture.issue_client_token(&own_realm, &fixture.realm, "administers", "iam:admin.write").await?,
         ),
-        ("person", fixture.issue_user_token(&user, "openid").await?),
+        ("user", fixture.issue_user_token(&user, "openid").await?),
         ("self", fixture.issue_user_token(&user, "openid iam:self.write").await?),
         ("manager", fixture.issue_user_token(&manager, "openid iam:self.write").await?),
         ("reader", fixture.issue_user_token(&reader, "openid scim:read").await?),
-        ("people", fixture.issue_user_token(&user_admin, "openid scim:read scim:write").await?),
+        ("user-admin", fixture.issue_user_token(&user_admin, "openid scim:read scim:write").await?),
         ("administrator", admin_token.clone()),
     ];
     let substitute_ids = |operation: &str| {
@@ -285,9 +285,9 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
     let page = foreign_browser.open("/login").await?;
     foreign_browser.log_in(page, &stranger.user_name, &stranger.password).await?;
     let sessions = [
-        ("nobody", Browser::for_node(&own_realm, &fixture.realm.issuer)),
+        ("anonymous", Browser::for_node(&own_realm, &fixture.realm.issuer)),
         ("stranger", foreign_browser.with_nodes(std::slice::from_ref(&own_realm))),
-        ("person", fixture.start_session(&user).await?),
+        ("user", fixture.start_session(&user).await?),
         ("reader", fixture.start_session(&reader).await?),
         ("administrator", fixture.start_session(&administrator).await?),
     ];
@@ -310,7 +310,7 @@ async fn assert_only_operators_administer(
     admin_token: Option<String>,
 ) -> Result<()> {
     let callers = [
-        ("nobody", None),
+        ("anonymous", None),
         ("provisions", provisioner_token),
         ("administrator", admin_token),
         ("operator", Some(OPERATOR_TOKEN.to_owned())),

@@ -23,7 +23,7 @@ default_md = sha1
 [authority]
 basicConstraints = critical, CA:TRUE
 keyUsage = critical, keyCertSign, cRLSign
-[person]
+[user]
 keyUsage = critical, digitalSignature
 [proxy]
 keyUsage = critical, digitalSignature
@@ -45,13 +45,13 @@ sign() {
 openssl req -x509 -newkey rsa:2048 -nodes -keyout sha1-ca.key -out sha1-ca.pem -subj "/CN=Old CA" -sha1 -days 7300 \
     -extensions authority 2>/dev/null
 request sha1-person 2048 "/CN=Alice"
-sign sha1-person 1 sha1 sha1-ca person
+sign sha1-person 1 sha1 sha1-ca user
 request sha256-person 2048 "/CN=Alice"
-sign sha256-person 2 sha256 sha1-ca person
+sign sha256-person 2 sha256 sha1-ca user
 request revoked-person 2048 "/CN=Bob"
-sign revoked-person 3 sha256 sha1-ca person
+sign revoked-person 3 sha256 sha1-ca user
 request small-person 1024 "/CN=Alice"
-sign small-person 4 sha256 sha1-ca person
+sign small-person 4 sha256 sha1-ca user
 request small-proxy 1024 "/CN=Alice/CN=1"
 sign small-proxy 5 sha256 sha256-person proxy
 

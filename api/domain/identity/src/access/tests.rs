@@ -69,90 +69,90 @@ const PERMISSIONS: [(&str, Permission); 39] = [
 
 /// Expected permissions of browser sessions.
 const SESSION_MATRIX: &str = "
-                        administrator people clients auditor reader manager person
-    Operate             -             -      -       -       -      -       -
-    Administer          +             -      -       -       -      -       -
-    Provision           +             +      -       -       -      -       -
-    ChangeUser Ben      +             +      -       -       -      -       -
-    SetEnd Ben          +             +      -       -       -      -       -
-    ChangeProfile Alice +             +      -       -       -      +       -
-    ChangeProfile Ben   +             +      -       -       -      -       +
-    ActFor Alice        +             -      -       -       -      +       -
-    ActFor Ben          +             -      -       -       -      -       +
-    LinkCertificate Ben +             +      -       -       -      -       +
-    ChangeLinks Alice   +             +      -       -       -      +       -
-    ChangeLinks Ben     +             +      -       -       -      -       +
-    ManageGroup ours    +             +      -       -       -      +       -
-    ManageGroup theirs  +             +      -       -       -      -       -
-    MakeSubgroups       +             +      -       -       -      +       -
-    ManageClients       +             -      +       -       -      -       -
-    OwnClients          +             +      +       +       +      +       +
-    ProveForClients     +             +      +       +       +      +       +
-    ReadRealm           +             -      -       +       +      -       -
-    ReadHistory         +             -      -       +       -      -       -
-    ReadClients         +             -      +       +       +      -       -
-    ReadUsers           +             +      -       +       +      -       -
-    ReadRegistrations   +             +      -       +       +      -       -
-    Decide any          +             +      -       -       -      -       -
-    Decide ours         +             +      -       -       -      +       -
-    Decide theirs       +             +      -       -       -      -       -
-    ReadVos             +             +      -       +       +      -       -
-    ReadGroup ours      +             +      -       +       +      +       -
-    ReadGroup theirs    +             +      -       +       +      -       -
-    ReadGroups          +             +      +       +       +      +       +
-    ReadScopes          +             +      +       +       +      +       +
-    SearchUsers         +             +      -       +       +      +       -
-    ReadPerson Alice    +             +      -       +       +      +       -
-    ReadPerson Ben      +             +      -       +       +      +       +
-    ReadAccount Alice   +             +      -       +       +      +       -
-    ReadAccount Ben     +             +      -       +       +      +       +
-    ReadGroupsOf Alice  +             +      -       +       +      +       -
-    ReadOwned Alice     +             -      -       +       +      +       -
-    ReadOwned Ben       +             -      -       +       +      -       +
+                        administrator user-admin clients auditor reader manager user
+    Operate             -             -          -       -       -      -       -
+    Administer          +             -          -       -       -      -       -
+    Provision           +             +          -       -       -      -       -
+    ChangeUser Ben      +             +          -       -       -      -       -
+    SetEnd Ben          +             +          -       -       -      -       -
+    ChangeProfile Alice +             +          -       -       -      +       -
+    ChangeProfile Ben   +             +          -       -       -      -       +
+    ActFor Alice        +             -          -       -       -      +       -
+    ActFor Ben          +             -          -       -       -      -       +
+    LinkCertificate Ben +             +          -       -       -      -       +
+    ChangeLinks Alice   +             +          -       -       -      +       -
+    ChangeLinks Ben     +             +          -       -       -      -       +
+    ManageGroup ours    +             +          -       -       -      +       -
+    ManageGroup theirs  +             +          -       -       -      -       -
+    MakeSubgroups       +             +          -       -       -      +       -
+    ManageClients       +             -          +       -       -      -       -
+    OwnClients          +             +          +       +       +      +       +
+    ProveForClients     +             +          +       +       +      +       +
+    ReadRealm           +             -          -       +       +      -       -
+    ReadHistory         +             -          -       +       -      -       -
+    ReadClients         +             -          +       +       +      -       -
+    ReadUsers           +             +          -       +       +      -       -
+    ReadRegistrations   +             +          -       +       +      -       -
+    Decide any          +             +          -       -       -      -       -
+    Decide ours         +             +          -       -       -      +       -
+    Decide theirs       +             +          -       -       -      -       -
+    ReadVos             +             +          -       +       +      -       -
+    ReadGroup ours      +             +          -       +       +      +       -
+    ReadGroup theirs    +             +          -       +       +      -       -
+    ReadGroups          +             +          +       +       +      +       +
+    ReadScopes          +             +          +       +       +      +       +
+    SearchUsers         +             +          -       +       +      +       -
+    ReadPerson Alice    +             +          -       +       +      +       -
+    ReadPerson Ben      +             +          -       +       +      +       +
+    ReadAccount Alice   +             +          -       +       +      +       -
+    ReadAccount Ben     +             +          -       +       +      +       +
+    ReadGroupsOf Alice  +             +          -       +       +      +       -
+    ReadOwned Alice     +             -          -       +       +      +       -
+    ReadOwned Ben       +             -          -       +       +      -       +
 ";
 
 /// Expected permissions of user tokens that have every scope the user may have, or only `openid`.
 const USER_TOKEN_MATRIX: &str = "
-                        administrator for-openid people clients auditor reader manager for-openid person
-    Operate             -             -          -      -       -       -      -       -          -
-    Administer          +             -          -      -       -       -      -       -          -
-    Provision           +             -          +      -       -       -      -       -          -
-    ChangeUser Ben      +             -          +      -       -       -      -       -          -
-    SetEnd Ben          +             -          -      -       -       -      -       -          -
-    ChangeProfile Alice +             -          +      -       -       -      +       -          -
-    ChangeProfile Ben   +             -          +      -       -       -      -       -          +
-    ActFor Alice        +             -          -      -       -       -      +       -          -
-    ActFor Ben          +             -          -      -       -       -      -       -          +
-    LinkCertificate Ben +             -          +      -       -       -      -       -          -
-    ChangeLinks Alice   +             -          +      -       -       -      +       -          -
-    ChangeLinks Ben     +             -          +      -       -       -      -       -          +
-    ManageGroup ours    +             -          +      -       -       -      +       -          -
-    ManageGroup theirs  +             -          +      -       -       -      -       -          -
-    MakeSubgroups       +             -          +      -       -       -      +       -          -
-    ManageClients       +             -          -      +       -       -      -       -          -
-    OwnClients          +             -          +      +       +       +      +       -          +
-    ProveForClients     +             -          -      -       -       -      -       -          -
-    ReadRealm           +             -          -      -       +       +      -       -          -
-    ReadHistory         +             -          -      -       +       -      -       -          -
-    ReadClients         +             -          -      +       +       +      -       -          -
-    ReadUsers           +             -          +      -       +       +      -       -          -
-    ReadRegistrations   +             -          +      -       +       +      -       -          -
-    Decide any          +             -          +      -       -       -      -       -          -
-    Decide ours         +             -          +      -       -       -      +       -          -
-    Decide theirs       +             -          +      -       -       -      -       -          -
-    ReadVos             +             -          +      -       +       +      -       -          -
-    ReadGroup ours      +             -          +      -       +       +      +       -          -
-    ReadGroup theirs    +             -          +      -       +       +      -       -          -
-    ReadGroups          +             +          +      +       +       +      +       +          +
-    ReadScopes          +             +          +      +       +       +      +       +          +
-    SearchUsers         +             -          -      -       +       +      -       -          -
-    ReadPerson Alice    +             -          +      -       +       +      +       +          -
-    ReadPerson Ben      +             -          +      -       +       +      -       -          +
-    ReadAccount Alice   +             -          -      -       +       +      +       -          -
-    ReadAccount Ben     +             -          -      -       +       +      -       -          +
-    ReadGroupsOf Alice  +             -          -      -       +       +      +       -          -
-    ReadOwned Alice     +             -          -      -       +       +      +       -          -
-    ReadOwned Ben       +             -          -      -       +       +      -       -          +
+                        administrator for-openid user-admin clients auditor reader manager for-openid user
+    Operate             -             -          -          -       -       -      -       -          -
+    Administer          +             -          -          -       -       -      -       -          -
+    Provision           +             -          +          -       -       -      -       -          -
+    ChangeUser Ben      +             -          +          -       -       -      -       -          -
+    SetEnd Ben          +             -          -          -       -       -      -       -          -
+    ChangeProfile Alice +             -          +          -       -       -      +       -          -
+    ChangeProfile Ben   +             -          +          -       -       -      -       -          +
+    ActFor Alice        +             -          -          -       -       -      +       -          -
+    ActFor Ben          +             -          -          -       -       -      -       -          +
+    LinkCertificate Ben +             -          +          -       -       -      -       -          -
+    ChangeLinks Alice   +             -          +          -       -       -      +       -          -
+    ChangeLinks Ben     +             -          +          -       -       -      -       -          +
+    ManageGroup ours    +             -          +          -       -       -      +       -          -
+    ManageGroup theirs  +             -          +          -       -       -      -       -          -
+    MakeSubgroups       +             -          +          -       -       -      +       -          -
+    ManageClients       +             -          -          +       -       -      -       -          -
+    OwnClients          +             -          +          +       +       +      +       -          +
+    ProveForClients     +             -          -          -       -       -      -       -          -
+    ReadRealm           +             -          -          -       +       +      -       -          -
+    ReadHistory         +             -          -          -       +       -      -       -          -
+    ReadClients         +             -          -          +       +       +      -       -          -
+    ReadUsers           +             -          +          -       +       +      -       -          -
+    ReadRegistrations   +             -          +          -       +       +      -       -          -
+    Decide any          +             -          +          -       -       -      -       -          -
+    Decide ours         +             -          +          -       -       -      +       -          -
+    Decide theirs       +             -          +          -       -       -      -       -          -
+    ReadVos             +             -          +          -       +       +      -       -          -
+    ReadGroup ours      +             -          +          -       +       +      +       -          -
+    ReadGroup theirs    +             -          +          -       +       +      -       -          -
+    ReadGroups          +             +          +          +       +       +      +       +          +
+    ReadScopes          +             +          +          +       +       +      +       +          +
+    SearchUsers         +             -          -          -       +       +      -       -          -
+    ReadPerson Alice    +             -          +          -       +       +      +       +          -
+    ReadPerson Ben      +             -          +          -       +       +      -       -          +
+    ReadAccount Alice   +             -          -          -       +       +      +       -          -
+    ReadAccount Ben     +             -          -          -       +       +      -       -          +
+    ReadGroupsOf Alice  +             -          -          -       +       +      +       -          -
+    ReadOwned Alice     +             -          -          -       +       +      +       -          -
+    ReadOwned Ben       +             -          -          -       +       +      -       -          +
 ";
 
 /// Expected permissions of operators, jobs and clients' own tokens with `scim:write`, `scim:read`, `voms:read`,
@@ -290,7 +290,7 @@ fn assert_matrix(fixture: &TestRealm, table: &str, callers: &[(&str, Caller)]) {
 #[test]
 fn sessions_have_the_permissions_of_the_users_roles() {
     let fixture = setup();
-    let users = ["administrator", "people", "clients", "auditor", "reader", "manager", "person"];
+    let users = ["administrator", "user-admin", "clients", "auditor", "reader", "manager", "user"];
     let callers = users.into_iter().zip([ADA, uid(5), uid(6), uid(7), ROBIN, ALICE, BEN]);
     assert_matrix(
         &fixture,
@@ -305,13 +305,13 @@ fn a_user_token_is_limited_by_both_scopes_and_roles() {
     let callers = [
         ("administrator", 3, ALL_SCOPES),
         ("for-openid", 3, "openid"),
-        ("people", 5, ALL_SCOPES),
+        ("user-admin", 5, ALL_SCOPES),
         ("clients", 6, ALL_SCOPES),
         ("auditor", 7, ALL_SCOPES),
         ("reader", 4, ALL_SCOPES),
         ("manager", 1, ALL_SCOPES),
         ("for-openid", 1, "openid"),
-        ("person", 2, "openid iam:self.write"),
+        ("user", 2, "openid iam:self.write"),
     ];
     assert_matrix(
         &fixture,

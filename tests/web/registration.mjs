@@ -2,9 +2,9 @@
 // signs in to a client. Each run performs one step; the test reads the emails between runs.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { clickAndLoad, closed, look as lookAt, person } from './looking.mjs';
+import { clickAndLoad, closed, look as lookAt, openWindow } from './page_checks.mjs';
 
-const page = await person();
+const page = await openWindow();
 const at = (path) => new URL(path, asked.issuer).href;
 const here = async () => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 400)}`;
 

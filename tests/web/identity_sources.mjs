@@ -1,10 +1,10 @@
 // An administrator connects an LDAP directory and a provider. A user of each, and one of Active Directory, then signs in to a client.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { closed, look as lookAt, person } from './looking.mjs';
+import { closed, look as lookAt, openWindow } from './page_checks.mjs';
 
 const at = (path) => new URL(path, asked.issuer).href;
-const page = await person();
+const page = await openWindow();
 const main = page.locator('main');
 const field = (name) => page.locator(`[name$="${name}"]`).first();
 const says = async (words) => ensure((await main.innerText()).includes(words), `not “${words}” at ${page.url()}: ${await main.innerText()}`);

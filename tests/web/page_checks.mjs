@@ -29,7 +29,7 @@ const flaws = [];
 const screenshots = [];
 
 /** Opens a new browser window without cookies. */
-export async function person(options = {}) {
+export async function openWindow(options = {}) {
   const context = await chromium.newContext({ ignoreHTTPSErrors: true, viewport: SIZES.desk, locale: 'en-GB', ...options });
   const page = await context.newPage();
   page.on('console', (message) => ['error', 'warning'].includes(message.type()) && complaints.push(`${message.text()} ${message.location().url}`));
