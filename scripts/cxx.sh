@@ -1,7 +1,7 @@
 #!/bin/sh
-# The C++ compiler for RocksDB, the only C++ here (.cargo/config.toml and scripts/rocksdb.sh name it). RocksDB chooses how it
-# computes the checksum of each block and log record when that one file is compiled. The other files, and all Rust, stay at the
-# baseline: they run on any processor, and `woad` can say what one lacks instead of ending with an illegal instruction.
+# The C++ compiler for RocksDB, which is the only C++ code in the build; .cargo/config.toml and scripts/rocksdb.sh use it.
+# RocksDB selects its checksum implementation at compile time, so crc32c.cc gets the flags for hardware CRC. All other code
+# targets the baseline CPU, so that `woad` can report a missing CPU feature instead of crashing on an illegal instruction.
 case "$(uname -m) $*" in
     x86_64*/util/crc32c.cc*) exec c++ -msse4.2 -mpclmul "$@" ;;
     *) exec c++ "$@" ;;

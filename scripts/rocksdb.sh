@@ -3,26 +3,26 @@
 # compiles 343 files, each of which parses the same headers; here eight files include them all, in the crate's order and
 # with its flags, and take a fraction of the processor time.
 #
-# Where that fails it says so and exits 0 too: `cargo build` then compiles RocksDB the crate's way.
+# If that fails, the script warns and still exits with 0, because `cargo build` then compiles RocksDB file by file.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
 . scripts/env.sh
 
-say() { printf 'setup: %s\n' "$*" >&2; }
-made() {
+log() { printf 'setup: %s\n' "$*" >&2; }
+is_built() {
     [[ ! -e $WOAD_ROCKSDB/failed ]] ||
-        say "RocksDB is compiled file by file, which takes long: in parts it failed before (remove $WOAD_ROCKSDB to try again)"
+        log "RocksDB is compiled file by file, which is slow, because the unity build failed earlier (remove $WOAD_ROCKSDB to try again)"
     [[ -e $WOAD_ROCKSDB/librocksdb.a || -e $WOAD_ROCKSDB/failed ]]
 }
-# The sources of a crate of Cargo.lock.
-crate() { (cd "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/"$1-$(locked_version "$1")" && pwd); }
+# Prints the source directory of a crate in Cargo.lock.
+crate_dir() { (cd "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/"$1-$(locked_version "$1")" && pwd); }
 
-made && exit 0
+is_built && exit 0
 mkdir -p "$WOAD_ROCKSDB"
 exec 9>"$WOAD_ROCKSDB/lock"
-flock 9 # two checkouts may be set up at once
-made && exit 0
+flock 9 # two checkouts may be set up concurrently
+is_built && exit 0
 
 # GCC cannot satisfy the forced inlining of xxHash at -Og.
 inlining=()
@@ -31,11 +31,11 @@ inlining=()
 units=$WOAD_ROCKSDB/units
 compile() {
     local sources lz4 files total
-    cargo fetch --locked --quiet && sources=$(crate librocksdb-sys) && lz4=$(crate lz4-sys) || return 1
+    cargo fetch --locked --quiet && sources=$(crate_dir librocksdb-sys) && lz4=$(crate_dir lz4-sys) || return 1
     rm -rf "$units" && mkdir "$units"
-    # The checksums are compiled by themselves: scripts/cxx.sh has further flags for them.
+    # The checksum code is compiled separately, because scripts/cxx.sh adds flags for it.
     mapfile -t files < <(grep -vx -e util/build_version.cc -e util/crc32c.cc "$sources/rocksdb_lib_sources.txt" | sed "s|^|$sources/rocksdb/|")
-    # Parts of about equal size, so that the processors end together.
+    # Parts of about equal size, so that all cores finish at about the same time.
     wc -c "${files[@]}" "$sources/build_version.cc" | awk -v units="$units" '
         $2 != "total" { size[++count] = $1; path[count] = $2; all += $1 }
         END {
@@ -59,9 +59,9 @@ compile() {
     ar crs "$units/librocksdb.a" "$units"/*.o && mv "$units/librocksdb.a" "$WOAD_ROCKSDB/librocksdb.a"
 }
 
-say "compiling RocksDB, once for this machine; this takes a few minutes"
+log "compiling RocksDB, once for this machine; this takes a few minutes"
 if ! compile; then
-    say "RocksDB could not be compiled in parts; cargo compiles it file by file instead, which takes three times as long"
+    log "RocksDB could not be compiled in parts; cargo compiles it file by file instead, which takes three times as long"
     touch "$WOAD_ROCKSDB/failed"
 fi
 rm -rf "$units"

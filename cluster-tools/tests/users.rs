@@ -61,7 +61,7 @@ fn body_matches(actual: &Value, expected: &Value) -> bool {
         (Value::Object(actual), Value::Object(expected)) => {
             let empty = |value: &Value| value == "" || value == false || value == 0;
             let member = |(name, value): (&String, &Value)| {
-                expected.get(name).map_or(empty(value), |it| body_matches(value, it))
+                expected.get(name).map_or(empty(value), |item| body_matches(value, item))
             };
             actual.iter().all(member) && expected.keys().all(|name| actual.contains_key(name))
         }

@@ -111,11 +111,15 @@ mod tests {
     #[test]
     fn users_have_unique_names_and_three_can_sign_in() {
         let users = DemoUsers::new();
-        let of_kind = |kind| users.records.iter().filter(move |line| line.kind == kind);
-        let names: BTreeSet<String> = of_kind(RecordKind::User).map(|line| line.string_field("user_name")).collect();
-        assert_eq!((names.len(), of_kind(RecordKind::Group).count(), GROUP_COUNT), (USER_COUNT, 50, 50));
-        assert_eq!(of_kind(RecordKind::Membership).count(), USER_COUNT);
-        assert_eq!(of_kind(RecordKind::User).filter(|line| line.record().contains_key("password")).count(), 3);
+        let records_with_kind = |kind| users.records.iter().filter(move |line| line.kind == kind);
+        let names: BTreeSet<String> =
+            records_with_kind(RecordKind::User).map(|line| line.string_field("user_name")).collect();
+        assert_eq!((names.len(), records_with_kind(RecordKind::Group).count(), GROUP_COUNT), (USER_COUNT, 50, 50));
+        assert_eq!(records_with_kind(RecordKind::Membership).count(), USER_COUNT);
+        assert_eq!(
+            records_with_kind(RecordKind::User).filter(|line| line.record().contains_key("password")).count(),
+            3
+        );
         assert_ne!(users.alice.password, users.bob.password);
     }
 }

@@ -41,10 +41,10 @@ impl ImportStage {
         let (order, kind, sequential) = match data {
             ImportRecordKind::Key { .. } | ImportRecordKind::PrivateKey { .. } => (0, "signing keys", true),
             ImportRecordKind::Scope(_) => (1, "scopes", true),
-            ImportRecordKind::Rules { .. } => (2, "rules of use", true),
+            ImportRecordKind::Aup { .. } => (2, "rules of use", true),
             ImportRecordKind::Group(_) => (3, "groups", false),
-            ImportRecordKind::IdentityManager { .. } => (4, "identity managers", true),
-            ImportRecordKind::Person(_) => (5, "people", false),
+            ImportRecordKind::IdentitySource { .. } => (4, "identity managers", true),
+            ImportRecordKind::User(_) => (5, "people", false),
             ImportRecordKind::Certificate { .. } => (6, "certificates", false),
             ImportRecordKind::SshKey { .. } => (7, "SSH keys", false),
             ImportRecordKind::LinkedAccount { .. } => (8, "linked accounts", false),
@@ -102,8 +102,7 @@ impl ImportPlan {
                 label: label.to_owned(),
                 record: ImportRecord { key, thing: data },
             });
-        } else if matches!(data, ImportRecordKind::Person(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_))
-        {
+        } else if matches!(data, ImportRecordKind::User(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_)) {
             self.reject((location, label), "an earlier row has the same id or name");
         }
     }
@@ -147,7 +146,7 @@ impl ImportPlan {
             Ok(fields) => self.add_record(
                 row_ref,
                 key.to_owned(),
-                ImportRecordKind::Person(Box::new(ImportedUser { fields, ..extra })),
+                ImportRecordKind::User(Box::new(ImportedUser { fields, ..extra })),
             ),
             Err(reason) => self.reject(row_ref, reason),
         }
@@ -220,7 +219,7 @@ impl ImportPlan {
                 );
             }
             for item in items {
-                let ImportRecordKind::Person(user) = &mut item.record.thing else { continue };
+                let ImportRecordKind::User(user) = &mut item.record.thing else { continue };
                 user.same_as_holder_of.retain(|certificate_ref| {
                     !is_shared(&(certificate_ref.subject.clone(), certificate_ref.issuer.clone()))
                 });

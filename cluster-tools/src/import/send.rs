@@ -27,7 +27,7 @@ pub(crate) struct PlanSender<'a> {
 
 /// Returns whether the node must hash a password for this record, which takes longer than everything else.
 fn needs_password_hashing(item: &PlanItem) -> bool {
-    matches!(&item.record.thing, ImportRecordKind::Person(user) if user.fields.password.is_some())
+    matches!(&item.record.thing, ImportRecordKind::User(user) if user.fields.password.is_some())
 }
 
 /// Returns whether an error is about the records sent, and not about the caller, the realm or the cluster.
@@ -123,9 +123,7 @@ fn choose_verdict(item: &PlanItem, state: ImportStatus, note: &str) -> RowVerdic
     match (state, &item.record.thing) {
         (ImportStatus::Refused | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
         (ImportStatus::Differs, _) => RowVerdict::Kept,
-        (_, ImportRecordKind::Person(user))
-            if user.known_password.is_some() && note.starts_with("without password") =>
-        {
+        (_, ImportRecordKind::User(user)) if user.known_password.is_some() && note.starts_with("without password") => {
             RowVerdict::Urgent
         }
         (ImportStatus::Carried | ImportStatus::There, _) => RowVerdict::Altered,

@@ -181,8 +181,7 @@ fn add_aup<'a>(plan: &mut ImportPlan, vo: &VomsDatabase<'a>) -> Option<&'a str> 
         .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
     let (url, text) = (version.text("url").to_owned(), version.text("text").to_owned());
     let aup_body = SetAupRequest { url: Some(url), text: Some(text), validity_days: days, ..SetAupRequest::default() };
-    let data =
-        ImportRecordKind::Rules { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
+    let data = ImportRecordKind::Aup { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
     plan.add_record((&version.location("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), data);
     Some(version.text("id"))
 }

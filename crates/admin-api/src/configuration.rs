@@ -37,13 +37,15 @@ pub enum ConfigSection {
     Groups,
     Scopes,
     Settings,
-    IdentityManagers,
+    #[serde(rename = "identity_managers")]
+    IdentitySources,
     Clients,
     Roles,
     ApplicationPolicies,
     ScopePolicies,
     ExchangePolicies,
-    RulesOfUse,
+    #[serde(rename = "rules_of_use")]
+    Aup,
 }
 
 /// The layout of a section in configuration files.
@@ -64,13 +66,13 @@ impl ConfigSection {
         (Self::Groups, "groups", SectionFormat::Named),
         (Self::Scopes, "scopes", SectionFormat::Named),
         (Self::Settings, "settings", SectionFormat::Single),
-        (Self::IdentityManagers, "identity_managers", SectionFormat::Named),
+        (Self::IdentitySources, "identity_managers", SectionFormat::Named),
         (Self::Clients, "clients", SectionFormat::Named),
         (Self::Roles, "roles", SectionFormat::Named),
         (Self::ApplicationPolicies, "application_policies", SectionFormat::Named),
         (Self::ScopePolicies, "scope_policies", SectionFormat::List),
         (Self::ExchangePolicies, "exchange_policies", SectionFormat::List),
-        (Self::RulesOfUse, "rules_of_use", SectionFormat::Single),
+        (Self::Aup, "rules_of_use", SectionFormat::Single),
     ];
 
     /// Returns the section's name in files.

@@ -35,12 +35,12 @@ pub fn client_key(id: &str) -> String {
 
 /// Declares request bodies whose fields are optional and default to empty.
 macro_rules! records {
-    ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
+    ($($(#[$doc:meta])* $name:ident { $($(#[$field_attr:meta])* $field:ident: $kind:ty,)* })*) => {$(
         #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
         $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
-            $($(#[$of_field])* pub $field: $kind,)*
+            $($(#[$field_attr])* pub $field: $kind,)*
         }
     )*};
 }
@@ -201,17 +201,20 @@ pub enum ImportRecordKind {
         signs: bool,
     },
     Scope(RealmScope),
-    Rules {
+    #[serde(rename = "rules")]
+    Aup {
         rules: SetAupRequest,
         since_ms: u64,
     },
-    IdentityManager {
+    #[serde(rename = "identity_manager")]
+    IdentitySource {
         id: String,
         preset: String,
         settings: SourceSettingValues,
     },
     Group(ImportedGroup),
-    Person(Box<ImportedUser>),
+    #[serde(rename = "person")]
+    User(Box<ImportedUser>),
     Certificate {
         person: String,
         certificate: Certificate,

@@ -15,13 +15,13 @@ pub fn deserialize_non_null<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
 
 /// Declares a request body in which every field is optional.
 macro_rules! fields {
-    ($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* }) => {
+    ($(#[$doc:meta])* $name:ident { $($(#[$field_attr:meta])* $field:ident: $kind:ty,)* }) => {
         #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
             $(
-                $(#[$of_field])*
+                $(#[$field_attr])*
                 #[serde(deserialize_with = "crate::deserialize_non_null", skip_serializing_if = "Option::is_none")]
                 pub $field: Option<$kind>,
             )*

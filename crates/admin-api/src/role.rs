@@ -17,8 +17,8 @@ pub enum RoleName {
     Auditor,
     /// Create, update and approve users, help with their passwords, and manage groups. Can also be given as
     /// `user-administrator`.
-    #[value(alias = "user-administrator")]
-    PeopleAdministrator,
+    #[value(name = "people-administrator", alias = "user-administrator")]
+    UserAdministrator,
     /// Manage clients.
     ClientAdministrator,
     /// Manage a group and its subgroups.

@@ -10,13 +10,13 @@ use crate::secret::Secret;
 
 /// Declares the component types of a user record. Omitted fields are empty.
 macro_rules! parts {
-    ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
+    ($($(#[$doc:meta])* $name:ident { $($(#[$field_attr:meta])* $field:ident: $kind:ty,)* })*) => {$(
         #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         #[expect(missing_docs, reason = "the field names are self-explanatory")]
         pub struct $name {
-            $($(#[$of_field])* pub $field: $kind,)*
+            $($(#[$field_attr])* pub $field: $kind,)*
         }
     )*};
 }

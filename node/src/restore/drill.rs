@@ -30,7 +30,8 @@ use crate::store::StoreOptions;
 pub(crate) const DRILL_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// The interval between checks of the free disk space.
 const DISK_POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The state exists twice on disk: as it was proven or as in the backup, and as last known.
+/// The state exists twice on disk: once as of the backup (read from it or rebuilt by replay), and once as the last
+/// known state.
 const STATE_COPIES: u64 = 2;
 /// The disk space that an empty database takes, in addition to the states.
 const DATABASE_OVERHEAD: u64 = 512 * 1024 * 1024;

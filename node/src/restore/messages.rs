@@ -62,7 +62,7 @@ pub(super) fn write_restored(
     let backups = if copy.no_schedule {
         "It has no backup schedule."
     } else {
-        "Its backups are stored alongside those of the old cluster, at the same target."
+        "Its backups are stored alongside the old cluster's backups, at the same target."
     };
     writeln!(out, "Start the node, then add other nodes with join tokens (woadctl token create join). {backups}")
 }

@@ -433,10 +433,11 @@ impl Cluster {
             let mut out = Vec::new();
             for kind in [RotationTarget::Ca, RotationTarget::ClusterKey] {
                 let Some(row) = rotation::find_in_progress(&view, kind).ok()? else { continue };
+                // These are released values of the status API.
                 let stage = match (kind, row.is_issuing) {
-                    (RotationTarget::ClusterKey, _) => "distributing the new key to all nodes",
-                    (RotationTarget::Ca, false) => "adding the new CA to the trusted CAs of all nodes",
-                    (RotationTarget::Ca, true) => "issuing certificates from the new CA to all nodes",
+                    (RotationTarget::ClusterKey, _) => "every node keeps the new key",
+                    (RotationTarget::Ca, false) => "every node trusts both",
+                    (RotationTarget::Ca, true) => "every node gets a certificate of the new one",
                 };
                 let waiting = rotation::pending_nodes(&view, kind, &row, &nodes).ok()?;
                 out.push(RotationStatus {

@@ -224,8 +224,8 @@ fn count_rpc_failures(member: &TestMember, kind: &str) -> f64 {
     let families = member.node().collectors().into_iter().flat_map(|part| part.collect());
     let failures = families.filter(|family| family.name() == "woad_rpc_failures_total");
     let metrics = failures.flat_map(|family| family.get_metric().to_vec());
-    let of_kind = metrics.filter(|metric| metric.get_label().iter().any(|label| label.value() == kind));
-    of_kind.map(|metric| metric.get_counter().get_value()).sum()
+    let matching_metrics = metrics.filter(|metric| metric.get_label().iter().any(|label| label.value() == kind));
+    matching_metrics.map(|metric| metric.get_counter().get_value()).sum()
 }
 
 /// A peer that does not respond to a pre-vote has not granted it. Otherwise a member that returns after a partition

@@ -33,8 +33,8 @@ pub(crate) enum PersonalData {
     /// The user's own record, which is removed last. An erasure also searches for the user in the records of other
     /// users.
     UserRecord,
-    /// Records that a [step of the deletion](crate::users::user::purge_step) removes with this function. The number is the
-    /// weight of one record against the limit of a step.
+    /// Records that a [step of the deletion](crate::users::user::purge_step) removes with this function. The number is
+    /// the weight of one record against the limit of a step.
     Purged(usize, PurgeFn),
     /// Records of one user that expire within days, and grant no access once the user is deleted. An erasure removes
     /// them.
@@ -60,7 +60,9 @@ pub(crate) type PurgeFn = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usi
 /// The arrow is followed by, in this order: [`PersonalData`], the list of [`OnRestore`] actions, [`OnScrub`] and
 /// [`OnExtract`].
 macro_rules! tables {
-    ($($id:literal $name:ident: $table:ty => $of_people:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+) => {
+    (
+        $($id:literal $name:ident: $table:ty => $personal_data:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+
+    ) => {
         $(
             pub(crate) const $name: TableId = TableId($id);
             const _: () = assert!(<$table as Table>::ID.0 == $id, "the table uses another table's id");
@@ -73,14 +75,14 @@ macro_rules! tables {
         }
 
         /// The personal data that each table holds.
-        pub(crate) const PERSONAL_DATA: &[(TableId, PersonalData)] = &[$(($name, $of_people)),+];
+        pub(crate) const PERSONAL_DATA: &[(TableId, PersonalData)] = &[$(($name, $personal_data)),+];
 
         /// The search for references to a user in each table, in the same order.
         pub(crate) const SEARCHES: &[(TableId, TraceScanner)] = &[$(($name, TraceScanner::for_table::<$table>())),+];
 
         /// The actions of a restore, a scrubbed copy and an extract on each table.
         pub(crate) const LIFECYCLES: &[&dyn TableLifecycle] =
-            &[$(&Lifecycle::<$table>::new($of_people, &[$($restore),+], $scrub, $extract)),+];
+            &[$(&Lifecycle::<$table>::new($personal_data, &[$($restore),+], $scrub, $extract)),+];
     };
 }
 

@@ -47,15 +47,15 @@ async fn roles_are_granted_listed_and_revoked() {
     }
     let member = "/v1/realms/vo/groups/name:team%2Fleads/members/name:bob";
     assert_eq!(node.call("PUT", member, &[], "").await.status, 200);
-    let of_bob = ["auditor - bob team", "manager team bob team/leads", "people-administrator - bob -"];
-    assert_eq!(list_roles(&node, "?user=bob").await, of_bob);
+    let bob_roles = ["auditor - bob team", "manager team bob team/leads", "people-administrator - bob -"];
+    assert_eq!(list_roles(&node, "?user=bob").await, bob_roles);
     assert_eq!(list_roles(&node, "?group=team").await, ["auditor - - team"]);
     let withdraw = async |query: &str| node.call("DELETE", &format!("{ROLES}{query}"), &[], "").await;
     assert_eq!(withdraw("?role=auditor&user=bob").await.problem(), (409, "held-by-group".to_owned()));
     assert_eq!(withdraw("?role=auditor&group=team").await.status, 204);
     assert_eq!(withdraw("?role=auditor&group=team").await.problem(), (404, "no-such-role".to_owned()));
     assert_eq!(withdraw("?role=administrator&user=alice").await.problem(), (409, "last-administrator".to_owned()));
-    assert_eq!(list_roles(&node, "?user=bob").await, of_bob[1..]);
+    assert_eq!(list_roles(&node, "?user=bob").await, bob_roles[1..]);
 }
 
 #[tokio::test]

@@ -163,6 +163,16 @@ fn render_backups(status: &Value) -> String {
     )
 }
 
+/// Returns the description of a rotation's `stage` value. Unknown values are shown as they are.
+fn describe_stage(stage: &str) -> &str {
+    match stage {
+        "every node keeps the new key" => "distributing the new key to all nodes",
+        "every node trusts both" => "adding the new CA to the trusted CAs of all nodes",
+        "every node gets a certificate of the new one" => "issuing certificates from the new CA to all nodes",
+        other => other,
+    }
+}
+
 /// Renders the rotations in progress, and the nodes that they wait for.
 fn render_rotations(status: &Value) -> String {
     let row = |rotation: &Value| {
@@ -170,7 +180,7 @@ fn render_rotations(status: &Value) -> String {
         format!(
             "  {}: {}; waiting for node {}\n",
             super::key_label(&format_cell(rotation, "what")),
-            format_cell(rotation, "stage"),
+            describe_stage(&format_cell(rotation, "stage")),
             waiting.join(", ")
         )
     };

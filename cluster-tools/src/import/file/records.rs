@@ -74,7 +74,7 @@ fn add_user(
     plan.add_record(
         row_ref,
         key.to_owned(),
-        ImportRecordKind::Person(Box::new(ImportedUser { fields, same_as, ..ImportedUser::default() })),
+        ImportRecordKind::User(Box::new(ImportedUser { fields, same_as, ..ImportedUser::default() })),
     );
     if is_repeated {
         return Ok(());

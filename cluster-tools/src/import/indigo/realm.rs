@@ -101,7 +101,7 @@ fn add_aup(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
         plan.add_record(
             (&row.location("id"), "the acceptable use policy"),
             "rules".to_owned(),
-            ImportRecordKind::Rules { rules: aup, since_ms: row.timestamp_ms("last_update_time") },
+            ImportRecordKind::Aup { rules: aup, since_ms: row.timestamp_ms("last_update_time") },
         );
     }
 }

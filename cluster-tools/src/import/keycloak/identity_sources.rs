@@ -38,7 +38,7 @@ fn add_source(plan: &mut ImportPlan, row_ref: RowRef<'_>, preset: &str, values: 
     plan.add_record(
         row_ref,
         format!("identity-manager:{}", row_ref.1),
-        ImportRecordKind::IdentityManager { id: id.clone(), preset: preset.to_owned(), settings },
+        ImportRecordKind::IdentitySource { id: id.clone(), preset: preset.to_owned(), settings },
     );
     id
 }

@@ -1,4 +1,4 @@
-//! Parses `*.namespaces`, the format defined by the CAs themselves:
+//! Parses `*.namespaces` files, which restrict the subject names that a CA may sign:
 //!
 //! ```text
 //! TO Issuer "/C=IT/O=Example/CN=Example CA" \

@@ -127,9 +127,9 @@ fn validity_of_every_certificate_is_checked() {
     );
 
     let old = new_ca(past);
-    let of_old = old.issue(user_certificate("/CN=Alice"));
+    let old_ca_cert = old.issue(user_certificate("/CN=Alice"));
     let message = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
-    assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&of_old]), message);
+    assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&old_ca_cert]), message);
     let proxy = alice(("20260101000000Z", "20300101000000Z"));
     let proxy = (
         proxy.issue(
@@ -206,9 +206,13 @@ fn certificate_signed_by_a_non_ca_is_rejected() {
     // With a path length of 0, a CA may have users below it but no further CAs.
     let high = ca.issue(CertificateBuilder::new(name("/CN=High")).with(ca_extension(Some(0))));
     let low = high.issue(CertificateBuilder::new(name("/CN=Low")).with(ca_extension(None)));
-    let (of_high, of_low) = (high.issue(user_certificate("/CN=Alice")), low.issue(user_certificate("/CN=Alice")));
-    assert!(ca_dir.validate(&[&of_high, &high]).is_ok());
-    assert_eq!(ca_dir.rejection_message(&[&of_low, &low, &high]), "there are more CAs below /CN=High than it allows");
+    let (high_ca_cert, low_ca_cert) =
+        (high.issue(user_certificate("/CN=Alice")), low.issue(user_certificate("/CN=Alice")));
+    assert!(ca_dir.validate(&[&high_ca_cert, &high]).is_ok());
+    assert_eq!(
+        ca_dir.rejection_message(&[&low_ca_cert, &low, &high]),
+        "there are more CAs below /CN=High than it allows"
+    );
 }
 
 #[test]

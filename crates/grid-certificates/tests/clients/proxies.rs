@@ -101,8 +101,8 @@ fn invalid_proxy_is_rejected_with_a_reason() {
         assert_eq!(prefix.reason(), "proxy");
     }
     assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), usage(0x80)]), &alice]).is_ok());
-    let of_authority = ca.proxy(&[full_proxy_info()]);
-    assert!(ca_dir.rejection_message(&[&of_authority, &ca]).ends_with("it was signed by a CA"));
+    let ca_proxy = ca.proxy(&[full_proxy_info()]);
+    assert!(ca_dir.rejection_message(&[&ca_proxy, &ca]).ends_with("it was signed by a CA"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
         let message = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
         assert_eq!(

@@ -115,7 +115,7 @@ settings! {
     /// Whether the source is a federation in which users choose their identity provider. It cannot be changed later.
     FEDERATION "federation" SAML Switch, "false";
     /// The entity IDs of the allowed identity providers; if empty, all are allowed.
-    INSTITUTES "institutes" SAML Lines, "";
+    IDPS "institutes" SAML Lines, "";
     /// The categories that an identity provider must have: sirtfi, research-and-scholarship, or any other category URI.
     CATEGORIES "categories" SAML Words, "";
     /// Woad's entity ID; defaults to the URL of Woad's metadata.

@@ -63,7 +63,8 @@ impl Read for Tx<'_> {
             }
         }
         debug_assert!(
-            out.iter().all(|it| S::prefixes(&it.key, &it.row).iter().any(|prefix| prefix.to_bytes() == encoded_prefix)),
+            out.iter()
+                .all(|item| S::prefixes(&item.key, &item.row).iter().any(|prefix| prefix.to_bytes() == encoded_prefix)),
             "set {}: a record is stored under a prefix that its `prefixes` function does not return",
             S::ID
         );

@@ -108,7 +108,7 @@ impl ScriptTarget for Model {
         // Any other record with one of these unique keys has expired, and is removed.
         let clash = |existing: &Account| {
             (!row.email.is_empty() && existing.email == row.email)
-                || existing.aliases.iter().any(|it| row.aliases.contains(it))
+                || existing.aliases.iter().any(|item| row.aliases.contains(item))
         };
         self.accounts.retain(|_, (existing, _)| !clash(existing));
         self.accounts.insert(number, (row, u64::MAX));

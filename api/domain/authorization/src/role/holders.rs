@@ -25,10 +25,11 @@ pub fn list_direct_holders(
     let (mut count, mut names, mut after) = (0, Vec::new(), None);
     loop {
         let mut page = view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?;
-        let of_role = page.iter().filter(|assignment| {
+        let role_assignments = page.iter().filter(|assignment| {
             assignment.key.2 == *role && Some(assignment.row.created_revision) == created_revision
         });
-        for holder in of_role.map(|assignment| assignment.key.1).filter(|holder| matches!(holder, RoleHolder::User(_)))
+        for holder in
+            role_assignments.map(|assignment| assignment.key.1).filter(|holder| matches!(holder, RoleHolder::User(_)))
         {
             count += 1;
             if names.len() < limit {

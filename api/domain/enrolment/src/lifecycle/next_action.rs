@@ -295,7 +295,7 @@ mod tests {
             None,
             "the account was suspended manually"
         );
-        for (expiry, works, of_idle, of_used) in [
+        for (expiry, works, expected_idle, expected_used) in [
             (
                 Some(expiry_at(PendingSuspension, Unused, true)),
                 true,
@@ -318,7 +318,7 @@ mod tests {
             ),
         ] {
             let next = |state: LifecycleState| LifecycleState { is_usable: works, expiry, ..state }.next_action();
-            assert_eq!((next(idle), next(used)), (of_idle, of_used), "{expiry:?} {works}");
+            assert_eq!((next(idle), next(used)), (expected_idle, expected_used), "{expiry:?} {works}");
         }
         let ended =
             LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };

@@ -91,9 +91,9 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     join(&fixture, PAT, PROD, 30);
     join(&fixture, MIRA, CMS, 90);
     let (max, petra) = (fixture.session_caller(MAX), fixture.session_caller(PETRA));
-    let of_cms = |caller: &Caller| fixture.memory.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
-    assert!(of_cms(&petra).is_err(), "Petra manages only the subgroup");
-    let expiring = of_cms(&max).unwrap().unwrap();
+    let list_cms = |caller: &Caller| fixture.memory.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
+    assert!(list_cms(&petra).is_err(), "Petra manages only the subgroup");
+    let expiring = list_cms(&max).unwrap().unwrap();
     assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
     let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;

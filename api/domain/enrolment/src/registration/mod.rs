@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! apply ──▶ new ──(confirm)──▶ confirmed ──(decide)──▶ approved: there is an account, and a link to choose its password
-//!            └───────────────────(decide)───────────▶ refused
+//!            └───────────────────(decide)───────────▶ rejected
 //! ```
 //!
 //! An unverified request blocks no one: it reserves neither its user name nor its email address. Anonymous callers

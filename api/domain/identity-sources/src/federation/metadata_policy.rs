@@ -1,5 +1,5 @@
-//! Metadata policies (§6.1): the seven standard operators, the merging of two superiors' policies, and their
-//! application.
+//! Metadata policies (OpenID Federation §6.1): the seven standard operators, the merging of two superiors' policies,
+//! and their application.
 
 use std::collections::BTreeMap;
 

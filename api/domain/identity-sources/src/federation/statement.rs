@@ -1,4 +1,5 @@
-//! Entity statements (§3): an entity's configuration, which describes itself, and its statements about subordinates.
+//! Entity statements (OpenID Federation §3): an entity's configuration, which describes itself, and its statements
+//! about subordinates.
 
 use std::collections::BTreeMap;
 
@@ -139,7 +140,7 @@ impl EntityStatement {
 
     /// Returns whether this statement is addressed only to the entity `id` and was issued within the last hour.
     #[must_use]
-    pub fn is_request_to(&self, id: &str, now: u64) -> bool {
+    pub fn is_recent_request_for(&self, id: &str, now: u64) -> bool {
         let audience = self.claims.aud.as_array().map_or(std::slice::from_ref(&self.claims.aud), Vec::as_slice);
         audience == [id]
             && expiry_if_current(self.claims.iat, self.claims.iat.map(|issued_at| issued_at + 3600.0), now).is_some()

@@ -1,4 +1,4 @@
-//! Trust chains (§4, §10), their constraints (§6.2) and the resolution of an entity's metadata.
+//! Trust chains (OpenID Federation §4, §10), their constraints (§6.2) and the resolution of an entity's metadata.
 
 use url::Url;
 use woad_identity::protocols::openid_federation::TrustAnchor;

@@ -1,4 +1,4 @@
-//! Trust marks (§7): attestations about an entity by an issuer that the trust anchor accepts.
+//! Trust marks (OpenID Federation §7): attestations about an entity by an issuer that the trust anchor accepts.
 
 use serde::Deserialize;
 use serde_json::Value;

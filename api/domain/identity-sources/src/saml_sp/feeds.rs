@@ -27,7 +27,7 @@ pub(crate) fn hash(text: &str) -> [u8; 32] {
 pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
     let files = source.text(identity_source::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
     let base = Some(source.text(identity_source::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
-    let queries = source.text(identity_source::INSTITUTES).lines().filter_map(move |entity| {
+    let queries = source.text(identity_source::IDPS).lines().filter_map(move |entity| {
         Some(format!("{}/entities/{}", base?, byte_serialize(entity.as_bytes()).collect::<String>()))
     });
     files.map(str::to_owned).chain(queries)

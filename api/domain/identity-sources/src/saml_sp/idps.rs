@@ -21,8 +21,8 @@ pub(super) fn category_uri(word: &str) -> &str {
 /// Generates the conversions in both directions from one list of fields.
 macro_rules! conversions {
     ($($field:ident)+) => {
-        pub(super) fn to_record(institute: SamlIdp) -> SamlIdpRecord {
-            SamlIdpRecord { $($field: institute.$field),+ }
+        pub(super) fn to_record(idp: SamlIdp) -> SamlIdpRecord {
+            SamlIdpRecord { $($field: idp.$field),+ }
         }
 
         fn from_record(record: SamlIdpRecord) -> SamlIdp {
@@ -36,7 +36,7 @@ conversions!(entity_id names keywords certificates sign_in_url logout_url logout
 /// Returns whether the `institutes` setting allows this entity ID.
 #[must_use]
 pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
-    let listed = source.text(identity_source::INSTITUTES);
+    let listed = source.text(identity_source::IDPS);
     listed.is_empty() || listed.lines().any(|line| line == entity_id)
 }
 

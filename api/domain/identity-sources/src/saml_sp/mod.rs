@@ -1,9 +1,10 @@
 //! SAML sign-in with Woad as the service provider, at a single IdP or at any IdP of a federation.
 //!
-//! As for any provider, the browser is redirected with a [`UpstreamLoginState`](crate::provider::UpstreamLoginState) in
-//! a cookie. The response is posted from the IdP's site and therefore arrives without cookies. It is verified and
-//! [stored](response::store), and the browser that requested it [retrieves it](response::redeem) after a redirect. From
-//! then on it is handled like any other [upstream identity](identifiers::map_assertion).
+//! As for any provider, the browser is redirected with an
+//! [`UpstreamLoginState`](crate::oidc_upstream::UpstreamLoginState) in a cookie. The response is posted from the IdP's
+//! site and therefore arrives without cookies. It is verified and [stored](response::store), and the browser that
+//! requested it [retrieves it](response::redeem) after a redirect. From then on it is handled like any other [upstream
+//! identity](identifiers::map_assertion).
 
 pub mod feeds;
 pub mod identifiers;

@@ -31,10 +31,8 @@ fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     let (feeds, is_federation) = (feeds::parse_settings(source)?, source.is_on(identity_source::FEDERATION));
     let has_document = !source.text(identity_source::METADATA).is_empty();
     let (setting, reason) = match feeds.len() + usize::from(has_document) {
-        _ if !source.text(identity_source::MDQ_URL).is_empty()
-            && source.text(identity_source::INSTITUTES).is_empty() =>
-        {
-            (identity_source::INSTITUTES, "is required with mdq_url, which is queried for these entities")
+        _ if !source.text(identity_source::MDQ_URL).is_empty() && source.text(identity_source::IDPS).is_empty() => {
+            (identity_source::IDPS, "is required with mdq_url, which is queried for these entities")
         }
         0 => (identity_source::METADATA_URLS, "is required unless metadata or mdq_url is set"),
         2.. if !is_federation => (

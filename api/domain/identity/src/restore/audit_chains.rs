@@ -28,7 +28,7 @@ fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(
     Ok((events, kept_after > from))
 }
 
-/// Returns the [`collect_revocations`] in the audit chains of the cluster and of each realm that exists at the restore
+/// Runs [`collect_revocations`] on the audit chains of the cluster and of each realm that exists at the restore
 /// point.
 ///
 /// # Errors

@@ -27,8 +27,8 @@ use crate::users::app_role::RoleAssignments;
 use crate::users::group::GroupManagers;
 use crate::users::user;
 
-/// An audit event. An empty body stands for events that have been pruned. The revocations in such a realm are found by
-/// comparing the two states, which does not reveal their authors.
+/// An audit event. An empty body stands for events that have been pruned. The revocations in a realm with pruned events
+/// are found by comparing the two states, which does not reveal their authors.
 #[derive(Clone, Copy, Debug)]
 pub struct RawAuditEvent<'a> {
     /// The event's chain: a realm's ID, or empty for the cluster's chain.
@@ -200,7 +200,8 @@ impl<'a> RevocationCollector<'a> {
                         true
                     }
                     _ if revocation.reinstates => true,
-                    // The identity source can lift its own suspension, so a later one must be reapplied on top of it.
+                    // The identity source can lift its own suspension, so a later suspension must be reapplied on top
+                    // of it.
                     RevocationKind::Suspension => !user.row.is_suspended_locally(),
                     RevocationKind::Administrator => user.row.administrator,
                     RevocationKind::Reader => user.row.reader,

@@ -19,8 +19,8 @@ pub struct HeldEndDate {
     /// When the date was held, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// An extension from after the restore point, which applies meanwhile; zero if there is none. Release 0.3 ignores
-    /// this field, so it is set only at cluster level 4 or higher.
+    /// An extension from after the restore point, which applies until the operator decides; zero if there is none.
+    /// Release 0.3 ignores this field, so it is set only at cluster level 4 or higher.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
     /// The end date that the membership last inherited from a parent group; zero if there is none. It is set at every

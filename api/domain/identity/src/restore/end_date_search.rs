@@ -1,4 +1,4 @@
-//! Finds the end dates of accounts and memberships that lie after the restore point, and holds them.
+//! Finds the end dates of accounts and memberships that fall after the restore point, and holds them.
 
 use std::collections::VecDeque;
 
@@ -19,7 +19,7 @@ const MAX_MUTATIONS: usize = 400;
 pub struct FutureEndDate {
     /// The record that expires on this date.
     pub(super) record: ExpiringRecord,
-    /// The end date that applies while this one is held; zero if there is none.
+    /// The end date that applies while the original date is held; zero if there is none.
     extended_ms: u64,
 }
 

@@ -77,7 +77,8 @@ pub struct HeldEndDateStatus {
     /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was
     /// removed.
     pub current_end_ms: Option<u64>,
-    /// Whether it was removed or given another end date since the restore, so that the held date no longer applies.
+    /// Whether the account, membership or role was removed or given another end date since the restore, so that the
+    /// held date no longer applies.
     pub is_superseded: bool,
 }
 
@@ -106,7 +107,7 @@ fn end_membership(
     if ends_ms <= tx.now().0 {
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
-    // A held date never extends a membership that a parent group's end has limited.
+    // A held date never extends a membership that a parent group's end date has limited.
     if row.ends_ms != 0 && row.ends_ms <= ends_ms {
         return Ok(Ok(()));
     }

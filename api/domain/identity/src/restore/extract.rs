@@ -1,4 +1,4 @@
-//! The facts about which `woadctl backup extract` warns: tables that it leaves out, and access that was narrowed later.
+//! The warnings of `woadctl backup extract`: tables that it omits, and access that was narrowed later.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +43,7 @@ pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmis
     Ok(by_realm)
 }
 
-/// A change after the restore point that narrowed one user's access, in records that an extract writes.
+/// A change after the restore point that narrowed one user's access, in records that the extract command exports.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LaterRestriction {
     /// The realm's ID.
@@ -54,7 +54,7 @@ pub struct LaterRestriction {
     pub group: Option<String>,
     /// The change, with its author if that is known.
     pub change: String,
-    /// Whether the restore repeats it.
+    /// Whether the restore repeats the change.
     pub repeated: bool,
 }
 
@@ -67,7 +67,7 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
     for revocation in plan.revocations.iter() {
         changes.extend(describe_revocation(past, revocation, true)?);
     }
-    for revocation in plan.revocations.left_out() {
+    for revocation in plan.revocations.excluded() {
         changes.extend(describe_revocation(past, revocation, false)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);

@@ -37,7 +37,7 @@ pub(super) struct HoldPlan {
 }
 
 impl HoldPlan {
-    /// Lists an extension that is not kept, because a left-out author may have made it.
+    /// Lists an extension that is not kept, because an excluded author may have made it.
     pub(super) fn list_lost_extension(
         &mut self,
         states: &StateComparison<'_>,

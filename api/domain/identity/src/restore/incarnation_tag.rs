@@ -37,7 +37,8 @@ impl IncarnationTag {
     }
 }
 
-/// Tags by incarnation. The first incarnation has none, nor has one that began below this table's cluster level.
+/// Tags by incarnation. The first incarnation has no tag, nor does an incarnation that began below this table's cluster
+/// level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct IncarnationTags;
 

@@ -15,7 +15,8 @@ use crate::lifecycle::erasure;
 use crate::realms::realm;
 use crate::users::user;
 
-/// The number of records that one transaction writes. Each uses a few of the mutations that a transaction may hold.
+/// The number of records that one transaction writes. Each record uses a few of the mutations that a transaction may
+/// hold.
 const BATCH_SIZE: usize = 50;
 
 type StepsResult<'a> = Result<Vec<RestoreStep<'a>>, AbortError>;
@@ -50,11 +51,12 @@ pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) ->
     Ok(put_steps::<T>(&records))
 }
 
-/// Copies the list of accounts at each SCIM target, and marks those of users who were created after the restore point.
+/// Copies the list of accounts at each SCIM target, and marks the accounts of users who were created after the restore
+/// point.
 pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut ledgers = BTreeSet::new();
     for target in past.scan::<Subscriptions>(&(), None, usize::MAX)? {
-        // IDs that another server has assigned would identify the wrong accounts at this one.
+        // IDs that another server has assigned would identify the wrong accounts at this target.
         if last.get::<Subscriptions>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
             ledgers.insert((target.key.0.clone(), subscription::provisioning_key(&target)));
         }

@@ -301,7 +301,7 @@ fn user_loss_kinds(before: &User, now: &User) -> Result<Vec<RevocationKind>, Abo
     Ok(kinds.into_iter().filter_map(|(lost, kind)| lost.then_some(kind)).collect())
 }
 
-/// Returns whether an active user was suspended, or a local suspension was added to that of the identity source.
+/// Returns whether an active user was suspended, or a local suspension was added to the identity source's suspension.
 pub(super) fn was_suspended(before: &User, now: &User) -> Result<bool, AbortError> {
     Ok((before.status()? == UserStatus::Active && now.status()? != UserStatus::Active)
         || (!before.is_suspended_locally() && now.is_suspended_locally()))

@@ -17,7 +17,7 @@
 //! - ID tokens, and the values that a browser carries during a sign-in, have no revision. They grant no access, and
 //!   expire on their own. Tokens of another issuer, if they are ever accepted, would have to be checked by comparing
 //!   `iat` with [`PastIncarnation::point_ms`].
-//! - Programs that verify tokens offline know nothing about any of this.
+//! - Services that verify tokens offline do not learn of these revocations.
 //!
 //! # Revoked access
 //!

@@ -42,7 +42,7 @@ impl RestorePlan {
     /// When storage fails.
     pub fn new(past: &View<'_>, last: &View<'_>, revocations: Revocations) -> Result<Self, AbortError> {
         let comparison = StateComparison::new(past, last, &revocations)?;
-        let mut reverted = restriction::list_left_out(&comparison, &revocations)?;
+        let mut reverted = restriction::list_excluded(&comparison, &revocations)?;
         reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
         reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
         reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);

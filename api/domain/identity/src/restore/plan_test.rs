@@ -132,7 +132,7 @@ fn a_user_in_a_grace_period_keeps_their_tokens() {
 }
 
 #[test]
-fn tokens_are_revived_only_if_the_author_of_the_expiry_is_left_out() {
+fn tokens_are_revived_only_if_the_author_of_the_expiry_is_excluded() {
     // Each case gives the end date at the restore point, the author of the date that passes, and the author who extends
     // the expired account.
     for (restored_end, expires, extends, stay_revoked) in [
@@ -170,7 +170,7 @@ fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
 }
 
 #[test]
-fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_left_out() {
+fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded() {
     // The second extension comes after the first end date in both cases.
     for (seconds, has_expired) in [(2, false), (6, true)] {
         let last = setup_with_anna();
@@ -208,7 +208,7 @@ fn tokens_stay_revoked_whatever_revoked_them() {
 }
 
 #[test]
-fn an_extension_that_is_lost_because_an_author_is_left_out_is_listed() {
+fn an_extension_that_is_lost_because_an_author_is_excluded_is_listed() {
     let last = setup_with_anna();
     let extend_to = |end_ms: u64| {
         let (role, holder) =
@@ -232,7 +232,7 @@ fn an_extension_that_is_lost_because_an_author_is_left_out_is_listed() {
 }
 
 #[test]
-fn a_revocation_whose_author_is_left_out_is_listed_once() {
+fn a_revocation_whose_author_is_excluded_is_listed_once() {
     let last = setup_with_anna();
     let past = fork_restore_point(&last);
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();

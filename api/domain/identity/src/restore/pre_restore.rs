@@ -13,7 +13,7 @@ pub const fn incarnation_of(revision: Revision) -> u64 {
     revision.0 >> INCARNATION_SHIFT
 }
 
-/// Returns the first and the last revision between a past incarnation and the next one that the restore did not retain.
+/// Returns the first and the last revision that the restore did not retain between a past incarnation and the next.
 pub(crate) fn lost_revision_range(incarnation: u64, past: &PastIncarnation) -> [u64; 2] {
     [
         (past.last_revision + 1).max(incarnation << INCARNATION_SHIFT),

@@ -10,7 +10,7 @@ use crate::ids::RealmId;
 use crate::protocols::oauth::refresh::RefreshFamilies;
 use crate::tokens::token::{self, GrantId, RevokedGrants};
 
-/// The number of families that one transaction copies. Each uses at most three of its 512 mutations.
+/// The number of families that one transaction copies. Each family uses at most three of the 512 mutations allowed.
 const BATCH_SIZE: usize = 100;
 
 type FamilyKey = (RealmId, GrantId);
@@ -61,7 +61,7 @@ fn tokens_revoked_at(read: &impl Read, key: &FamilyKey) -> Result<Option<Revisio
 /// copied.
 ///
 /// Families that exist in only one of the states are left unchanged: the revocation of a family is a
-/// [`Revocation`](super::Revocation). If that revocation is left out, a client may hold a newer token than the one at
+/// [`Revocation`](super::Revocation). If that revocation is excluded, a client may hold a newer token than the one at
 /// the restore point, and its user has to sign in again.
 ///
 /// # Errors

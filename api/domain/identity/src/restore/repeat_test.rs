@@ -218,7 +218,7 @@ fn each_revocation_is_found_and_repeated() {
 }
 
 #[test]
-fn undone_revocation_is_repeated_only_if_the_undo_is_left_out() {
+fn undone_revocation_is_repeated_only_if_the_undo_is_excluded() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     let past = fork_restore_point(&last);
@@ -295,7 +295,7 @@ fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
 }
 
 #[test]
-fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
+fn a_role_keeps_its_extension_unless_an_author_is_excluded() {
     let (last, end) = (setup(), START.plus_ms(3_600_000));
     create_user(&last, ANNA, "anna", None);
     let grant = |until| {

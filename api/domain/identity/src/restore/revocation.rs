@@ -196,9 +196,9 @@ pub struct Revocations {
     /// All events, starting with the revocations that are in effect.
     all: Vec<Revocation>,
     in_effect_count: usize,
-    /// The revocations that were in effect until their author was left out, and that no other author has made as well.
-    left_out: Vec<Revocation>,
-    /// The authors that were left out.
+    /// The revocations that were in effect until their author was excluded, and that no other author has made as well.
+    excluded: Vec<Revocation>,
+    /// The authors that were excluded.
     pub(super) excluded_authors: BTreeSet<Arc<str>>,
     pub(super) distrusted: DistrustedCredentials,
     pub(super) password_resets: Vec<PasswordReset>,
@@ -213,7 +213,7 @@ impl Deref for Revocations {
     }
 }
 
-/// The name matches no author, or several.
+/// An error for a name that matches no author, or several authors.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuthorLookupError {
     /// No author has this name.
@@ -258,7 +258,7 @@ impl Revocations {
             let (mut reinstated, mut later_end, mut authors) = (false, 0, BTreeSet::new());
             for revocation in latest_first {
                 let lifted = reinstated || revocation.end_ms < later_end;
-                // The same revocation by another author is kept, because one of the authors may be left out.
+                // The same revocation by another author is kept, because one of the authors may be excluded.
                 revocation.in_effect =
                     !revocation.reinstates && !lifted && authors.insert(Arc::clone(&revocation.author));
                 reinstated |= revocation.reinstates;
@@ -289,16 +289,16 @@ impl Revocations {
 
     /// Returns the revocations that are not repeated because of [`Self::without_author`].
     #[must_use]
-    pub fn left_out(&self) -> &[Revocation] {
-        &self.left_out
+    pub fn excluded(&self) -> &[Revocation] {
+        &self.excluded
     }
 
-    /// Leaves out all changes by one author after the restore point, as if they had not happened. Returns how many
+    /// Excludes all changes by one author after the restore point, as if they had not happened. Returns how many
     /// fewer revocations are in effect as a result. The author is specified as in the summary, with or without the
     /// first word; case and surrounding whitespace are ignored.
     ///
     /// # Errors
-    /// See [`AuthorLookupError`]. Nothing is left out in that case.
+    /// See [`AuthorLookupError`]. Nothing is excluded in that case.
     pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorLookupError> {
         let authors = self
             .all
@@ -307,16 +307,16 @@ impl Revocations {
             .chain(self.password_resets.iter().map(|revocation| &revocation.author));
         let author = find_author(&authors.chain(self.histories.authors()).collect(), name)?;
         let before = self.in_effect_count;
-        let mut left_out = std::mem::take(&mut self.left_out);
-        left_out.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
+        let mut excluded = std::mem::take(&mut self.excluded);
+        excluded.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
         let mut revocations = std::mem::take(&mut self.all);
         self.distrusted.add_author(&author, &revocations, &self.password_resets);
         revocations.retain(|revocation| revocation.author != author);
         let remaining = Self::from_events(revocations);
         (self.all, self.in_effect_count) = (remaining.all, remaining.in_effect_count);
         let repeated: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
-        left_out.retain(|revocation| !repeated.contains(&revocation.grouping_key()));
-        self.left_out = left_out;
+        excluded.retain(|revocation| !repeated.contains(&revocation.grouping_key()));
+        self.excluded = excluded;
         self.excluded_authors.insert(author);
         Ok(before.saturating_sub(self.in_effect_count))
     }

@@ -101,7 +101,7 @@ impl RevocationKind {
         Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
-    /// Returns whether an event that can be of this kind actually is, given its changes.
+    /// Returns whether an event's changes make it a revocation of this kind.
     fn applies(self, changes: &Value) -> bool {
         let authority = |name: &str| changes.get("authority").is_some_and(|item| item == name);
         match self {
@@ -205,7 +205,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("idm.create", Harmless),
     ("idm.delete", Listed),
     ("idm.groups_missing", Harmless),
-    // The source is queried again before the user gets anything new.
+    // The source is queried again before the user gets a new session or token.
     ("idm.user_missing", Harmless),
     ("idm.user_found", Harmless),
     ("idm.ambiguous", Harmless),

@@ -27,7 +27,7 @@ pub struct HeldRoleEnd {
     /// When the restore was performed.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// The end date in the last state, which applies meanwhile; zero if there is none.
+    /// The end date in the last state, which applies until an operator decides; zero if there is none.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
 }
@@ -227,7 +227,7 @@ pub(crate) fn held_role_end_status(
     Ok(HeldEndDateStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held)?.is_none() })
 }
 
-/// Drops the held end date of a role, which keeps its extension.
+/// Drops the held end date of a role. The role keeps its extension.
 ///
 /// # Errors
 /// Inner error: [`HeldEndDateError::NotHeld`].

@@ -67,7 +67,7 @@ pub fn summarise_scrub(view: &View<'_>) -> Result<ScrubSummary, AbortError> {
 }
 
 /// Returns the transactions that scrub the state at the restore point, in order. They begin by erasing the users who
-/// are erased in the last state. Rewriting records no audit event, which would identify the users.
+/// are erased in the last state. Rewriting creates no audit events, because they would identify the users.
 ///
 /// # Errors
 /// When storage fails.

@@ -38,8 +38,8 @@ impl Default for ScrubFilter {
 }
 
 impl ScrubFilter {
-    /// Returns whether the entry under this physical key is copied. Audit events and the tables of other crates never
-    /// are. Keys must be passed in order.
+    /// Returns whether the entry under this physical key is copied. Audit events and the tables of other crates are
+    /// never copied. Keys must be passed in order.
     pub fn should_copy(&mut self, key: &[u8]) -> bool {
         let Some(kind) = KeyKind::from_key(key) else { return false };
         let id = layout::parse_id(key).unwrap_or_default();

@@ -139,7 +139,7 @@ pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64
         support_mail: String::new(),
         support_url: String::new(),
         requests_mail: String::new(),
-        // No user of the copy has a second factor, or can receive the email needed to add the first one.
+        // No user of the copy has a second factor, or can receive the email needed to add a factor.
         second_factor_for: 0,
         second_factor_groups: String::new(),
         passwords_for_administrators_only: false,

@@ -32,7 +32,7 @@ pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> 
     Ok(changed)
 }
 
-/// Copies the signers of a realm's VOs from the last state, because sites know only those.
+/// Copies the signers of a realm's VOs from the last state, because sites trust only the latest signers.
 pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), AbortError> {
     for vo in voms::copy_latest_signers(tx, last, realm)? {
         WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(
@@ -48,7 +48,7 @@ pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId
 /// Like [`copy_signing_keys`], without an audit event.
 pub(super) fn copy_without_audit(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
     let mut latest_keys = keys::list(last, realm)?;
-    // Without any key the realm could issue nothing.
+    // Without any key the realm could not issue tokens.
     if latest_keys.is_empty() || realm::get(tx, realm)?.is_none() {
         return Ok(false);
     }

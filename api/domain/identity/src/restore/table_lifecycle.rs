@@ -1,5 +1,5 @@
-//! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in
-//! [`tables`](mod@crate::tables).
+//! The declaration of what a restore, a scrubbed copy and `woadctl backup extract` do to a table. Each table is
+//! declared in [`tables`](mod@crate::tables).
 
 use raft_store_core::{AbortError, IndexId, IndexSet, Key as _, SetId, SetList, Table, TableId, Tx, View};
 
@@ -19,7 +19,7 @@ pub type RestoreStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), AbortError> + '
 pub(crate) type LatestPlanner = for<'a> fn(&View<'_>, &'a View<'a>) -> Result<Vec<RestoreStep<'a>>, AbortError>;
 
 /// A function that describes how a record's change after the restore point narrowed access. It returns `None` if the
-/// change did not, or if the restore repeats it.
+/// change did not narrow access, or if the restore repeats it.
 pub(crate) type Comparator<T> = fn(&StateComparison<'_>, &RowChange<T>) -> Result<Option<AccessReduction>, AbortError>;
 
 /// An action of a restore on a table. Unless an action says otherwise, records are as they were at the restore point.
@@ -50,7 +50,7 @@ pub(crate) enum OnScrub<T: Table> {
     Keep,
     /// Copied after this function has rewritten each record.
     Rewrite(Rewriter<T>),
-    /// Not copied; the copy generates its own.
+    /// Not copied; the copy generates its own records.
     Renew,
     /// Not copied.
     Omit,
@@ -61,9 +61,10 @@ pub(crate) enum OnScrub<T: Table> {
 pub(crate) enum OnExtract {
     /// The records of the extracted users and groups are written.
     Written,
-    /// The table has records of users, and perhaps of groups, that are not written. Every extract reports the table.
+    /// The table has records of users, and perhaps of groups, that are not written. The command always reports the
+    /// table.
     OmittedForUsers,
-    /// The table has records of groups that are not written. The extract of a group reports the table.
+    /// The table has records of groups that are not written. The command reports the table when it extracts a group.
     OmittedForGroups,
     /// The table has no records that belong to a user or a group.
     Unrelated,

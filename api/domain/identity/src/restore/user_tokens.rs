@@ -38,7 +38,7 @@ impl EndDateHistory {
         *earliest = event.end_ms.min(*earliest);
     }
 
-    /// Returns the authors of the dates that have passed. An expiry is undone only by leaving out all of them.
+    /// Returns the authors of the end dates that have passed. An expiry is undone only by excluding all of them.
     fn expiry_authors(&self, now_ms: u64) -> Vec<Arc<str>> {
         let passed = self.earliest_by_author.iter().filter(|(_, end_ms)| **end_ms <= now_ms);
         let authors: Vec<_> = passed.map(|(author, _)| Arc::clone(author)).collect();
@@ -95,7 +95,7 @@ impl<'a> SideEffectCollector<'a> {
         let Some(restored) = user::get(self.restore_point, &account.0, account.1)? else { return Ok(Vec::new()) };
         let (last_revocation, now_ms) = (self.last_state.marker::<UserNotBefore>(&account)?, event.timestamp.0);
         let history = self.end_dates.entry(account).or_insert_with(|| EndDateHistory::new(&restored.row));
-        // A later revocation overwrites the marker, and its author may be left out. In that case the dates decide.
+        // A later revocation overwrites the marker, and its author may be excluded. In that case the dates decide.
         let had_expired =
             last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current <= now_ms);
         let authors = if had_expired && event.end_ms > now_ms { history.expiry_authors(now_ms) } else { Vec::new() };

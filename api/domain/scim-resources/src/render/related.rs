@@ -68,7 +68,7 @@ impl RelatedData {
         }
     }
 
-    /// Restricts the members to these users, for a filter that refers to no others.
+    /// Loads only these members, for a filter that refers only to them.
     pub(crate) fn with_members(self, users: Vec<UserId>) -> Self {
         Self { members: MemberSelection::Only(users), ..self }
     }

@@ -49,13 +49,13 @@ impl AuthorLookup {
             ConfigSection::Realm | ConfigSection::Settings => "realm",
             ConfigSection::Groups => "group",
             ConfigSection::Scopes => "scope",
-            ConfigSection::IdentityManagers => "idm",
+            ConfigSection::IdentitySources => "idm",
             ConfigSection::Clients => "client",
             ConfigSection::Roles => "app_role",
             ConfigSection::ApplicationPolicies => "policy_set",
             ConfigSection::ScopePolicies => "scope_policy",
             ConfigSection::ExchangePolicies => "exchange_policy",
-            ConfigSection::RulesOfUse => "rules",
+            ConfigSection::Aup => "rules",
         };
         let change_verbs =
             ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];

@@ -44,7 +44,7 @@ fn describe_deletion(
     let mut effects = Vec::new();
     let target = match step.section {
         ConfigSection::Groups => GroupId::parse(&old.audit_object).ok().map(ReferenceTarget::Group),
-        ConfigSection::IdentityManagers => Some(ReferenceTarget::IdentitySource(step.name.clone())),
+        ConfigSection::IdentitySources => Some(ReferenceTarget::IdentitySource(step.name.clone())),
         ConfigSection::Scopes => Some(ReferenceTarget::Scope(step.name.clone())),
         ConfigSection::Clients => {
             effects.push("its tokens are revoked, and users lose their sign-in to it and all its roles".to_owned());
@@ -135,7 +135,7 @@ fn describe_change(
                 joins.unwrap_or_default()
             )
         }
-        (ConfigSection::IdentityManagers, "group_parent") => {
+        (ConfigSection::IdentitySources, "group_parent") => {
             "its users move to new groups, without the roles and policies of their current ones".to_owned()
         }
         (ConfigSection::Settings, "default_groups" | "registration_groups") => {
@@ -153,7 +153,7 @@ fn describe_change(
         (ConfigSection::Settings, "passwords_for_administrators_only") if *to == true => {
             "users other than administrators can no longer sign in with a password".to_owned()
         }
-        (ConfigSection::Clients, "disabled") | (ConfigSection::IdentityManagers, "enabled")
+        (ConfigSection::Clients, "disabled") | (ConfigSection::IdentitySources, "enabled")
             if *to == true || to == "false" =>
         {
             "its users can no longer sign in".to_owned()
@@ -167,7 +167,7 @@ fn describe_change(
         (ConfigSection::Roles, "includes") => format!("its holders lose: {}", removed.join(", ")),
         (ConfigSection::Clients, "scope") => format!("its tokens lose the scopes: {}", removed.join(" ")),
         (ConfigSection::Clients, "role_audiences") => format!("its tokens lose the roles of: {}", removed.join(", ")),
-        (ConfigSection::IdentityManagers, "group_map") => {
+        (ConfigSection::IdentitySources, "group_map") => {
             "its users leave the groups that are no longer mapped".to_owned()
         }
         _ => return Ok(None),
@@ -199,7 +199,7 @@ pub(super) fn describe(
     old: Option<&StoredItem>,
 ) -> ConfigResult<Vec<String>> {
     match (step.action, old) {
-        _ if step.section == ConfigSection::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, context)?)),
+        _ if step.section == ConfigSection::Aup => Ok(Vec::from_iter(describe_aup(tx, context)?)),
         (PlanAction::Delete, Some(old)) => describe_deletion(tx.unguarded(), context, step, old),
         (PlanAction::Update, _) => {
             let descriptions = step

@@ -46,7 +46,7 @@ pub(super) fn to_rejection(desired: &DesiredItem, problem: &Problem) -> PlanReje
     let has_references = matches!(
         desired.section,
         ConfigSection::Settings
-            | ConfigSection::IdentityManagers
+            | ConfigSection::IdentitySources
             | ConfigSection::ExchangePolicies
             | ConfigSection::ApplicationPolicies
     ) || problem.detail().contains("certificate_host");
@@ -127,7 +127,7 @@ pub(super) fn simulate_step(
             matches!(section, ConfigSection::Realm | ConfigSection::Settings) && difference.to.is_null()
         };
         changes.retain(|difference| {
-            rejection.may_pass && *section != ConfigSection::IdentityManagers && !is_kept(difference)
+            rejection.may_pass && *section != ConfigSection::IdentitySources && !is_kept(difference)
         });
     }
     for change in

@@ -176,12 +176,12 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::Key { keystore, signs } => self.import_keystore(keystore, *signs),
             ImportRecordKind::PrivateKey { kid, der, signs } => self.import_private_key(kid, der, *signs),
             ImportRecordKind::Scope(scope) => self.import_scope(scope),
-            ImportRecordKind::Rules { rules, since_ms } => self.import_aup(rules, *since_ms),
-            ImportRecordKind::IdentityManager { id, preset, settings } => {
+            ImportRecordKind::Aup { rules, since_ms } => self.import_aup(rules, *since_ms),
+            ImportRecordKind::IdentitySource { id, preset, settings } => {
                 self.import_identity_source(id, preset, settings)
             }
             ImportRecordKind::Group(imported) => self.import_group(imported),
-            ImportRecordKind::Person(imported) => self.import_user(imported, password),
+            ImportRecordKind::User(imported) => self.import_user(imported, password),
             ImportRecordKind::Certificate { person: user, certificate } => self.import_certificate(user, certificate),
             ImportRecordKind::SshKey { person: user, ssh_key } => self.import_ssh_key(user, ssh_key),
             ImportRecordKind::LinkedAccount { person: user, account } => self.import_linked_account(user, account),
@@ -227,7 +227,7 @@ impl Importer<'_, '_, '_> {
         password: &user::PreparedPassword,
     ) -> ComparisonResult {
         match &record.thing {
-            ImportRecordKind::Person(imported) => self.compare_user(imported, password, (&record.key, entry)),
+            ImportRecordKind::User(imported) => self.compare_user(imported, password, (&record.key, entry)),
             ImportRecordKind::Client(imported) => self.compare_client(imported, (&record.key, entry)),
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
             ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),

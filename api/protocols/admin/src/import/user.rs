@@ -30,7 +30,7 @@ pub(super) struct PreparedPassword {
 
 impl PreparedPassword {
     pub(super) async fn prepare(call: &ClusterCall, realm: &Realm, kind: &ImportRecordKind) -> Result<Self, Problem> {
-        let ImportRecordKind::Person(imported) = kind else { return Ok(Self::default()) };
+        let ImportRecordKind::User(imported) = kind else { return Ok(Self::default()) };
         let without_password =
             |reason: &dyn std::fmt::Display| Ok(Self { hash: None, note: Some(format!("without password: {reason}")) });
         let hash = match (&imported.password_hash, &imported.fields.password) {

@@ -1,5 +1,5 @@
 //! Registers a federation's relying parties as clients, either automatically at their first request or explicitly
-//! (§12).
+//! (OpenID Federation §12).
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
@@ -138,7 +138,7 @@ pub async fn register_explicitly(
         EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?,
         &realm.row.issuer,
     );
-    if !configuration.is_request_to(issuer, now) {
+    if !configuration.is_recent_request_for(issuer, now) {
         return Err(FederationRegistrationError::InvalidRequest(format!(
             "the request must have {issuer} as its aud, and an iat within the last hour"
         )));

@@ -1,5 +1,5 @@
-//! Searches for a trust chain from an entity upwards, shortest first (§10). Untrusted parties choose the URLs to fetch,
-//! so the search is bounded.
+//! Searches for a trust chain from an entity upwards, shortest first (OpenID Federation §10). Untrusted parties choose
+//! the URLs to fetch, so the search is bounded.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Duration;

@@ -67,7 +67,7 @@ async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now: u64) ->
     }
     metadata::verify(&prefix[..], &feed.certificates, now)?;
     let source = connector.source();
-    if source.is_on(setting::FEDERATION) || !source.text(setting::INSTITUTES).is_empty() {
+    if source.is_on(setting::FEDERATION) || !source.text(setting::IDPS).is_empty() {
         return Ok(());
     }
     metadata::parse_single_idp(&prefix, now).map(drop).map_err(ConnectorError::BadResponse)

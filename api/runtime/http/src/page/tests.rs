@@ -95,7 +95,7 @@ async fn form_without_valid_csrf_proof_is_rejected() {
     let other = OpaqueToken::from_random(&[9; 32]);
     let mine = format_cookie("__Host-woad", &session);
     let before = format_cookie("__Host-woad-csrf", &other);
-    let (proof, of_other) = (fixture.csrf_proof(&session.hash()), fixture.csrf_proof(&other.hash()));
+    let (proof, other_proof) = (fixture.csrf_proof(&session.hash()), fixture.csrf_proof(&other.hash()));
     let post = async |headers: &[(&str, &str)], proof: &str| -> TestResponse {
         let all = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
         call(&router, "POST", "/act", &all, &format!("x=1&csrf={proof}")).await
@@ -105,7 +105,7 @@ async fn form_without_valid_csrf_proof_is_rejected() {
         (&[("cookie", mine.as_str())][..], &proof),
         (&[("cookie", mine.as_str()), ("origin", &own_origin), ("sec-fetch-site", "same-origin")], &proof),
         (&[("cookie", mine.as_str()), ("origin", "null"), ("sec-fetch-site", "same-origin")], &proof),
-        (&[("cookie", before.as_str())], &of_other),
+        (&[("cookie", before.as_str())], &other_proof),
     ] {
         let response = post(headers, proof).await;
         assert_eq!((response.status, response.text.as_str()), (200, "done 1"), "{headers:?}");
@@ -114,9 +114,9 @@ async fn form_without_valid_csrf_proof_is_rejected() {
     let both = format!("{mine}; {before}");
     for (headers, proof) in [
         (&[("cookie", mine.as_str())][..], &empty),
-        (&[("cookie", mine.as_str())], &of_other),
+        (&[("cookie", mine.as_str())], &other_proof),
         (&[("cookie", before.as_str())], &proof),
-        (&[("cookie", both.as_str())], &of_other),
+        (&[("cookie", both.as_str())], &other_proof),
         (&[], &proof),
         (&[("cookie", mine.as_str()), ("origin", "https://evil.example")], &proof),
         (&[("cookie", mine.as_str()), ("sec-fetch-site", "cross-site")], &proof),

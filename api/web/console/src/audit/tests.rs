@@ -130,11 +130,11 @@ fn every_realm_event_has_a_message() {
         std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/reference/audit-events.md"))
             .unwrap();
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` | `"));
-    let of_cluster = |category: &str| category.contains("| `CLUSTER` |");
+    let is_cluster_event = |category: &str| category.contains("| `CLUSTER` |");
     let in_realms = ["message.retry", "message.drop", "restore.repeat", "restore.signing_keys", "restore.vo_signer"];
     let expected =
         rows.filter(|(_, rest)| rest.contains("Event` |") || rest.contains("Registered` |") || rest.contains("Owner"));
-    let expected = expected.filter(|(event, rest)| !of_cluster(rest) || in_realms.contains(event));
+    let expected = expected.filter(|(event, rest)| !is_cluster_event(rest) || in_realms.contains(event));
     let expected: BTreeSet<String> = expected.map(|(event, _)| event.replace("`, `", " ")).collect();
     let known: BTreeSet<String> = EVENT_MESSAGES.iter().map(|(event, ..)| (*event).to_owned()).collect();
     assert_eq!(known, expected);

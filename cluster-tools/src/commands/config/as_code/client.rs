@@ -62,7 +62,7 @@ fn affected_items(items: &[DesiredItem], steps: &[PlanStep]) -> Vec<DesiredItem>
     let deleted: Vec<ConfigSection> =
         ConfigSection::ALL.iter().map(|(section, ..)| *section).filter(|section| deletes(*section)).collect();
     let is_affected = |item: &DesiredItem| match item.section {
-        ConfigSection::Realm | ConfigSection::Scopes | ConfigSection::RulesOfUse => false,
+        ConfigSection::Realm | ConfigSection::Scopes | ConfigSection::Aup => false,
         ConfigSection::Groups => renames,
         ConfigSection::Clients => deleted.contains(&ConfigSection::Clients) && has_field(item, "role_audiences"),
         ConfigSection::ApplicationPolicies => {

@@ -80,14 +80,13 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
     let (mut fields, mut secrets) = (ItemFields::new(), BTreeMap::new());
     for (field, value) in raw_fields {
         match resolve_reference(&value, dir)? {
-            Some(text) if matches!(section, ConfigSection::Clients | ConfigSection::IdentityManagers) => {
+            Some(text) if matches!(section, ConfigSection::Clients | ConfigSection::IdentitySources) => {
                 secrets.insert(field, Secret(text.trim_end_matches(['\r', '\n']).to_owned().into()));
             }
             text => drop(fields.insert(field, text.map_or(value, |text| text.as_str().into()))),
         }
     }
-    let is_none =
-        fields.is_empty() && matches!(section, ConfigSection::RulesOfUse | ConfigSection::ApplicationPolicies);
+    let is_none = fields.is_empty() && matches!(section, ConfigSection::Aup | ConfigSection::ApplicationPolicies);
     Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, seen: None })
 }
 

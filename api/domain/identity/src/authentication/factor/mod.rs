@@ -2,7 +2,7 @@
 //! lost.
 //!
 //! A user who has a factor is asked for it at every sign-in. [`is_required`] and the client's record determine who must
-//! have one. Factors are verified and added in steps of a [pending sign-in](crate::pending). Each code and each
+//! have one. Factors are verified and added in steps of a [pending sign-in](super::required_action). Each code and each
 //! challenge is consumed in the transaction that accepts it, so that it is accepted only once across all nodes. See
 //! `docs/administer/mfa.md`.
 

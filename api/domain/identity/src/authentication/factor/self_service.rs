@@ -1,5 +1,6 @@
 //! Self-service management of second factors by a signed-in user. In a browser, users add a factor through
-//! [`pending::step_up`](crate::pending::step_up()). The functions for authenticator apps here serve INDIGO IAM's API.
+//! [`step_up`](crate::authentication::required_action::step_up()).
+//! The functions for authenticator apps here serve INDIGO IAM's API.
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;

@@ -36,8 +36,8 @@ pub enum InvalidSessionError {
     UserBlocked(AccessBlocker),
 }
 
-/// A valid session and its user, as read from one state. Created only by [`validate`], [`validate_ignoring_blockers`]
-/// and by signing in.
+/// A valid session and its user, read from one consistent view of the store. Created only by [`validate`],
+/// [`validate_ignoring_blockers`] and by signing in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveSession {
     hash: TokenHash,

@@ -3,8 +3,8 @@
 //!
 //! [`begin()`] counts or rejects the attempt before the password is verified, so that parallel guesses on all replicas
 //! are counted. The caller then verifies the password against [`SignInAttempt::hash`], and [`complete()`] creates the
-//! session, or a [pending sign-in](crate::pending) if the user has a required action. If there was no capacity to
-//! verify the password, the attempt was not a guess, and [`cancel_attempt`] cancels it. See
+//! session, or a [pending sign-in](super::required_action) if the user has a required action. If there was no capacity
+//! to verify the password, the attempt was not a guess, and [`cancel_attempt`] cancels it. See
 //! `docs/internals/adr/0012-sign-in-attempt-counted-before-verification.md`.
 
 mod begin;

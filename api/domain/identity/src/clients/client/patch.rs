@@ -141,7 +141,7 @@ macro_rules! declare {
         /// Checks the fields that are stored as they are sent.
         fn check_declared(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
             $(
-                $limits(&row.$name, realm).or_else(|why| invalid(stringify!($name), why))?;
+                $limits(&row.$name, realm).or_else(|reason| invalid(stringify!($name), reason))?;
                 // Older nodes would treat the client as if the field were not set.
                 if level < ClusterLevel($since) && row.$name != <$type>::default() {
                     return invalid(stringify!($name), FINALISE_FIRST);

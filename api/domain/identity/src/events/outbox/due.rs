@@ -27,7 +27,7 @@ const DEFERRED_STUCK_AFTER_MS: u64 = 3_600_000;
 pub struct DueMessages {
     /// The messages to send: the first few of each queue and priority, in the order in which they became due.
     pub due: Vec<StoredMessage>,
-    /// The messages past their deadline, to be [marked as failed](super::give_up).
+    /// The messages past their deadline, to be [marked as failed](super::mark_expired).
     pub expired: Vec<MessageKey>,
 }
 

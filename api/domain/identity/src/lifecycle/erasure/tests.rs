@@ -257,8 +257,8 @@ fn rejections_recorded_after_an_erasure_do_not_name_the_user() {
     }
     assert_eq!(remaining_traces(&fixture, &traces()), Vec::<&str>::new());
     let (_, event) = events_mentioning(&fixture, BERT).pop().unwrap();
-    let of_bert = json!({ "kind": "sign_in", "count": 1, "subject": BERT.to_string(), "network": ATTACKER_IP });
-    assert_eq!(event["changes"]["refused"], json!([{ "kind": "sign_in", "count": 1 }, of_bert]));
+    let bert_event = json!({ "kind": "sign_in", "count": 1, "subject": BERT.to_string(), "network": ATTACKER_IP });
+    assert_eq!(event["changes"]["refused"], json!([{ "kind": "sign_in", "count": 1 }, bert_event]));
 }
 
 #[test]

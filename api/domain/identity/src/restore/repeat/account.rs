@@ -66,8 +66,8 @@ pub(super) fn repeat(
     Ok(changed || revokes_tokens)
 }
 
-/// Copies a user's second factors from the last state. A user who has since been deleted keeps those from the restore
-/// point.
+/// Copies a user's second factors from the last state. A user who has since been deleted keeps the factors from the
+/// restore point.
 fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Result<bool, AbortError> {
     let newest = factor::get(last, &key.0, key.1)?;
     if !factor::is_available(tx)

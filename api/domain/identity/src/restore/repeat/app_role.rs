@@ -51,7 +51,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Resul
     Ok(true)
 }
 
-/// Removes the includes that the role has lost. Includes that it has gained are rolled back.
+/// Removes the included roles that the role lost after the restore point. Roles included since then are rolled back.
 pub(super) fn remove_includes(
     tx: &mut Tx<'_>,
     last: &impl Read,

@@ -22,9 +22,9 @@ const MAX_CHANGE_CHARS: usize = 500;
 pub(crate) struct StateComparison<'a> {
     pub(in crate::restore) restore_point: &'a View<'a>,
     pub(in crate::restore) last_state: &'a View<'a>,
-    /// Whether an author's changes are left out, so that the last state may hold grants that the operator distrusts.
+    /// Whether an author's changes are excluded, so that the last state may hold grants that the operator distrusts.
     pub(in crate::restore) has_excluded_author: bool,
-    /// Revocations that are repeated, or listed as left out.
+    /// Revocations that are repeated, or listed as excluded.
     revoked: BTreeSet<(RevocationKind, &'a str, &'a RevocationTarget)>,
     /// The removed memberships among those revocations.
     left_groups: BTreeSet<(&'a str, UserId, GroupId)>,
@@ -39,7 +39,7 @@ impl<'a> StateComparison<'a> {
         revocations: &'a Revocations,
     ) -> Result<Self, AbortError> {
         let (mut revoked, mut left_groups) = (BTreeSet::new(), BTreeSet::new());
-        for revocation in revocations.iter().chain(revocations.left_out()) {
+        for revocation in revocations.iter().chain(revocations.excluded()) {
             revoked.insert((revocation.kind, &*revocation.realm, &revocation.target));
             if let RevocationTarget::Member(removal) = &revocation.target {
                 left_groups.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
@@ -57,12 +57,12 @@ impl<'a> StateComparison<'a> {
         })
     }
 
-    /// Returns whether this revocation is repeated, or listed as left out.
+    /// Returns whether this revocation is repeated, or listed as excluded.
     pub(super) fn is_revoked(&self, kind: RevocationKind, realm: &RealmId, object: &RevocationTarget) -> bool {
         self.revoked.contains(&(kind, realm.as_str(), object))
     }
 
-    /// Returns whether the removal of a user from a group is repeated, or listed as left out.
+    /// Returns whether the removal of a user from a group is repeated, or listed as excluded.
     pub(super) fn has_left(&self, realm: &RealmId, user: UserId, group: GroupId) -> bool {
         self.left_groups.contains(&(realm.as_str(), user, group))
     }
@@ -92,8 +92,8 @@ impl<'a> StateComparison<'a> {
         Ok(group::full_name(self.restore_point, realm, id)?.unwrap_or_else(|| id.to_string()))
     }
 
-    /// Builds the restriction for a finding. Returns `None` if its realm does not exist at the restore point, or if its
-    /// user is erased again.
+    /// Builds the restriction for a reduction of access. Returns `None` if its realm does not exist at the restore
+    /// point, or if its user is erased again.
     pub(in crate::restore) fn build_restriction(
         &self,
         realm: Option<&RealmId>,

@@ -1,7 +1,7 @@
 //! Restrictions that comparing the two states cannot find, because a later change hides them. Audit events report them.
 //!
-//! Deleting a user or client hides the changes before it. They matter as soon as the deletion is left out, or the
-//! restored user or client is resumed. A left-out author hides another author's restriction by undoing it.
+//! Deleting a user or client hides the changes before it. Those changes matter as soon as the deletion is excluded, or
+//! the restored user or client is resumed. An excluded author hides another author's restriction by undoing it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read as _, View};
 use serde_json::Value;
 
-use super::{AccessReduction, DELETED_HEADING, ExtractScope, LEFT_OUT_HEADING, Restriction, StateComparison};
+use super::{AccessReduction, DELETED_HEADING, EXCLUDED_HEADING, ExtractScope, Restriction, StateComparison};
 use crate::clients::client;
 use crate::events::event::AuditEventBody;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
@@ -58,7 +58,7 @@ pub(in crate::restore) struct AuditedChange {
 
 /// Returns the names of the fields that an update changed. Their values are omitted, because they may be personal data.
 fn describe_changed_fields(event: &AuditEventBody<'_>) -> String {
-    // A user's event lists the names; a client's has them as keys.
+    // A user's event lists the names; a client's event has them as keys.
     let names: Vec<&str> = match event.changes.get("fields").and_then(Value::as_array) {
         Some(names) => names.iter().filter_map(Value::as_str).collect(),
         None => event.changes.as_object().into_iter().flatten().map(|(name, _)| name.as_str()).collect(),
@@ -193,7 +193,7 @@ impl ChangeHistories {
         self.0.values().flatten().map(|(author, _)| author)
     }
 
-    /// Returns one restriction for each change that a deletion, or a later change by a left-out author, may hide.
+    /// Returns one restriction for each change that a deletion, or a later change by an excluded author, may hide.
     pub(in crate::restore) fn hidden_restrictions(
         &self,
         states: &StateComparison<'_>,
@@ -205,7 +205,7 @@ impl ChangeHistories {
             let (heading, cause, hidden): (_, _, Vec<_>) = if subject_exists(states.last_state, realm, subject)? {
                 let earlier = history.iter().rev().skip_while(|(author, _)| !excluded.contains(author));
                 let by_others = earlier.filter(|(author, _)| !excluded.contains(author));
-                (LEFT_OUT_HEADING, "a left-out author may have undone", by_others.map(|(_, change)| change).collect())
+                (EXCLUDED_HEADING, "a left-out author may have undone", by_others.map(|(_, change)| change).collect())
             } else {
                 (DELETED_HEADING, "before the deletion", history.iter().map(|(_, change)| change).collect())
             };
@@ -226,7 +226,7 @@ impl ChangeHistories {
                 restrictions.extend(states.build_restriction(Some(realm), heading, reduction)?);
             }
         }
-        // The preview groups neighbouring lines by their heading, and other left-out changes precede these.
+        // The preview groups neighbouring lines by their heading, and other excluded changes precede these.
         restrictions.sort_by_key(|restriction| restriction.table == DELETED_HEADING);
         Ok(restrictions)
     }

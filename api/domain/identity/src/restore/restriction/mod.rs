@@ -1,7 +1,7 @@
 //! Changes after the restore point that narrowed access, and that a restore reverts.
 //!
-//! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is
-//! not known, it is listed.
+//! They are found by comparing the state at the restore point with the last known state, so they do not depend on audit
+//! events. A change is also listed if Woad cannot tell whether it narrowed access.
 
 pub(crate) mod clients;
 mod comparison;
@@ -30,8 +30,8 @@ use super::revocation_kind::RevocationKind;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::users::admin_role::RoleHolder;
 
-/// The heading for revocations that `--exclude-author` has excluded, used in place of a table name.
-const LEFT_OUT_HEADING: &str = "left out";
+/// The heading for revocations that `--exclude-author` has excluded. It is stored in place of a table name.
+const EXCLUDED_HEADING: &str = "left out";
 /// The heading for changes that preceded a deletion.
 const DELETED_HEADING: &str = "deleted users and clients";
 
@@ -44,20 +44,21 @@ pub struct Restriction {
     pub table: &'static str,
     /// The user whose access was narrowed, and their user name. Only the ID is stored.
     pub user: Option<(UserId, String)>,
-    /// The extracts that warn about the change. This field is not stored.
+    /// The records for which `woadctl backup extract` warns about this change. This field is not stored.
     pub extract_scope: ExtractScope,
     /// The change, as one line without personal data.
     pub change: String,
 }
 
-/// The records of an extracted file that a restriction concerns, provided that extracts write its table.
+/// The records in the output of `woadctl backup extract` that a restriction affects. Applies only to tables that the
+/// command exports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExtractScope {
-    /// No extract warns about the restriction.
+    /// The extract command does not warn about the restriction.
     Nothing,
     /// The user's record.
     User,
-    /// The user's record, which the extract writes with the change applied.
+    /// The user's record, which the extract command writes with the change applied.
     AppliedToUser,
     /// The user's memberships in these groups.
     Memberships(Vec<GroupId>),
@@ -84,7 +85,7 @@ impl AccessReduction {
     }
 }
 
-/// The result of a [`Comparator`](super::lifecycle::Comparator).
+/// The result of a [`Comparator`](super::table_lifecycle::Comparator).
 type ComparisonResult = Result<Option<AccessReduction>, AbortError>;
 
 /// Joins the texts whose condition holds. Returns `None` if none does.
@@ -103,13 +104,13 @@ fn change_verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'
     }
 }
 
-/// Lists the revocations that are not repeated because their author was left out.
-pub(super) fn list_left_out(
+/// Lists the revocations that are not repeated because their author was excluded.
+pub(super) fn list_excluded(
     states: &StateComparison<'_>,
     revocations: &Revocations,
 ) -> Result<Vec<Restriction>, AbortError> {
     let mut restrictions = Vec::new();
-    for revocation in revocations.left_out() {
+    for revocation in revocations.excluded() {
         let (realm, kind) = (RealmId::parse(&revocation.realm).ok(), revocation.kind.name());
         let for_holder = |holder: RoleHolder, role: String| match holder {
             RoleHolder::User(id) => AccessReduction::for_user(id, format!("{kind} {role}")),
@@ -137,10 +138,10 @@ pub(super) fn list_left_out(
             object => AccessReduction::new(format!("{kind} {object}")),
         };
         let reduction = AccessReduction { change: format!("not repeated: {}", reduction.change), ..reduction };
-        // An extract describes these revocations itself, with their authors.
+        // The extract command describes these revocations itself, with their authors.
         restrictions.extend(states.build_restriction(
             realm.as_ref(),
-            LEFT_OUT_HEADING,
+            EXCLUDED_HEADING,
             reduction.with_scope(ExtractScope::Nothing),
         )?);
     }
@@ -181,7 +182,8 @@ pub(super) fn list_removed_credentials(
     Ok(restrictions)
 }
 
-/// Lists the credential changes that cannot be repeated, because a left-out author may have set the latest credentials.
+/// Lists the credential changes that cannot be repeated, because an excluded author may have set the latest
+/// credentials.
 pub(super) fn list_distrusted_credentials(
     states: &StateComparison<'_>,
     revocations: &Revocations,
@@ -209,7 +211,7 @@ pub(super) fn list_distrusted_credentials(
         let reduction = reduction.with_scope(ExtractScope::Nothing);
         restrictions.extend(states.build_restriction(
             RealmId::parse(realm).ok().as_ref(),
-            LEFT_OUT_HEADING,
+            EXCLUDED_HEADING,
             reduction,
         )?);
     }

@@ -46,7 +46,7 @@ pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<User
         (lost_email, "an email address was removed"),
         (has_new_primary_email, "the primary email address changed"),
         (before.user_name != after.user_name, "renamed"),
-        // Policies can deny by an attribute or label, so a new one is reported too.
+        // Policies can deny by an attribute or label, so an added attribute or label is reported too.
         (before.attributes != after.attributes, "attributes changed"),
         (before.labels != after.labels, "labels changed"),
         (lost_claims, "an affiliation, assurance, entitlement or SCIM role was removed"),

@@ -52,7 +52,7 @@ pub enum GrantSubject {
     Service(ClientId),
 }
 
-/// The client and user of a valid user grant, read from one state.
+/// The client and user of a valid user grant, read from one consistent view of the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActiveUserGrant {
     /// The client.

@@ -17,8 +17,8 @@ use crate::tokens::scope_policy::{self, ApplicablePolicies, UserFacts};
 use crate::users::group;
 use crate::users::user::{NameParts, PostalAddress, User, Users};
 
-/// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those of
-/// [`affiliation`].
+/// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those in
+/// [`aarc_claims::CLAIMS`].
 const USER_DATA_CLAIMS: [&str; 14] = [
     ROLES_OF,
     REALM_ACCESS,
@@ -82,7 +82,7 @@ pub(super) const RESOURCE_ACCESS: &str = "resource_access";
 /// The claim for the groups in a WLCG token.
 pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 
-/// A user with their groups, as read from one state.
+/// A user with their groups, read from one consistent view of the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct TokenUser {
     id: UserId,
@@ -98,7 +98,7 @@ pub(super) struct TokenUser {
 }
 
 impl TokenUser {
-    /// Loads a user's groups.
+    /// Builds the token's view of a user, and loads their groups.
     pub(super) fn load(
         read: &impl Read,
         realm: &StoredRecord<Realms>,
@@ -301,7 +301,8 @@ impl TokenUser {
         aarc_claims::add_assurance(out, scopes, &self.row.assurance);
     }
 
-    /// Returns the groups that an access token contains, in its order and spelling.
+    /// Returns the groups in the profile's own claim (`wlcg.groups`, entitlements or `roles`), ordered and formatted as
+    /// in the token. Empty for `iam`.
     pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
             JwtProfile::Wlcg => groups::select(scopes, &self.groups),

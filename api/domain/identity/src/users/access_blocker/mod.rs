@@ -24,11 +24,11 @@ pub use method::AccessMethod;
 
 /// Declares an enum together with the list of its variants and their names, so that none can be omitted.
 macro_rules! named_enum {
-    ($(#[$of_enum:meta])* $name:ident { $($(#[$of_variant:meta])* $variant:ident $text:literal,)+ }) => {
-        $(#[$of_enum])*
+    ($(#[$enum_attr:meta])* $name:ident { $($(#[$variant_attr:meta])* $variant:ident $text:literal,)+ }) => {
+        $(#[$enum_attr])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum $name {
-            $($(#[$of_variant])* $variant,)+
+            $($(#[$variant_attr])* $variant,)+
         }
 
         impl $name {

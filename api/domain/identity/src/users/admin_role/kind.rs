@@ -88,7 +88,7 @@ impl Role {
         Self::from_name(name, group).ok()
     }
 
-    /// Returns the role's number in keys, which must never change.
+    /// Returns the number that represents the role in storage keys. It must never change.
     const fn to_stored(self) -> u8 {
         match self {
             Self::Administrator => 1,

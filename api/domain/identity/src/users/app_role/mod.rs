@@ -1,5 +1,5 @@
 //! Application roles, such as a user's role in a wiki or a portal. They grant no permission in Woad itself, where
-//! [`crate::role`] applies.
+//! [`super::admin_role`] applies.
 //!
 //! This module holds their records, and the lookups that tokens and permissions depend on. Roles are defined and
 //! assigned in `woad-authorization`.

@@ -31,7 +31,7 @@ pub(super) struct PreparedInput {
 
 pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> Result<PreparedInput, Problem> {
     let random = context.services.random().map_err(woad_http::UnavailableError::from)?;
-    let is_source = desired.section == ConfigSection::IdentityManagers;
+    let is_source = desired.section == ConfigSection::IdentitySources;
     Ok(PreparedInput {
         random,
         source_change: if is_source {
@@ -52,14 +52,14 @@ pub(super) fn list_names(
         ConfigSection::Groups => return groups::list_names(view, context, after),
         ConfigSection::Clients => return clients::list_names(view, context, after),
         ConfigSection::Scopes => scopes::list_names(view, context)?,
-        ConfigSection::IdentityManagers => identity_sources::list_names(view, context)?,
+        ConfigSection::IdentitySources => identity_sources::list_names(view, context)?,
         ConfigSection::Roles => roles::list_names(view, context)?,
         ConfigSection::ApplicationPolicies => policies::list_applications(view, context)?,
         ConfigSection::Realm
         | ConfigSection::Settings
         | ConfigSection::ScopePolicies
         | ConfigSection::ExchangePolicies
-        | ConfigSection::RulesOfUse => {
+        | ConfigSection::Aup => {
             return Ok((vec![String::new()], None));
         }
     };
@@ -81,10 +81,10 @@ pub(super) fn read(
     match section {
         ConfigSection::Realm => realm::read(read, context).map(Some),
         ConfigSection::Settings => realm::read_settings(read, context).map(Some),
-        ConfigSection::RulesOfUse => realm::read_aup(read, context),
+        ConfigSection::Aup => realm::read_aup(read, context),
         ConfigSection::Groups => groups::read(read, context, name),
         ConfigSection::Scopes => scopes::read(read, context, name),
-        ConfigSection::IdentityManagers => identity_sources::read(read, context, name),
+        ConfigSection::IdentitySources => identity_sources::read(read, context, name),
         ConfigSection::Clients => clients::read(read, context, name),
         ConfigSection::Roles => roles::read(read, context, name),
         ConfigSection::ApplicationPolicies => policies::read_application_policies(read, context, name),
@@ -140,7 +140,7 @@ pub(super) fn write(
         .into());
     }
     if let Some(field) =
-        secrets.keys().next().filter(|_| !matches!(section, ConfigSection::Clients | ConfigSection::IdentityManagers))
+        secrets.keys().next().filter(|_| !matches!(section, ConfigSection::Clients | ConfigSection::IdentitySources))
     {
         return Err(bad_request(format!("{field}: only clients and identity sources have secrets")).into());
     }
@@ -151,12 +151,12 @@ pub(super) fn write(
     match section {
         ConfigSection::Realm => return realm::write(tx, context, fields),
         ConfigSection::Settings => return realm::write_settings(tx, context, fields),
-        ConfigSection::IdentityManagers => {
+        ConfigSection::IdentitySources => {
             identity_sources::validate_group_parent(tx, context, fields, old)?;
             return identity_sources::write(tx, context, name, &prepared.source_change);
         }
         ConfigSection::Clients => return clients::write(tx, context, (name, fields, secrets), old, &prepared.random),
-        ConfigSection::RulesOfUse => realm::write_aup(tx, context, fields)?,
+        ConfigSection::Aup => realm::write_aup(tx, context, fields)?,
         ConfigSection::Groups => groups::write(tx, context, (name, fields), old, &prepared.random)?,
         ConfigSection::Scopes => scopes::write(tx, context, name, fields)?,
         ConfigSection::Roles => roles::write(tx, context, name, fields)?,
@@ -174,10 +174,10 @@ fn delete(
     old: &StoredItem,
 ) -> ConfigResult<()> {
     match section {
-        ConfigSection::RulesOfUse => realm::delete_aup(tx, context),
+        ConfigSection::Aup => realm::delete_aup(tx, context),
         ConfigSection::Groups => groups::delete(tx, context, old),
         ConfigSection::Scopes => scopes::delete(tx, context, name),
-        ConfigSection::IdentityManagers => identity_sources::delete(tx, context, name),
+        ConfigSection::IdentitySources => identity_sources::delete(tx, context, name),
         ConfigSection::Clients if context.caller.is_client(name) => {
             Err(bad_request("This client is applying the files and cannot delete itself: keep it in the files").into())
         }

@@ -138,9 +138,9 @@ fn every_event_has_a_type() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../raft-store/src/trust/events.rs");
     let source = std::fs::read_to_string(source).unwrap();
     let constants = Regex::new(r#"pub const [A-Z_]+: &str = "([a-z_.]+)";"#).unwrap();
-    let of_store = constants.captures_iter(&source).map(|captures| captures.get(1).unwrap().as_str());
+    let store_events = constants.captures_iter(&source).map(|captures| captures.get(1).unwrap().as_str());
     let mut events: BTreeSet<&str> = crate::restore::event_names().collect();
-    events.extend(of_store);
+    events.extend(store_events);
     let typed_events: BTreeSet<&str> = TYPES.iter().map(|row| row.event.split(' ').next().unwrap()).collect();
     assert_eq!(typed_events, events);
     let mut rows: Vec<&str> = TYPES.iter().map(|row| row.event).collect();
@@ -161,5 +161,8 @@ fn the_manual_lists_every_type() {
     }
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/reference/audit-events.md");
     let page = std::fs::read_to_string(page).unwrap();
-    assert!(page.contains(&expected), "docs/reference/audit-events.md must have these rows:\n{expected}");
+    // The last column, the description, is free text.
+    let rows = page.lines().filter_map(|line| line.strip_suffix(" |")?.rsplit_once(" | "));
+    let table: String = rows.flat_map(|(columns, _)| [columns, " |\n"]).collect();
+    assert!(table.contains(&expected), "the rows of docs/reference/audit-events.md must begin with:\n{expected}");
 }

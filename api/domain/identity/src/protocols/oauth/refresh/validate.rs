@@ -25,7 +25,7 @@ pub enum RefreshTokenError {
     GrantInactive(#[from] InactiveGrantReason),
 }
 
-/// An active refresh token, read from one state.
+/// An active refresh token, read from one consistent view of the store.
 #[derive(Clone, Debug)]
 pub struct ActiveRefreshToken {
     /// The token's family.
