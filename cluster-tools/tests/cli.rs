@@ -125,10 +125,10 @@ fn json_output_is_the_nodes_response() {
 
     let table = stdout_of(&run(node.socket(), "cluster status"));
     assert!(table.contains("node state        leader\n"), "{table}");
-    assert!(table.contains("NODE  STATE  PEER ADDRESS  VOTES  VERSION  LOG COPIED  DISK\n"), "{table}");
-    assert!(table.contains("2     up     b:1           yes    -        up to date  -\n"), "{table}");
+    assert!(table.contains("NODE  STATE   PEER ADDRESS  VOTES  VERSION  LOG COPIED  DISK\n"), "{table}");
+    assert!(table.contains("2     up      b:1           yes    -        up to date  -\n"), "{table}");
     let wide = stdout_of(&run(node.socket(), "status -o wide"));
-    assert!(wide.contains("2     up     b:1           yes    -        9           -\n"), "{wide}");
+    assert!(wide.contains("2     up      b:1           yes    -        9           -\n"), "{wide}");
 }
 
 #[test]

@@ -130,7 +130,7 @@ async fn missing_section_is_unmanaged_and_empty_section_deletes_only_with_the_de
     fixture.assert_config_rejected("plan main", "groups:\n", "write [] for none")?;
     fixture.assert_config_rejected("apply main", "groups: []\n", "add --delete")?;
     fixture.assert_config_rejected("apply main", "scope_policies: []\n", "add --delete")?;
-    fixture.assert_config_rejected("plan main", "groups: {CMS: {}}\n", "called cms")?;
+    fixture.assert_config_rejected("plan main", "groups: {CMS: {}}\n", "must be written as cms")?;
     ensure!(fixture.run_config("plan main", "groups: []\n")? == plan);
     fixture.run_config("apply main --delete", "groups: []\n")?;
     ensure!(fixture.run_config("plan main", "groups: []\n")? == NO_CHANGES);

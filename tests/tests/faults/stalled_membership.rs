@@ -128,7 +128,7 @@ async fn a_demotion_has_an_unknown_outcome_while_a_voters_flush_hangs() -> Resul
     let (output, _) = change_during_stall(&fixture, &["demote"]).await?;
     let message = stderr(&output);
     ensure!(output.status.code() == Some(OUTCOME_UNKNOWN), "{}: {message}", output.status);
-    ensure!(message.matches("not known").count() == 1 && message.contains("may still take effect"), "{message}");
+    ensure!(message.matches("unknown").count() == 1 && message.contains("may still take effect"), "{message}");
     fixture.cluster.finish().await
 }
 

@@ -52,7 +52,7 @@ async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browse
     // One browser that has its own sign-in in progress, and one that has none.
     for mut other in [start_login(&fixture, 0).await?.0, fixture.browser()] {
         let stolen = build_signed_form(&key, &start_login(&fixture, 0).await?.1.with_attributes(&[MIRA]))?;
-        assert_rejected(&post_cross_site(&fixture, &mut other, &stolen).await?, 403, "did not ask for it")?;
+        assert_rejected(&post_cross_site(&fixture, &mut other, &stolen).await?, 403, "did not request it")?;
         ensure!(!is_signed_in(&mut other).await?);
     }
     assert_rejected(&browser.submit(&build_form("/saml/SSO", "SAMLResponse", "<a")).await?, 400, "invalid XML")?;
@@ -69,7 +69,11 @@ async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browse
     fixture.cluster.wait_for_leader(&others).await?;
     for node_index in others {
         let node = fixture.cluster.node(node_index)?.https.clone();
-        assert_rejected(&Browser::for_node(&node, &fixture.realm.issuer).submit(&response).await?, 403, "used before")?;
+        assert_rejected(
+            &Browser::for_node(&node, &fixture.realm.issuer).submit(&response).await?,
+            403,
+            "already been used",
+        )?;
         waiting = waiting.with_nodes(&[node]);
     }
     waiting.submit(&build_signed_form(&key, &content.with_attributes(&[MIRA]))?).await?;
@@ -234,7 +238,7 @@ async fn single_logout_finds_the_session_by_name_and_index_without_a_cookie() ->
             && page.parameter("RelayState") == "r"
     );
     ensure!(!is_signed_in(&mut browsers[0]).await? && is_signed_in(&mut browsers[1]).await?);
-    assert_rejected(&send(&request).await?, 403, "used before")?;
+    assert_rejected(&send(&request).await?, 403, "already been used")?;
 
     let phone = &mut browsers[1];
     let confirmation = phone.open("/logout").await?.form("csrf")?;

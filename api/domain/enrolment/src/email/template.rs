@@ -155,9 +155,9 @@ mod tests {
             (
                 "Subject: a\n\n{% for a in range(10000) %}{% for b in range(10000) %}x{% endfor %}{% endfor %}",
                 3,
-                "work",
+                "too expensive",
             ),
-            ("Subject: a\n\n{{ 'x' * 99999999 }}", 3, "work"),
+            ("Subject: a\n\n{{ 'x' * 99999999 }}", 3, "too expensive"),
             ("Subject: a\n\n{% include 'b' %}", 3, ""),
         ] {
             let error = render_sample(source).unwrap_err();

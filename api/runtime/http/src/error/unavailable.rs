@@ -102,7 +102,7 @@ impl From<StoreError> for UnavailableError {
                 retry_after: None,
                 ..Self::new(
                     "level",
-                    "Not available at the current cluster level; nothing was changed. Run `woadctl upgrade finalise`",
+                    "Not available at the current cluster level; nothing was changed: run `woadctl upgrade finalise`",
                 )
             },
             StoreError::TooLarge => Self {

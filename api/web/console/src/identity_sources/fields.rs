@@ -8,8 +8,8 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputChoice, InputKind};
 use zeroize::Zeroizing;
 
-/// The message keys for the labels of settings and their choices.
-const LABEL_KEYS: &[&str] = &[
+/// The message keys for the labels of settings and their choices. Each ends with the name of the setting or choice.
+pub(super) const LABEL_KEYS: &[&str] = &[
     "source-set-name",
     "source-set-enabled",
     "source-set-servers",
@@ -47,7 +47,7 @@ const LABEL_KEYS: &[&str] = &[
     "source-set-userinfo-url",
     "source-set-keys-url",
     "source-set-button",
-    "source-set-jit",
+    "source-set-newcomers",
     "source-set-local-passwords",
     "source-set-second-factor",
     "source-set-introspection",
@@ -84,7 +84,7 @@ const LABEL_KEYS: &[&str] = &[
     "source-set-mdq-url",
     "source-set-metadata-certificates",
     "source-set-federation",
-    "source-set-idps",
+    "source-set-institutes",
     "source-set-categories",
     "source-set-entity-id",
     "source-set-saml-key",
@@ -96,7 +96,7 @@ const LABEL_KEYS: &[&str] = &[
     "source-choice-own",
     "source-choice-create",
     "source-choice-register",
-    "source-choice-reject",
+    "source-choice-refuse",
     "source-choice-none",
     "source-choice-keep",
     "source-choice-suffix",
@@ -160,7 +160,7 @@ impl InitialSettings {
 
     /// Builds a setting's input, with the submitted value if there is one. Secrets are never written into a page.
     pub(super) fn input(&self, lang: Lang, setting: &SourceSetting, form: &Form) -> FormInput {
-        let (id, label) = (field_name(setting), setting_text(lang, "idm-set-", setting.name));
+        let (id, label) = (field_name(setting), setting_text(lang, "source-set-", setting.name));
         let line = FormInput {
             required: false,
             max: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },
@@ -170,7 +170,10 @@ impl InitialSettings {
             _ if is_multiline(setting) => InputKind::TextArea,
             SettingType::Switch => InputKind::Checkbox,
             SettingType::Choice(choices) => InputKind::Select(
-                choices.iter().map(|item| InputChoice::new(*item, setting_text(lang, "idm-choice-", item))).collect(),
+                choices
+                    .iter()
+                    .map(|item| InputChoice::new(*item, setting_text(lang, "source-choice-", item)))
+                    .collect(),
             ),
             SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.

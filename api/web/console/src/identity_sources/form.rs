@@ -222,7 +222,7 @@ impl SourceFormView {
                     .map(|setting| fields::field_name(setting));
                 field_error(
                     field.unwrap_or_default(),
-                    format!("{}: {}", fields::setting_text(lang, "idm-set-", invalid.setting), invalid.reason),
+                    format!("{}: {}", fields::setting_text(lang, "source-set-", invalid.setting), invalid.reason),
                 )
             }
             Err(ConnectionTestError::Failed(reason)) => general_error("source-test-failed", reason),

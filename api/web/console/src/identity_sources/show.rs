@@ -134,7 +134,7 @@ pub(super) async fn render(
     });
     let ((shell, can_manage), lang) = (read.await?, visitor.lang());
     let fact = |item: &SourceSetting| {
-        Some((fields::setting_text(lang, "idm-set-", item.name), source.settings.get(item.name)?.clone()))
+        Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
     };
     let facts = [
         setting::SERVERS,

@@ -1,6 +1,6 @@
 //! Tests of the identity source pages that need no external server.
 
-use woad_identity_sources::setting::{PRESETS, SETTINGS};
+use woad_identity_sources::setting::{PRESETS, SETTINGS, SettingType};
 use woad_ui::i18n::Lang;
 
 use super::fields;
@@ -11,7 +11,21 @@ const NEW_PATH: &str = "/identity-managers/new";
 #[test]
 fn every_setting_has_a_label() {
     for setting in SETTINGS {
-        assert_ne!(fields::setting_text(Lang::De, "idm-set-", setting.name), setting.name);
+        assert_ne!(fields::setting_text(Lang::De, "source-set-", setting.name), setting.name);
+    }
+}
+
+#[test]
+fn every_label_belongs_to_a_setting_or_a_choice() {
+    let mut keys = Vec::new();
+    for setting in SETTINGS {
+        keys.push(format!("source-set-{}", setting.name.replace('_', "-")));
+        if let SettingType::Choice(choices) = setting.value_type {
+            keys.extend(choices.iter().map(|choice| format!("source-choice-{choice}")));
+        }
+    }
+    for key in fields::LABEL_KEYS {
+        assert!(keys.iter().any(|known| known == key), "{key} is never looked up");
     }
 }
 
