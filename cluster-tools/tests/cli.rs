@@ -284,6 +284,33 @@ fn remote_access_requires_an_operator_token() {
 }
 
 #[test]
+fn an_empty_token_file_is_reported_as_empty() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let output =
+        command().args(["cluster", "status", "--url", &url, "--token-file"]).arg(file.path()).output().unwrap();
+    assert_eq!(exit_code(&output), 2, "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("is empty"), "{}", stderr_of(&output));
+}
+
+#[test]
+fn an_error_about_a_source_setting_names_its_option() {
+    for (detail, hint) in [
+        ("base: is required", Some("--base-dn")),
+        ("group_base: is required", Some("--group-base-dn")),
+        ("This kind of identity source has no setting institutes", Some("--idps")),
+        ("servers: is required", None),
+    ] {
+        let problem = json!({ "type": "about:blank", "status": 400, "detail": detail }).to_string();
+        let node = FakeNode::with_responses(&[(400, &problem)]);
+        let message = stderr_of(&run(node.socket(), "source create vo corp --preset openldap"));
+        let option = message.trim_end().split_once(" (option ").and_then(|(_, rest)| rest.strip_suffix(')'));
+        assert_eq!(option, hint, "{message}");
+    }
+}
+
+#[test]
 fn a_demo_whose_nodes_do_not_run_fails_and_leaves_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let program = |name: &str, script: &str| {

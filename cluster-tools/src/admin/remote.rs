@@ -200,6 +200,9 @@ fn load_token_header(file: Option<&Path>) -> Result<HeaderValue, CliError> {
         (TOKEN_VARIABLE.to_owned(), value.into_encoded_bytes().into())
     };
     let token = bytes.trim_ascii();
+    if token.is_empty() && file.is_some() {
+        return Err(CliError::Usage(format!("{location} is empty; --url needs an operator token")));
+    }
     if token.is_empty() {
         return Err(CliError::Usage(format!("--url needs an operator token: --token-file FILE, or {TOKEN_VARIABLE}")));
     }

@@ -199,6 +199,10 @@ pub(crate) struct MoveUsersArgs {
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> Result<(), CliError> {
+    dispatch(operator, command).await.map_err(settings::add_option_hint)
+}
+
+async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<(), CliError> {
     match command {
         SourceCommand::Create(CreateSourceArgs { source: SourceArgs { realm, id }, preset, untested, settings }) => {
             let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, untested };

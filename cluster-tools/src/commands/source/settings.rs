@@ -56,6 +56,19 @@ fn to_setting_name(name: &str) -> String {
     renamed.map_or(name, |(setting, _)| *setting).replace('-', "_")
 }
 
+/// Adds the option to a rejection that names a setting whose option has a different name.
+pub(super) fn add_option_hint(error: CliError) -> CliError {
+    let reason = error.reason();
+    let is_named = |setting: &str| {
+        reason.split_once(": ").is_some_and(|(name, _)| name.eq_ignore_ascii_case(setting))
+            || reason.strip_suffix(setting).is_some_and(|rest| rest.ends_with("no setting "))
+    };
+    match OPTION_NAMES.iter().find(|(setting, _)| is_named(setting)) {
+        Some((_, option)) => error.with_message(format!("{reason} (option --{option})")),
+        None => error,
+    }
+}
+
 /// Parses one of the choices, and accepts `reject` for `refuse`.
 fn choice_parser(choices: &'static [&'static str]) -> impl TypedValueParser<Value = String> {
     let values = choices.iter().map(|&choice| {

@@ -240,7 +240,7 @@ const MAX_LISTED_AUTHORS: usize = 20;
 fn format_authors(authors: &[Arc<str>]) -> String {
     let listed = authors.iter().take(MAX_LISTED_AUTHORS).map(AsRef::as_ref).collect::<Vec<&str>>().join(", ");
     match authors.len().saturating_sub(MAX_LISTED_AUTHORS) {
-        0 if authors.is_empty() => "nobody".to_owned(),
+        0 if authors.is_empty() => "none".to_owned(),
         0 => listed,
         more => format!("{listed}, and {more} more"),
     }
