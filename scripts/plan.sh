@@ -6,12 +6,12 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . scripts/env.sh
 
 first=
-[[ -e $WOAD_ROCKSDB/librocksdb.a ]] || first+="compile RocksDB (a few minutes, once for this machine), "
+[[ -e $WOAD_ROCKSDB/librocksdb.a ]] || first+="compile RocksDB (about two minutes, once for this machine), "
 case $1 in
     demo)
-        [[ -e $CARGO_TARGET_DIR/debug/woadctl ]] || first+="build Woad (about ten minutes on two cores, later seconds), "
+        [[ -e $CARGO_TARGET_DIR/debug/woadctl ]] || first+="build Woad (about seven minutes on two cores, later seconds), "
         echo "make demo: ${first}start three nodes, and kill one under load (half a minute)" ;;
     test)
-        compgen -G "$CARGO_TARGET_DIR/debug/deps/provisioning-*" >/dev/null || first+="build Woad and its tests (10 to 20 minutes on two cores, later less), "
-        echo "make test: ${first}run all tests (about 15 minutes)" ;;
+        compgen -G "$CARGO_TARGET_DIR/debug/deps/provisioning-*" >/dev/null || first+="build Woad and its tests (about 12 minutes on two cores, later less), "
+        echo "make test: ${first}run all tests (about 13 minutes)" ;;
 esac
