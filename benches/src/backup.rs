@@ -121,8 +121,10 @@ fn measure_backups(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let process = node.process_id()?;
-    let (mut runs, mut copies) = (PairedRuns::new(count)?, PairedRuns::new(count)?);
-    let (mut memory, mut sizes) = ((0.0, 0.0), String::new());
+    let mut runs = PairedRuns::new(count)?;
+    let mut copies = PairedRuns::new(count)?;
+    let mut memory = (0.0, 0.0);
+    let mut sizes = String::new();
     for _ in 0..RUNS {
         reset_peak_memory(process)?;
         let before = memory_mib(process, "VmRSS")?;

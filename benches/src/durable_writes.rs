@@ -61,7 +61,8 @@ pub(crate) async fn run(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (mut runs, mut puts) = (ClusterRuns::default(), RunSeries::default());
+    let mut runs = ClusterRuns::default();
+    let mut puts = RunSeries::default();
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
             let workload = etcd::KvWorkload::Puts { count: plan.transactions, bytes: PUT_BYTES };

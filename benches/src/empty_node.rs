@@ -16,7 +16,8 @@ const SETTLE_TIME: Duration = Duration::from_millis(500);
 
 /// Measures the memory of a node without realms, and how long it takes to start on its existing data.
 pub(crate) async fn run(node: &mut Node, report: &mut Report) -> anyhow::Result<()> {
-    let (mut starts, mut cpu_times) = (Vec::new(), Vec::new());
+    let mut starts = Vec::new();
+    let mut cpu_times = Vec::new();
     for _ in 0..STARTS {
         node.terminate().await?;
         let start = Instant::now();

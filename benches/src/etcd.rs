@@ -115,7 +115,8 @@ impl KvCluster {
         for index in 1..=3 {
             let member_dir = dir.join(format!("store-{index}"));
             std::fs::create_dir_all(&member_dir)?;
-            let (peer, client) = (free_address()?, free_address()?);
+            let peer = free_address()?;
+            let client = free_address()?;
             let mut command = compared_systems::build_command(program, wrapper);
             if let Some(delay) = delay {
                 command.args(["--flush-delay", &delay.as_millis().to_string()]);

@@ -71,7 +71,8 @@ async fn observe_during<T>(
     revocations: &RefCell<Vec<RequestSpec>>,
     action: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<(ClientObservations, T)> {
-    let (observations, meter) = (ClientObservations::default(), CpuMeter::start());
+    let observations = ClientObservations::default();
+    let meter = CpuMeter::start();
     let finished = Cell::new(false);
     let tokens = targets.iter().map(async |target| {
         while !finished.get() {
@@ -115,8 +116,8 @@ fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> 
     let sum = |select: fn(&ClientObservations) -> [usize; 2]| {
         runs.iter().map(select).fold([0, 0], |[first, second], [once, twice]| [first + once, second + twice])
     };
-    let ([token_once, token_twice], [write_once, write_twice]) =
-        (sum(|observations| observations.token_failures.get()), sum(|observations| observations.write_failures.get()));
+    let [token_once, token_twice] = sum(|observations| observations.token_failures.get());
+    let [write_once, write_twice] = sum(|observations| observations.write_failures.get());
     let token_requests: usize = runs.iter().map(|observations| observations.token_requests.get()).sum();
     let median_value = runs.get(runs.len() / 2);
     let limit = median_value.map(|observations| observations.bottleneck.borrow().clone()).unwrap_or_default();
@@ -150,7 +151,8 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     }
     report.add(build_gap_row("leader killed", runs, ""));
 
-    let (mut runs, mut durations) = (Vec::new(), Vec::new());
+    let mut runs = Vec::new();
+    let mut durations = Vec::new();
     for _ in 0..REPETITIONS {
         let revocations = mint_revocation_requests(cluster).await?;
         let targets: Vec<LoadTarget> =
@@ -174,7 +176,8 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     let mut runs = Vec::new();
     for _ in 0..REPETITIONS {
         let revocations = mint_revocation_requests(cluster).await?;
-        let (leader, leader_index) = (cluster.target(cluster.leader()?)?, cluster.leader_index());
+        let leader = cluster.target(cluster.leader()?)?;
+        let leader_index = cluster.leader_index();
         let targets = vec![leader];
         let others: Vec<usize> = (0..cluster.nodes().len()).filter(|attempt| *attempt != leader_index).collect();
         let nodes = &mut cluster.processes;

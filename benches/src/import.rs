@@ -49,7 +49,8 @@ pub(crate) async fn import_users(cluster: &BenchCluster, count: usize) -> anyhow
         .arg(&file)
         .stdout(Stdio::null())
         .stderr(Stdio::null());
-    let (start, mut child) = (Instant::now(), command.kill_on_drop(true).spawn()?);
+    let start = Instant::now();
+    let mut child = command.kill_on_drop(true).spawn()?;
     let mut wait_for_user = async |number: usize| {
         let path = format!("/v1/realms/{}/users/name:{}", cluster.realm.id, imported_user_name(number));
         while node.admin.get(&path).await?.status != 200 {

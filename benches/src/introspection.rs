@@ -36,7 +36,8 @@ pub(crate) async fn run(
         etcd.run(etcd::KvWorkload::Puts { count: etcd::KEYS, bytes: VALUE_BYTES }, READERS).await?;
     }
     load::run(&target, READERS, &workload(warm_up)).await?;
-    let (mut runs, mut gets) = (ClusterRuns::default(), RunSeries::default());
+    let mut runs = ClusterRuns::default();
+    let mut gets = RunSeries::default();
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
             gets.add(etcd.run(etcd::KvWorkload::Gets(run_duration), READERS).await?);

@@ -29,10 +29,12 @@ struct SyncRun {
 }
 
 async fn run_sync(cluster: &BenchCluster, count: usize) -> anyhow::Result<SyncRun> {
-    let (leader, path) = (cluster.leader()?, format!("/v1/realms/{}/identity-managers/lab", cluster.realm.id));
+    let leader = cluster.leader()?;
+    let path = format!("/v1/realms/{}/identity-managers/lab", cluster.realm.id);
     reset_peak_memory(leader.process_id()?)?;
-    let (applied, before, start) =
-        (leader.status_number("applied").await?, memory_mib(leader.process_id()?, "VmRSS")?, Instant::now());
+    let applied = leader.status_number("applied").await?;
+    let before = memory_mib(leader.process_id()?, "VmRSS")?;
+    let start = Instant::now();
     let requested = leader.admin.post_empty(&format!("{path}/sync")).await?.expect_status(200)?.json()?;
     let ended = async || {
         tokio::time::sleep(Duration::from_millis(100)).await;

@@ -49,7 +49,8 @@ pub(crate) async fn wait_until_idle(cluster: &BenchCluster) -> anyhow::Result<()
     let process = cluster.leader()?.process_id()?;
     let start = Instant::now();
     loop {
-        let (before, second) = (cpu_time(process), Duration::from_secs(1));
+        let before = cpu_time(process);
+        let second = Duration::from_secs(1);
         tokio::time::sleep(second).await;
         if cpu_time(process).saturating_sub(before) < second / 10 {
             return Ok(());
@@ -71,7 +72,8 @@ impl PopulatedNode {
     async fn new(dir: &Path, count: usize) -> anyhow::Result<Self> {
         std::fs::create_dir(dir)?;
         let cluster = BenchCluster::start_single_node(dir).await?;
-        let (provisioner, groups) = (Provisioner::register(&cluster).await?, CreatedGroups::default());
+        let provisioner = Provisioner::register(&cluster).await?;
+        let groups = CreatedGroups::default();
         let target = provisioner.target([cluster.leader()?], &cluster)?;
         create_users(&target, &provisioner, count).await?;
         groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
@@ -104,7 +106,9 @@ async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report)
             large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
         load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, warm_up, small.needle)).await?;
         load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, warm_up, large.needle)).await?;
-        let (mut small_runs, mut large_runs, meter) = (RunSeries::default(), RunSeries::default(), CpuMeter::start());
+        let mut small_runs = RunSeries::default();
+        let mut large_runs = RunSeries::default();
+        let meter = CpuMeter::start();
         for _ in 0..RUNS {
             small_runs.add(
                 load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, run, small.needle)).await?,
@@ -150,7 +154,8 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     runner::run(async |dir, _, report: &mut Report| {
         let few = PopulatedNode::new(&dir.join("few"), BASELINE_USERS).await?;
         let mut many = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
-        let (target, start) = (many.target()?, Instant::now());
+        let target = many.target()?;
+        let start = Instant::now();
         create_users(&target, &many.provisioner, count).await?;
         report.add(creation_rate_row(
             format!("{count} users created through SCIM at one node"),

@@ -41,10 +41,12 @@ pub(crate) async fn measure_tokens(node: &Node, pinned: bool, report: &mut Repor
     let client = register_machine_client(&node.admin, &realm).await?;
     let target = LoadTarget::for_client(vec![node.https_address], realm.host(), &client)?;
     let requests = [token_request()];
-    let (mut points, mut bottleneck) = (Vec::new(), String::new());
+    let mut points = Vec::new();
+    let mut bottleneck = String::new();
     for connections in CONNECTIONS {
         load::run(&target, connections, &RepeatWorkload::new(&requests, WARM_UP, "access_token")).await?;
-        let (before, meter) = (cpu_time(node.process_id()?), CpuMeter::start());
+        let before = cpu_time(node.process_id()?);
+        let meter = CpuMeter::start();
         let rate =
             load::run(&target, connections, &RepeatWorkload::new(&requests, RUN_DURATION, "access_token")).await?;
         let server = CpuShare::new(cpu_time(node.process_id()?).saturating_sub(before), &rate);
@@ -67,8 +69,10 @@ pub(crate) async fn measure_transactions(
     etcd: Option<&KvCluster>,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (mut ours, mut theirs) = (Vec::new(), Vec::new());
-    let (mut our_bottleneck, mut their_bottleneck) = (String::new(), String::new());
+    let mut ours = Vec::new();
+    let mut theirs = Vec::new();
+    let mut our_bottleneck = String::new();
+    let mut their_bottleneck = String::new();
     for (in_flight, transactions) in TRANSACTIONS {
         if let Some(etcd) = etcd {
             let workload = etcd::KvWorkload::Puts { count: transactions, bytes: durable_writes::PUT_BYTES };

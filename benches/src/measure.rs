@@ -93,7 +93,8 @@ pub(crate) async fn run_once(
     let [first, second] = cluster.followers()?;
     let before =
         [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
-    let (generator, meter) = (cpu_time(std::process::id()), CpuMeter::start());
+    let generator = cpu_time(std::process::id());
+    let meter = CpuMeter::start();
     let rate = load::run(target, in_flight, workload).await?;
     let usage = meter.stop();
     let generator = CpuShare::new(cpu_time(std::process::id()).saturating_sub(generator), &rate);

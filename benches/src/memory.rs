@@ -10,7 +10,8 @@ use crate::report::{Report, ResultRow};
 pub(crate) fn add_memory_row(cluster: &BenchCluster, when: &str, report: &mut Report) -> anyhow::Result<()> {
     let [first, second] = cluster.followers()?;
     let mib = |node: &Node| memory_mib(node.process_id()?, "VmRSS");
-    let (first, second) = (mib(first)?, mib(second)?);
+    let first = mib(first)?;
+    let second = mib(second)?;
     let row = ResultRow::new(format!("memory of the leader (RSS) {when}"), mib(cluster.leader()?)?, "MiB");
     report.add(row.with_comparison(&format!("followers {first:.0} and {second:.0} MiB")));
     Ok(())

@@ -33,7 +33,8 @@ pub(crate) async fn measure<W: Workload>(
 ) -> anyhow::Result<PinnedRun> {
     let (warm_up, run_duration) = RUN_DURATIONS;
     load::run(target, READERS, &workload(warm_up)).await?;
-    let (server_before, generator_before) = (cpu_time(server), cpu_time(std::process::id()));
+    let server_before = cpu_time(server);
+    let generator_before = cpu_time(std::process::id());
     let rate = load::run(target, READERS, &workload(run_duration)).await?;
     let share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
     let server = share(cpu_time(server), server_before);

@@ -48,13 +48,15 @@ async fn save_policies(cluster: &BenchCluster, count: usize) -> anyhow::Result<(
 }
 
 async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mut Report) -> anyhow::Result<()> {
-    let ([follower, _], token) = (cluster.followers()?, introspection::issue_client_token(cluster).await?);
+    let [follower, _] = cluster.followers()?;
+    let token = introspection::issue_client_token(cluster).await?;
     let evaluator = cluster
         .target(follower)?
         .without_header(&AUTHORIZATION)
         .with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
     let evaluator = evaluator.without_header(&CONTENT_TYPE).with_header(CONTENT_TYPE, "application/json")?;
-    let (introspector, introspect_requests) = (cluster.target(follower)?, [request_with_token("/introspect", &token)]);
+    let introspector = cluster.target(follower)?;
+    let introspect_requests = [request_with_token("/introspect", &token)];
     let mut results = Vec::new();
     for count in [10, 10_000] {
         save_policies(cluster, count).await?;
@@ -67,7 +69,8 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
         let requests: Vec<RequestSpec> = users.iter().enumerate().map(request).collect();
         // The first request compiles the policies.
         evaluator.send_once(&requests[0]).await?;
-        let (mut decision_runs, mut introspection_runs) = (RunSeries::default(), RunSeries::default());
+        let mut decision_runs = RunSeries::default();
+        let mut introspection_runs = RunSeries::default();
         for _ in 0..RUNS {
             introspection_runs.add(
                 load::run(
@@ -100,7 +103,8 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
 /// Returns the IDs of the users who would lose a scope if it were denied to the group.
 async fn dry_run_user_ids(admin: &AdminClient, cluster: &BenchCluster) -> anyhow::Result<Vec<String>> {
     let body = json!({ "with": { "rule": "DENY", "group": "editors", "scopes": ["compute.create"] } });
-    let (mut affected, mut after) = (Vec::new(), String::new());
+    let mut affected = Vec::new();
+    let mut after = String::new();
     loop {
         let path = format!("/v1/realms/{}/scope-policy-dry-run?after={after}", cluster.realm.id);
         let page = admin.post(&path, &body).await?.expect_status(200)?.json()?;
@@ -115,15 +119,19 @@ async fn dry_run_user_ids(admin: &AdminClient, cluster: &BenchCluster) -> anyhow
 }
 
 async fn measure_dry_run(cluster: &BenchCluster, members: &[String], report: &mut Report) -> anyhow::Result<()> {
-    let ([follower, _], request) = (cluster.followers()?, token_request());
+    let [follower, _] = cluster.followers()?;
+    let request = token_request();
     let target = cluster.target(follower)?.with_think_time(THINK_TIME);
-    let (mut baseline, mut loaded, mut elapsed) = (RunSeries::default(), RunSeries::default(), Duration::ZERO);
+    let mut baseline = RunSeries::default();
+    let mut loaded = RunSeries::default();
+    let mut elapsed = Duration::ZERO;
     for _ in 0..3 {
         let start = Instant::now();
         baseline.add(
             load::run(&target, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > 2 * RUN_DURATION)).await?,
         );
-        let (finished, start) = (Cell::new(false), Instant::now());
+        let finished = Cell::new(false);
+        let start = Instant::now();
         let run_dry_run = async {
             let affected = dry_run_user_ids(&follower.admin.with_long_timeout(), cluster).await;
             finished.set(true);
@@ -158,7 +166,8 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     runner::run(async |dir, _, report: &mut Report| {
         let mut cluster = BenchCluster::start(dir).await?;
         import::import_users(&cluster, count).await?;
-        let (admin, realm) = (cluster.admin()?, format!("/v1/realms/{}", cluster.realm.id));
+        let admin = cluster.admin()?;
+        let realm = format!("/v1/realms/{}", cluster.realm.id);
         let role = format!("{}/editor", cluster.client.id);
         send_admin_request(admin, "POST", &format!("{realm}/groups"), &json!({ "full_name": "editors" })).await?;
         send_admin_request(admin, "PUT", &format!("{realm}/application-roles?role={role}"), &json!({})).await?;

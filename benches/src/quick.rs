@@ -178,7 +178,8 @@ async fn measure_user_introspection(
     browsers: &mut [Browser],
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (admin, realm) = (cluster.admin()?, &cluster.realm);
+    let admin = cluster.admin()?;
+    let realm = &cluster.realm;
     let application = register_application(admin, realm, RefreshMode::Rotate).await?;
     let (Some(user), Some(browser)) = (users.first(), browsers.first_mut()) else { return Ok(()) };
     join_groups(admin, realm, user, &GROUPS).await?;
@@ -195,7 +196,8 @@ async fn measure_refreshes(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<(RefreshFamilies, f64)> {
-    let (admin, realm) = (cluster.admin()?, &cluster.realm);
+    let admin = cluster.admin()?;
+    let realm = &cluster.realm;
     let non_rotating = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Reuse).await?);
     let rotating = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
     non_rotating.grow_to(browsers, USER_COUNT).await?;

@@ -22,13 +22,15 @@ const BASELINE_DURATION: Duration = Duration::from_secs(3);
 pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let request = request_with_token("/introspect", &issue_client_token(cluster).await?);
-    let (writer, reader) = (cluster.target(follower)?, cluster.target(follower)?.with_think_time(THINK_TIME));
+    let writer = cluster.target(follower)?;
+    let reader = cluster.target(follower)?.with_think_time(THINK_TIME);
     let start = Instant::now();
     let baseline =
         load::run(&reader, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > BASELINE_DURATION)).await?;
 
     let writes = revocation_workload(cluster, WRITES).await?;
-    let (finished, meter) = (Cell::new(false), CpuMeter::start());
+    let finished = Cell::new(false);
+    let meter = CpuMeter::start();
     let writing = async {
         let result = load::run(&writer, WRITERS, &writes).await;
         finished.set(true);
@@ -37,7 +39,9 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
     let is_finished = || finished.get();
     let until = UntilWorkload::new(&request, &is_finished);
     let (written, loaded) = futures::join!(writing, load::run(&reader, CLIENTS, &until));
-    let (written, loaded, usage) = (written?, loaded?, meter.stop());
+    let written = written?;
+    let loaded = loaded?;
+    let usage = meter.stop();
 
     let name = format!(
         "introspection during {WRITERS} concurrent revocations, {CLIENTS} paced clients, one follower, \

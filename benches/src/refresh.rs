@@ -39,7 +39,8 @@ impl<'a> RefreshWorkload<'a> {
     /// Returns the index of the family that a connection refreshes next.
     fn current_family(&self, worker: usize) -> Option<usize> {
         let positions = self.positions.borrow();
-        let (connections, count) = (positions.len(), self.families.count());
+        let connections = positions.len();
+        let count = self.families.count();
         let owned_count = count.checked_sub(worker)?.div_ceil(connections).max(1);
         Some(positions.get(worker)? % owned_count * connections + worker)
     }

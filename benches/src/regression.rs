@@ -72,7 +72,8 @@ async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
         cluster.hide_info_logs();
         anyhow::Ok(cluster)
     };
-    let (ours, theirs) = (start(None).await?, start(Some(release.bin_dir.join("woad"))).await?);
+    let ours = start(None).await?;
+    let theirs = start(Some(release.bin_dir.join("woad"))).await?;
     machine::pin_self(cpu.map(|_| LOAD_CPU));
     for alg in ["ES256", "RS256"] {
         let mut issuer = TokenIssuer::new(ours.node(0)?, alg).await?;
@@ -93,7 +94,8 @@ async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
 }
 
 async fn compare_store(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
-    let (name, wrapper) = ("woad-bench-store", ProcessWrapper::default());
+    let name = "woad-bench-store";
+    let wrapper = ProcessWrapper::default();
     let mut ours = KvCluster::start_store(&find_program(name)?, &dir.join("today"), wrapper, None).await?;
     let mut theirs = KvCluster::start_store(&release.bin_dir.join(name), &dir.join("earlier"), wrapper, None).await?;
     let mut etcd = KvCluster::start_etcd(&dir.join("alone"), wrapper, None).await?;
@@ -106,8 +108,9 @@ async fn compare_store(release: EarlierRelease<'_>, dir: &Path, report: &mut Rep
     for (name, in_flight, workload) in
         puts.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))])
     {
-        let (mut current, mut before, mut etcd_runs) =
-            (RunSeries::default(), RunSeries::default(), RunSeries::default());
+        let mut current = RunSeries::default();
+        let mut before = RunSeries::default();
+        let mut etcd_runs = RunSeries::default();
         for _ in 0..RUNS {
             current.add(ours.run(workload, in_flight).await?);
             before.add(theirs.run(workload, in_flight).await?);
@@ -129,8 +132,9 @@ async fn compare_revocations(release: EarlierRelease<'_>, dir: &Path, report: &m
     let theirs = BenchCluster::start_with_binary(Some(&release.bin_dir.join("woad")), dir).await?;
     let mut etcd = KvCluster::start_etcd(&dir.join("beside"), ProcessWrapper::default(), None).await?;
     for plan in durable_writes::PLANS {
-        let (mut current, mut before, mut etcd_runs) =
-            (RunSeries::default(), RunSeries::default(), RunSeries::default());
+        let mut current = RunSeries::default();
+        let mut before = RunSeries::default();
+        let mut etcd_runs = RunSeries::default();
         for _ in 0..RUNS {
             current.add(durable_writes::measure(&ours, plan).await?.rate);
             before.add(durable_writes::measure(&theirs, plan).await?.rate);

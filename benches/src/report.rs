@@ -130,7 +130,9 @@ impl ResultRow {
 
     /// Adds a peer's rate, from runs that alternated with ours, and the ratio of ours to it.
     pub(crate) fn with_peer(mut self, peer: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
-        let (rate, ratio, (lowest, highest)) = (theirs.median()?, ours.median_ratio(theirs)?, theirs.rate_range());
+        let rate = theirs.median()?;
+        let ratio = ours.median_ratio(theirs)?;
+        let (lowest, highest) = theirs.rate_range();
         self.peers.push(json!({
             "peer": peer, "per_second": rate.per_second, "ratio": ratio, "p50_us": rate.p50.as_micros(),
             "p99_us": rate.p99.as_micros(), "lowest": lowest, "highest": highest,
@@ -174,7 +176,8 @@ impl ResultRow {
         theirs: &RunSeries,
         ours: &RunSeries,
     ) -> anyhow::Result<Self> {
-        let (p50, ratio) = (theirs.median()?.p50, ours.median_latency_ratio(theirs)?);
+        let p50 = theirs.median()?.p50;
+        let ratio = ours.median_latency_ratio(theirs)?;
         self.peers.push(json!({"peer": label, "p50_us": p50.as_micros(), "times": ratio}));
         Ok(self.with_comparison(&format!("{label} p50 {}, latency ratio {ratio:.2}", format_duration(p50))))
     }
@@ -242,8 +245,9 @@ impl Report {
         let width = |column: fn(&ResultRow) -> &str| {
             self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default()
         };
-        let (name, figure, limit) =
-            (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(10));
+        let name = width(|row| &row.name);
+        let figure = width(|row| &row.formatted_value);
+        let limit = width(|row| &row.bottleneck).max(10);
         let mut out = io::stdout().lock();
         writeln!(out, "\n{heading}\n")?;
         writeln!(

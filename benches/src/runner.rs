@@ -14,7 +14,8 @@ pub(crate) fn run(
 ) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
-        let (monitor, started) = (MachineMonitor::start(), Instant::now());
+        let monitor = MachineMonitor::start();
+        let started = Instant::now();
         let dir = tempfile::tempdir()?;
         let mut report = Report::default();
         let flush = flush_latency::measure_flush(dir.path())?;

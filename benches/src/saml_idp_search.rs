@@ -33,7 +33,8 @@ async fn add_federation(
         "metadata_urls": server.put(&format!("/{count}"), document), "metadata_certificates": key.certificate,
         "certificate": cluster.processes.ca.pem(),
     });
-    let (sources_path, admin) = (format!("/v1/realms/{}/identity-managers", cluster.realm.id), cluster.admin()?);
+    let sources_path = format!("/v1/realms/{}/identity-managers", cluster.realm.id);
+    let admin = cluster.admin()?;
     admin
         .post(&sources_path, &json!({ "id": format!("of-{count}"), "preset": "edugain", "settings": settings }))
         .await?
@@ -56,7 +57,8 @@ pub(crate) fn run() -> anyhow::Result<()> {
     runner::run(async |dir, _, report: &mut Report| {
         let mut cluster = BenchCluster::start(dir).await?;
         cluster.restart(|site| site.config_sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
-        let (server, key) = (DocumentServer::start(&cluster.processes.ca).await?, SamlKey::new()?);
+        let server = DocumentServer::start(&cluster.processes.ca).await?;
+        let key = SamlKey::new()?;
         for count in SIZES {
             add_federation(&cluster, &server, &key, count).await?;
         }

@@ -57,7 +57,8 @@ pub(crate) fn measure_hash_time() -> anyhow::Result<Duration> {
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
     let mut durations = Vec::new();
     for _ in 0..HASH_SAMPLES {
-        let (mut out, start) = ([0; 32], Instant::now());
+        let mut out = [0; 32];
+        let start = Instant::now();
         argon2
             .hash_password_into(b"gentle winter 47 harbour", &[7; 16], &mut out)
             .map_err(|e| anyhow::anyhow!("{e}"))?;
@@ -98,7 +99,8 @@ pub(crate) async fn run(
     };
     let runs = measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await?;
     let run = runs.median()?;
-    let (hash, threads) = (measure_hash_time()?, POOL_THREADS.min(in_flight));
+    let hash = measure_hash_time()?;
+    let threads = POOL_THREADS.min(in_flight);
     let max_rate = f64::from(u32::try_from(threads).context("threads")?) / hash.as_secs_f64();
     let name = format!("sign-in, {in_flight} in flight, one follower, {POOL_THREADS} password threads");
     report.add(

@@ -77,7 +77,8 @@ fn spawn_burst(
 ) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
     thread::spawn(move || {
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-            let (rejected, start) = (Cell::new(0), Instant::now());
+            let rejected = Cell::new(0);
+            let start = Instant::now();
             try_join_all(
                 logins
                     .iter()
@@ -95,7 +96,8 @@ pub(crate) async fn run(cluster: &BenchCluster, users: &[TestUser], report: &mut
     let [follower, _] = cluster.followers()?;
     let request = request_with_token("/introspect", &issue_client_token(cluster).await?);
     let reader = cluster.target(follower)?.with_think_time(THINK_TIME);
-    let (start, meter) = (Instant::now(), CpuMeter::start());
+    let start = Instant::now();
+    let meter = CpuMeter::start();
     let baseline = UntilWorkload { request: &request, is_finished: &|| start.elapsed() > BASELINE_DURATION };
     let baseline = load::run(&reader, CLIENTS, &baseline).await?;
     let baseline_usage = meter.stop();

@@ -34,8 +34,8 @@ pub(crate) async fn run(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (strace, wrapper) =
-        (flush_delay::is_supported(), ProcessWrapper { flush_delay: Some(DELAY), ..ProcessWrapper::default() });
+    let strace = flush_delay::is_supported();
+    let wrapper = ProcessWrapper { flush_delay: Some(DELAY), ..ProcessWrapper::default() };
     let mut etcd = if strace {
         KvCluster::start_etcd(&dir.join("slow"), wrapper, None).await?
     } else {

@@ -145,7 +145,8 @@ pub(crate) async fn run(node: &Node, dir: &Path, cpu: Option<usize>, report: &mu
                 theirs.measure(scenario).await?;
             }
         }
-        let (mut our_runs, mut peer_runs) = (Vec::new(), Vec::new());
+        let mut our_runs = Vec::new();
+        let mut peer_runs = Vec::new();
         for _ in 0..RUNS {
             if let Some(theirs) = &theirs {
                 peer_runs.push(theirs.measure(scenario).await?);

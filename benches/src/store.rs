@@ -73,9 +73,10 @@ async fn measure_writes(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     for (in_flight, count) in plans {
-        let (workload, wait_cause) =
-            (KvWorkload::Puts { count: *count, bytes: VALUE_BYTES }, WaitCause::for_writes(*in_flight));
-        let (mut our_runs, mut theirs) = (KvSeries::default(), KvSeries::default());
+        let workload = KvWorkload::Puts { count: *count, bytes: VALUE_BYTES };
+        let wait_cause = WaitCause::for_writes(*in_flight);
+        let mut our_runs = KvSeries::default();
+        let mut theirs = KvSeries::default();
         for _ in 0..RUNS {
             our_runs.add_run(ours, workload, *in_flight, wait_cause).await?;
             if let Some(etcd) = etcd {
@@ -97,8 +98,11 @@ async fn measure_reads(ours: &KvCluster, etcd: Option<&KvCluster>, report: &mut 
     for cluster in std::iter::once(ours).chain(etcd) {
         cluster.run(KvWorkload::Puts { count: KEYS, bytes: VALUE_BYTES }, READERS).await?;
     }
-    let (workload, wait_cause) = (KvWorkload::Gets(READ_DURATION), WaitCause::for_reads(READERS));
-    let (mut linearizable, mut local, mut theirs) = (KvSeries::default(), KvSeries::default(), KvSeries::default());
+    let workload = KvWorkload::Gets(READ_DURATION);
+    let wait_cause = WaitCause::for_reads(READERS);
+    let mut linearizable = KvSeries::default();
+    let mut local = KvSeries::default();
+    let mut theirs = KvSeries::default();
     for _ in 0..RUNS {
         local.add_run(ours, KvWorkload::LocalGets(READ_DURATION), READERS, wait_cause).await?;
         linearizable.add_run(ours, workload, READERS, wait_cause).await?;

@@ -50,7 +50,8 @@ impl RefreshFamilies {
 
     /// Creates families until there are at least `count`, with the same number for each user.
     pub(crate) async fn grow_to(&self, browsers: &mut [Browser], count: usize) -> anyhow::Result<()> {
-        let (existing, per_user) = (self.count() / browsers.len(), count.div_ceil(browsers.len()));
+        let existing = self.count() / browsers.len();
+        let per_user = count.div_ceil(browsers.len());
         ensure!(per_user <= MAX_FAMILIES_PER_USER, "{per_user} families per user is too many: more users are needed");
         self.create_per_user(browsers, per_user - existing.min(per_user)).await
     }

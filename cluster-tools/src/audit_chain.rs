@@ -360,7 +360,8 @@ mod tests {
         let mut chain = TestChain::with_records(5);
         let base = chain.records[1].head.clone();
         chain.records.drain(..2);
-        (chain.anchors.base_count, chain.anchors.base_head) = (2, base.clone());
+        chain.anchors.base_count = 2;
+        chain.anchors.base_head = base.clone();
         assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "the base has no checkpoint");
         chain.anchors.base_checkpoint = Some(chain.checkpoint(2, &base));
         assert_eq!(chain.verify().unwrap().verified, 3);

@@ -55,7 +55,8 @@ pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u
             reason: cause.map(ToString::to_string).unwrap_or_default(),
         }
     };
-    let (mut response, mut body) = (request.send().await.map_err(unreachable)?, Vec::new());
+    let mut response = request.send().await.map_err(unreachable)?;
+    let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
         body.extend_from_slice(&chunk);
         if body.len() > MAX_RESPONSE_BYTES {

@@ -48,7 +48,8 @@ fn main() -> ExitCode {
         ParsedCli::Complete(cli) => cli,
         ParsedCli::MissingRealm(pending) => &pending.cli,
     };
-    let (format, hint) = (cli.output, cli.realm_hint.clone());
+    let format = cli.output;
+    let hint = cli.realm_hint.clone();
     ScreenSettings::init(format, cli.color);
     match run(parsed) {
         Ok(()) => ExitCode::SUCCESS,

@@ -81,7 +81,8 @@ fn truncate(text: &str, width: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
     }
-    let (mut out, mut used) = (String::new(), 1);
+    let mut out = String::new();
+    let mut used = 1;
     for c in text.chars() {
         used += c.width().unwrap_or_default();
         if used > width {

@@ -100,7 +100,8 @@ mod tests {
     #[test]
     fn range_bounds_accept_dates_and_durations_ago() {
         const DAY: u64 = 86_400_000;
-        let (begins, ends) = (parse_since("2027-01-31").unwrap().0, parse_until("2027-01-31").unwrap().0);
+        let begins = parse_since("2027-01-31").unwrap().0;
+        let ends = parse_until("2027-01-31").unwrap().0;
         assert_eq!(ends - begins, DAY);
         assert_eq!(parse_until("2027-01-30"), Ok(EpochMillis(begins)));
         assert_eq!(parse_since("1970-01-01T00:00:01Z"), Ok(EpochMillis(1000)));

@@ -563,7 +563,8 @@ fn an_export_is_private_and_can_be_imported() {
     assert_eq!(exit_code(&run(node.socket(), &line)), 1);
 
     // Both users are sent in one request.
-    let (created, users) = ((200, "{}"), (200, r#"{"outcomes":["created","exists"]}"#));
+    let created = (200, "{}");
+    let users = (200, r#"{"outcomes":["created","exists"]}"#);
     let node = FakeNode::with_responses(&[created, created, users, created, created, created]);
     let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
     assert_eq!((exit_code(&output), node.requests().len()), (0, 6), "{}", stderr_of(&output));

@@ -79,7 +79,8 @@ fn vomses_and_lsc_files_are_printed_verbatim() {
 
 #[test]
 fn signer_files_are_sent_and_pending_certificate_shows_its_lsc_file() {
-    let (node, dir) = (FakeNode::with_response(200, &sample_vo().to_string()), tempfile::tempdir().unwrap());
+    let node = FakeNode::with_response(200, &sample_vo().to_string());
+    let dir = tempfile::tempdir().unwrap();
     let [certificate, key] = ["c.pem", "k.pem"].map(|name| {
         let path = dir.path().join(name);
         fs::write(&path, format!("{name}\r\n")).unwrap();

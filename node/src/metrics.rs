@@ -104,10 +104,14 @@ impl NodeMetrics {
         let voms_tls = TlsMetrics::new("woad_voms_tls_", "VOMS")?;
         let voms = woad_voms::VomsMetrics::new()?;
         let jobs = JobMetrics::new()?;
-        let (backups, rejections) = (BackupMetrics::new()?, RejectionMetrics::new()?);
-        let (https, operations) = (ConnectionMetrics::new("https")?, ConnectionMetrics::new("operations")?);
-        let (load, memory) = (LoadMetrics::new()?, MemoryMetrics::new()?);
-        let (registry, families) = (Registry::new(), RwLock::default());
+        let backups = BackupMetrics::new()?;
+        let rejections = RejectionMetrics::new()?;
+        let https = ConnectionMetrics::new("https")?;
+        let operations = ConnectionMetrics::new("operations")?;
+        let load = LoadMetrics::new()?;
+        let memory = MemoryMetrics::new()?;
+        let registry = Registry::new();
+        let families = RwLock::default();
         let metrics = Self {
             registry,
             families,

@@ -73,7 +73,8 @@ async fn no_secret_is_logged_at_any_level() {
     let token_file = dir.path().join("token");
     std::fs::write(&token_file, OPERATOR_TOKEN).unwrap();
     std::fs::set_permissions(&token_file, std::fs::Permissions::from_mode(0o600)).unwrap();
-    let (https, operations) = (free_address(), free_address());
+    let https = free_address();
+    let operations = free_address();
     let env = [
         ("WOAD_NODE_DATA_DIR", dir.path().join("data").to_str().unwrap().to_owned()),
         ("WOAD_HTTPS_PLAIN", "true".to_owned()),
@@ -83,7 +84,8 @@ async fn no_secret_is_logged_at_any_level() {
         ("WOAD_PEER_LISTEN", free_address().to_string()),
     ];
     let config = load(None, env.map(|(name, value)| (name.into(), value.into()))).unwrap();
-    let (controls, socket) = (NodeControls::default(), config.socket_path());
+    let controls = NodeControls::default();
+    let socket = config.socket_path();
     let node = tokio::spawn(run(config, Arc::new(MemoryOpener::new(DataDirState::Member)), controls.clone()));
     let mut tries = 0;
     while TcpStream::connect(https).await.is_err() {

@@ -386,7 +386,9 @@ impl BackgroundTasks {
                 || (grown > 0 && disk_became_low)
                 || (grown > 0 && snapshot_at.elapsed() >= self.compaction.snapshot_interval);
             if due && applied > snapshot_index {
-                (snapshot_bytes, snapshot_at, snapshot_index) = (bytes, Instant::now(), applied);
+                snapshot_bytes = bytes;
+                snapshot_at = Instant::now();
+                snapshot_index = applied;
                 drop(self.cluster.raft.trigger().snapshot().await);
             }
             let (snapshot, purgeable) = {

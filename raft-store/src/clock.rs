@@ -74,7 +74,8 @@ impl ClusterClock {
         let mut state = self.state.lock();
         state.applied = state.applied.max(stamp);
         if stamp > self.extrapolate(&state) {
-            (state.base, state.base_boot_time) = (stamp, self.env.boot_time());
+            state.base = stamp;
+            state.base_boot_time = self.env.boot_time();
         }
     }
 
@@ -82,7 +83,8 @@ impl ClusterClock {
     pub(crate) fn reset(&self, stamp: Timestamp) {
         let mut state = self.state.lock();
         state.leader_time = state.leader_time.min(stamp);
-        (state.base, state.base_boot_time) = (stamp.max(state.applied), self.env.boot_time());
+        state.base = stamp.max(state.applied);
+        state.base_boot_time = self.env.boot_time();
     }
 
     /// Returns the highest timestamp observed or reported by a leader. A leader never assigns or reports a lower one.
@@ -108,17 +110,19 @@ impl ClusterClock {
         let boot = self.env.boot_time();
         let max_lead = if held { MAX_LEAD_WHILE_HELD_MS } else { MAX_LEAD_MS };
         if stamp > local_time {
-            (state.base, state.base_boot_time) = (stamp, boot);
+            state.base = stamp;
+            state.base_boot_time = boot;
         } else if local_time > add_duration(stamp, boot.saturating_sub(requested_at.boot_time)).plus_ms(max_lead) {
-            (state.base, state.base_boot_time) = (stamp, requested_at.boot_time);
+            state.base = stamp;
+            state.base_boot_time = requested_at.boot_time;
         }
     }
 
     /// Returns whether this clock was set back since the sample, or advanced by more than the tolerance. Decisions
     /// based on its time must then be re-evaluated.
     pub(crate) fn was_corrected_since(&self, sample: ClockSample) -> bool {
-        let (now, expected) =
-            (self.now(), add_duration(sample.time, self.env.boot_time().saturating_sub(sample.boot_time)));
+        let now = self.now();
+        let expected = add_duration(sample.time, self.env.boot_time().saturating_sub(sample.boot_time));
         now.plus_ms(MAX_LEAD_WHILE_HELD_MS) < expected || now > expected.plus_ms(MAX_LEAD_MS)
     }
 }

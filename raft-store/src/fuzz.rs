@@ -32,21 +32,24 @@ pub fn peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
             let message: proto::VoteRequest = try_decode(bytes)?;
             let vote = convert::vote_from_proto(message.vote).ok()?;
             let last = convert::optional_log_id_from_proto(message.last).ok()?;
-            let (vote, last) = (Some(convert::vote_to_proto(&vote)), last.as_ref().map(convert::log_id_to_proto));
+            let vote = Some(convert::vote_to_proto(&vote));
+            let last = last.as_ref().map(convert::log_id_to_proto);
             Some(proto::VoteRequest { vote, last, ..message }.encode_to_vec())
         }
         2 => {
             let message: proto::VoteResponse = try_decode(bytes)?;
             let vote = convert::vote_from_proto(message.vote).ok()?;
             let last = convert::optional_log_id_from_proto(message.last).ok()?;
-            let (vote, last) = (Some(convert::vote_to_proto(&vote)), last.as_ref().map(convert::log_id_to_proto));
+            let vote = Some(convert::vote_to_proto(&vote));
+            let last = last.as_ref().map(convert::log_id_to_proto);
             Some(proto::VoteResponse { vote, last, ..message }.encode_to_vec())
         }
         3 => {
             let message: proto::TransferRequest = try_decode(bytes)?;
             let from = convert::vote_from_proto(message.from).ok()?;
             let last = convert::optional_log_id_from_proto(message.last).ok()?;
-            let (from, last) = (Some(convert::vote_to_proto(&from)), last.as_ref().map(convert::log_id_to_proto));
+            let from = Some(convert::vote_to_proto(&from));
+            let last = last.as_ref().map(convert::log_id_to_proto);
             Some(proto::TransferRequest { from, last, ..message }.encode_to_vec())
         }
         4 => Some(try_decode::<proto::AppendResponse>(bytes)?.encode_to_vec()),

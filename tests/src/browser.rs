@@ -196,7 +196,8 @@ impl<T: BrowserTransport> Browser<T> {
                 _ if location.starts_with('/') && !location.starts_with("//") => location,
                 _ => return Ok(BrowserPage::ExternalRedirect(location)),
             };
-            (method, form) = (Method::GET, None);
+            method = Method::GET;
+            form = None;
         }
         bail!("more than {MAX_REDIRECTS} redirects, the last to {path}")
     }

@@ -149,7 +149,8 @@ impl Cluster {
         let nodes = specs.into_iter().enumerate().map(prepare).collect::<Result<Vec<_>>>()?;
         let secrets = Mutex::default();
         let recovery_bundle = String::new();
-        let (finished, hide_info_logs) = (false, false);
+        let finished = false;
+        let hide_info_logs = false;
         Ok(Self { nodes, ca, recovery_bundle, secrets, finished, hide_info_logs, _permit: permit, dir })
     }
 
@@ -271,7 +272,8 @@ impl Cluster {
     /// When they don't agree within 20 s.
     pub async fn wait_for_leader(&self, indices: &[usize]) -> Result<usize> {
         let check = async || {
-            let (mut leader_ids, mut leader_index) = (BTreeSet::new(), None);
+            let mut leader_ids = BTreeSet::new();
+            let mut leader_index = None;
             for node in self.nodes.iter().filter(|node| indices.contains(&node.index)) {
                 let status = node.status().await.ok()?;
                 let leader = status.get("leader")?.as_u64()?;

@@ -27,9 +27,10 @@ impl DocumentServer {
     /// # Errors
     /// When the listener cannot be bound.
     pub async fn start(ca: &TestCa) -> Result<Self> {
-        let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?);
-        let (origin, documents) =
-            (format!("https://{}", listener.local_addr()?), Arc::<Mutex<BTreeMap<String, Bytes>>>::default());
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let tls = ca.acceptor()?;
+        let origin = format!("https://{}", listener.local_addr()?);
+        let documents = Arc::<Mutex<BTreeMap<String, Bytes>>>::default();
         let served = Arc::clone(&documents);
         let service = hyper::service::service_fn(move |request: Request<Incoming>| {
             let path = request.uri().path_and_query().map_or("", |path| path.as_str());
@@ -39,7 +40,8 @@ impl DocumentServer {
         });
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (tls, service) = (tls.clone(), service.clone());
+                let tls = tls.clone();
+                let service = service.clone();
                 tokio::spawn(async move {
                     let stream = TokioIo::new(tls.accept(stream).await?);
                     anyhow::Ok(hyper::server::conn::http1::Builder::new().serve_connection(stream, service).await?)

@@ -137,7 +137,8 @@ impl HttpsEndpoint {
     pub async fn send(&self, request: reqwest::RequestBuilder) -> Result<HttpResponse> {
         let response = self.apply_password_timeout(request)?.send();
         let response = response.await?;
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         let body = String::from_utf8_lossy(&response.bytes().await?).into_owned();
         Ok(HttpResponse { status, headers, body })
     }

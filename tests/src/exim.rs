@@ -21,7 +21,9 @@ pub struct Exim {
 /// Renders a configuration that delivers everything to one directory. Exim drops root privileges because this is not
 /// the system's configuration.
 fn render_config(address: SocketAddr, dir: &Path) -> String {
-    let (host, port, dir) = (address.ip(), address.port(), dir.display());
+    let host = address.ip();
+    let port = address.port();
+    let dir = dir.display();
     format!(
         "daemon_smtp_ports = {port}
 local_interfaces = {host}

@@ -137,7 +137,8 @@ impl ExternalProgram {
         let output =
             tokio::time::timeout(timeout, run).await.with_context(|| format!("{} takes too long", self.name))??;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let (stdout, stderr) = (text(&output.stdout), text(&output.stderr));
+        let stdout = text(&output.stdout);
+        let stderr = text(&output.stderr);
         ensure!(output.status.success(), "{}: {}\n{stdout}\n{stderr}", self.name, output.status);
         Ok(stdout)
     }

@@ -90,7 +90,9 @@ impl BackgroundWriters {
         client: &Client,
         writers_per_node: usize,
     ) -> Self {
-        let (mut tasks, stop, shared) = (JoinSet::new(), CancellationToken::new(), Arc::default());
+        let mut tasks = JoinSet::new();
+        let stop = CancellationToken::new();
+        let shared = Arc::default();
         for node in nodes {
             for task in 0..writers_per_node {
                 let writer = Writer {

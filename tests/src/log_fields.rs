@@ -129,7 +129,8 @@ impl LogSchema {
                     }
                     Entry::Occupied(existing) if existing.get().kind == kind => {}
                     Entry::Occupied(existing) => {
-                        let (path, ObservedField { kind: before, line: other }) = (existing.key(), existing.get());
+                        let path = existing.key();
+                        let ObservedField { kind: before, line: other } = existing.get();
                         bail!(
                             "the log's field {path} is {kind} here, and {before} there; give one of them another name\n\
                              {line}\n{other}"
@@ -158,7 +159,8 @@ pub(crate) fn assert_consistent_types(log: &str) -> Result<()> {
     if recorded.program != program_id {
         recorded = LogSchema { program: program_id, ..LogSchema::default() };
     }
-    let (before, mut high_volume_lines) = (recorded.fields.len(), 0);
+    let before = recorded.fields.len();
+    let mut high_volume_lines = 0;
     recorded.add_lines(log.lines().filter(|line| {
         let is_high_volume = HIGH_VOLUME_TARGETS.iter().any(|target| line.contains(target));
         high_volume_lines += usize::from(is_high_volume);

@@ -32,7 +32,8 @@ impl MariaDb {
     /// When the server does not start, or a statement fails.
     pub async fn start(files: &[&str]) -> Result<Self> {
         let dir = TempDir::with_prefix("woad-mariadb-")?;
-        let (path, user) = (dir.path().display(), tools::run_line("id -un")?);
+        let path = dir.path().display();
+        let user = tools::run_line("id -un")?;
         fs::create_dir(dir.path().join("data"))?;
         fs::write(
             dir.path().join("my.cnf"),

@@ -80,7 +80,8 @@ impl Node {
         let NodeSpec {
             https, plain_http: plain, peer, advertise, node_settings: node, config_sections: sections, ..
         } = &self.spec;
-        let (certificate, key) = (self.dir.join("server.pem"), self.dir.join("server.key"));
+        let certificate = self.dir.join("server.pem");
+        let key = self.dir.join("server.key");
         let tls_config = if *plain {
             "plain = true".to_owned()
         } else {

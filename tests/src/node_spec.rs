@@ -49,8 +49,10 @@ impl NodeSpec {
     /// Creates a specification with these addresses and default settings.
     #[must_use]
     pub fn new(https: SocketAddr, peer: SocketAddr) -> Self {
-        let (wrapper, environment) = (Vec::new(), Vec::new());
-        let (node_settings, sections) = (String::new(), String::new());
+        let wrapper = Vec::new();
+        let environment = Vec::new();
+        let node_settings = String::new();
+        let sections = String::new();
         Self {
             https,
             plain_http: false,

@@ -129,13 +129,15 @@ impl PeerProxy {
         member_dirs: Vec<PathBuf>,
     ) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
-        let (errors, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
+        let errors = Arc::<ProxyFaults>::default();
+        let (resets, reset) = watch::channel(0);
         let backend =
             Arc::new(ProxyBackend { target, data_dir: own_data_dir, member_dirs, faults: Arc::clone(&errors) });
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = listener.accept().await {
-                let (backend, mut reset) = (Arc::clone(&backend), reset.clone());
+                let backend = Arc::clone(&backend);
+                let mut reset = reset.clone();
                 reset.mark_unchanged();
                 connections.spawn(async move {
                     tokio::select! {
@@ -249,10 +251,12 @@ impl ProxyBackend {
         tcp.set_nodelay(true)?;
         let connector = TlsConnector::from(Arc::new(client_config(caller.as_ref())?));
         let to = connector.connect(ServerName::try_from("localhost")?, tcp).await?;
-        let ((from_read, from_write), (to_read, to_write)) = (split(from), split(to));
-        let ((request_tx, request_rx), (response_tx, response_rx)) =
-            (mpsc::channel(MAX_QUEUED_FRAMES), mpsc::channel(MAX_QUEUED_FRAMES));
-        let (has_backlog, (hold, backlog_rx)) = (AtomicBool::new(false), mpsc::channel(MAX_QUEUED_FRAMES));
+        let (from_read, from_write) = split(from);
+        let (to_read, to_write) = split(to);
+        let (request_tx, request_rx) = mpsc::channel(MAX_QUEUED_FRAMES);
+        let (response_tx, response_rx) = mpsc::channel(MAX_QUEUED_FRAMES);
+        let has_backlog = AtomicBool::new(false);
+        let (hold, backlog_rx) = mpsc::channel(MAX_QUEUED_FRAMES);
         let drain = backlog::drain(backlog_rx, response_tx.clone(), || self.faults.caller_faults(source).drain_gap);
         let read = self.forward_responses(to_read, response_tx, &has_backlog, hold);
         let responses = async { tokio::join!(read, drain, forward_frames(response_rx, from_write)) };

@@ -86,7 +86,8 @@ impl SmtpSink {
         let sink =
             Self { emails: Arc::default(), unacknowledged: Arc::default(), responses_held: watch::Sender::new(false) };
         let responses_held = sink.responses_held.subscribe();
-        let (emails, unacknowledged) = (Arc::clone(&sink.emails), Arc::clone(&sink.unacknowledged));
+        let emails = Arc::clone(&sink.emails);
+        let unacknowledged = Arc::clone(&sink.unacknowledged);
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 // Errors are ignored: a client that disconnects has nothing more to send.
@@ -105,7 +106,8 @@ impl SmtpSink {
     /// Returns the section of a node's configuration that sends email to a sink at this address.
     #[must_use]
     pub fn config_section(address: SocketAddr) -> String {
-        let (host, port) = (address.ip(), address.port());
+        let host = address.ip();
+        let port = address.port();
         format!("[mail]\nhost = '{host}'\nport = {port}\nsecurity = 'none'\nfrom = 'Woad <iam@woad.test>'\n")
     }
 
@@ -136,7 +138,8 @@ async fn handle_connection(
 ) -> Result<()> {
     let mut stream = BufReader::new(stream);
     stream.write_all(b"220 sink\r\n").await?;
-    let (mut email, mut in_data) = (ReceivedEmail::default(), false);
+    let mut email = ReceivedEmail::default();
+    let mut in_data = false;
     let mut line = String::new();
     while stream.read_line(&mut line).await? > 0 {
         let text = line.trim_end_matches(['\r', '\n']);

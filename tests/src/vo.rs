@@ -79,7 +79,8 @@ impl TestVo {
         let alice = TestUser::create(admin, realm, "alice").await?;
         let certificate = json!({ "pem": Self::read_pki_file("user.cert.pem")? });
         admin.post(&path(format!("users/{}/certificates", alice.id)), &certificate).await?.expect_status(200)?;
-        let (group, role) = (json!([]), json!([{ "name": "voms.role" }]));
+        let group = json!([]);
+        let role = json!([{ "name": "voms.role" }]);
         for (name, labels) in [
             ("", &group),
             ("/analysis", &group),

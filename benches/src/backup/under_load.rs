@@ -64,7 +64,8 @@ async fn measure_during_backup(
 /// Runs the benchmark and adds its row.
 pub(super) async fn run(cluster: &BenchCluster, backup_dir: &BackupDir, report: &mut Report) -> anyhow::Result<()> {
     let node = cluster.leader()?;
-    let (target, requests) = (cluster.target(node)?, [token_request()]);
+    let target = cluster.target(node)?;
+    let requests = [token_request()];
     load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
     let peak = load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
     let readers = f64::from(u32::try_from(READERS)?);

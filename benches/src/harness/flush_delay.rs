@@ -9,7 +9,8 @@ const SYSCALLS: &str = "fdatasync,fsync";
 /// Returns the arguments to put before a program to slow down its flushes. With `-D`, the program is the child and
 /// strace the grandchild, so signals and CPU time accounting go to the program.
 pub(crate) fn wrapper_args(delay: Duration) -> Vec<String> {
-    let (trace, inject) = (format!("trace={SYSCALLS}"), format!("inject={SYSCALLS}:delay_exit={}", delay.as_micros()));
+    let trace = format!("trace={SYSCALLS}");
+    let inject = format!("inject={SYSCALLS}:delay_exit={}", delay.as_micros());
     ["strace", "-D", "--seccomp-bpf", "-f", "-qq", "-e", &trace, "-e", &inject, "-o", "/dev/null"]
         .map(str::to_owned)
         .to_vec()

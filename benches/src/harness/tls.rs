@@ -20,7 +20,8 @@ pub(crate) struct ClientTls {
 
 impl ClientTls {
     pub(crate) fn new(ca: &TestCa) -> anyhow::Result<Self> {
-        let (http1, http2) = (build_connector(ca.pem(), b"http/1.1")?, build_connector(ca.pem(), b"h2")?);
+        let http1 = build_connector(ca.pem(), b"http/1.1")?;
+        let http2 = build_connector(ca.pem(), b"h2")?;
         Ok(Self { http1, http2 })
     }
 

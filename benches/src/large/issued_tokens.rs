@@ -25,7 +25,9 @@ fn format_sizes(sizes: &[f64]) -> String {
 pub(crate) async fn run(cluster: &BenchCluster, count: usize, report: &mut Report) -> anyhow::Result<()> {
     let target = cluster.target_for(&cluster.client, cluster.nodes())?;
     let before = disk_usage(cluster);
-    let (mut issued, mut elapsed, meter) = (0, 0.0, CpuMeter::start());
+    let mut issued = 0;
+    let mut elapsed = 0.0;
+    let meter = CpuMeter::start();
     while issued < count {
         let batch = PROGRESS_STEP.min(count - issued);
         elapsed += load::run(&target, CONNECTIONS, &CountedWorkload::new(token_request(), batch, "access_token"))

@@ -19,13 +19,15 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     let index = cluster.processes.add_node(plain_site()?)?;
     let expected_voters = cluster.nodes().len();
     let node = cluster.processes.node_mut(index)?;
-    let (start, meter) = (Instant::now(), CpuMeter::start());
+    let start = Instant::now();
+    let meter = CpuMeter::start();
     node.start(Some(&token))?;
     wait_until_ready(node, JOIN_TIMEOUT).await?;
     let ready = start.elapsed();
     let all_vote = async || (count_voters(&node.status().await.ok()?) == expected_voters).then_some(());
     eventually("the new node is a voter", JOIN_TIMEOUT, all_vote).await?;
-    let (until_voter, usage) = (start.elapsed(), meter.stop());
+    let until_voter = start.elapsed();
+    let usage = meter.stop();
     let node = cluster.processes.node(index)?;
     let metrics = MetricsSample::scrape(node).await?;
     let get = |name: &str| metrics.get(name).unwrap_or_default();

@@ -27,7 +27,8 @@ pub(crate) async fn run(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (admin, realm) = (cluster.admin()?, &cluster.realm);
+    let admin = cluster.admin()?;
+    let realm = &cluster.realm;
     let users = create_users_with_passwords(
         &cluster.leader()?.admin,
         realm,
@@ -43,10 +44,12 @@ pub(crate) async fn run(
         .await?;
     let rate = refresh::measure_rotation(cluster, &baseline, plan, None, report).await?;
     let families = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
-    let (mut elapsed, mut limit) = (Duration::ZERO, String::new());
+    let mut elapsed = Duration::ZERO;
+    let mut limit = String::new();
     for users in users.chunks(USERS_PER_BATCH) {
         let mut browsers = sign_in_all(cluster, users).await?;
-        let (start, meter) = (Instant::now(), CpuMeter::start());
+        let start = Instant::now();
+        let meter = CpuMeter::start();
         let per_user = count.saturating_sub(families.count()).div_ceil(browsers.len()).min(MAX_FAMILIES_PER_USER);
         families.create_per_user(&mut browsers, per_user).await?;
         elapsed += start.elapsed();

@@ -41,7 +41,9 @@ pub(crate) async fn run(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let users = provisioner.created();
-    let (mut starts, mut cpu_times, mut created) = (Vec::new(), Vec::new(), 0);
+    let mut starts = Vec::new();
+    let mut cpu_times = Vec::new();
+    let mut created = 0;
     for _ in 0..RESTARTS {
         let target = provisioner.target([cluster.leader()?], cluster)?;
         let finished = Cell::new(false);
@@ -60,7 +62,8 @@ pub(crate) async fn run(
             result
         };
         let (restarted, written) = futures::join!(restarting, load::run(&target, WRITERS, &writes));
-        let ((start, cpu_ms), _) = (restarted?, written?);
+        let (start, cpu_ms) = restarted?;
+        written?;
         starts.push(start);
         cpu_times.push(cpu_ms);
         created += writes.created.get();

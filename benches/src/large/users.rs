@@ -42,7 +42,9 @@ pub(crate) async fn run(
 ) -> anyhow::Result<()> {
     create_users(cluster, provisioner, BASELINE_USERS.min(count)).await?;
     scim::measure_reads(cluster, provisioner, report).await?;
-    let (before, mut elapsed, meter) = (provisioner.created(), Duration::ZERO, CpuMeter::start());
+    let before = provisioner.created();
+    let mut elapsed = Duration::ZERO;
+    let meter = CpuMeter::start();
     for goal in [MEMORY_CHECKPOINT_USERS.min(count), count] {
         let start = Instant::now();
         create_users(cluster, provisioner, goal).await?;

@@ -20,7 +20,9 @@ const EMAIL_DOMAIN: &str = "example.org";
 
 /// Creates a user with a role, and signs them in.
 async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) -> anyhow::Result<LoadTarget> {
-    let (admin, realm, node) = (cluster.admin()?, &cluster.realm, cluster.leader()?);
+    let admin = cluster.admin()?;
+    let realm = &cluster.realm;
+    let node = cluster.leader()?;
     let user_marker = TestUser::create(admin, realm, name).await?;
     role.as_object_mut().context("no role")?.insert("user".to_owned(), json!(user_marker.id));
     let granted = admin.post(&format!("/v1/realms/{}/roles", realm.id), &role).await?;
@@ -50,7 +52,8 @@ pub(crate) async fn console_scenarios(
     let short = short.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
     let without_matches = (0..SAMPLE_SIZE).map(|index| format!("/people?search=vogt{index}"));
     let members = sample_positions(ids.len()).filter_map(|index| ids.get(index)).map(|id| format!("/groups/{id}"));
-    let (next, user_marker) = ("rel=\"next\"", "@example.org");
+    let next = "rel=\"next\"";
+    let user_marker = "@example.org";
     Ok(vec![
         single("console: users, first page", "/people", next),
         single("console: users, second page", &page_after(ROWS_PER_PAGE), next),

@@ -64,7 +64,9 @@ impl RunSeries {
 /// Returns how many of the lowest runs, and as many of the highest, can be dropped while the true median still lies
 /// among the rest with a probability of 95 %. Each run is below the median with a probability of one half.
 fn trim_count(runs: u32) -> usize {
-    let (mut probability, mut cumulative, mut count) = (0.5_f64.powf(runs.into()), 0.0, 0);
+    let mut probability = 0.5_f64.powf(runs.into());
+    let mut cumulative = 0.0;
+    let mut count = 0;
     while count < runs {
         cumulative += probability;
         if cumulative > 0.025 {
@@ -99,7 +101,8 @@ mod tests {
     #[test]
     fn ratio_is_computed_from_paired_runs() {
         // The machine ran at half speed for the second pair and for half of the third.
-        let (ours, theirs) = (series(&[300.0, 150.0, 290.0]), series(&[100.0, 50.0, 50.0]));
+        let ours = series(&[300.0, 150.0, 290.0]);
+        let theirs = series(&[100.0, 50.0, 50.0]);
         assert!((ours.median_ratio(&theirs).unwrap() - 3.0).abs() < 1e-9);
         assert!((ours.median().unwrap().per_second - 290.0).abs() < 1e-9);
         assert_eq!(ours.rate_range(), (150.0, 300.0));

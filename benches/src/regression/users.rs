@@ -85,7 +85,8 @@ pub(super) async fn run(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
         (UserOperation::Update, "update user, 32 in flight"),
         (UserOperation::List, "page of 100 by cursor, 32 clients"),
     ] {
-        let (mut current, mut before) = (RunSeries::default(), RunSeries::default());
+        let mut current = RunSeries::default();
+        let mut before = RunSeries::default();
         for _ in 0..RUNS {
             current.add(drivers.0.run(operation).await?);
             before.add(drivers.1.run(operation).await?);

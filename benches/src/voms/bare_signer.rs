@@ -38,7 +38,8 @@ fn setup() -> anyhow::Result<(TlsAcceptor, RsaKeyPair)> {
 async fn handle_connection(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> anyhow::Result<()> {
     stream.set_nodelay(true)?;
     let mut stream = tls.accept(stream).await?;
-    let (mut request, mut buffer) = (Vec::new(), [0; 1024]);
+    let mut request = Vec::new();
+    let mut buffer = [0; 1024];
     while !request.ends_with(b"</voms>") {
         let count = stream.read(&mut buffer).await?;
         request.extend_from_slice(
@@ -63,7 +64,8 @@ pub(crate) fn run(port: &str) -> anyhow::Result<()> {
         let listener = TcpListener::bind(address).await?;
         loop {
             let (stream, _) = listener.accept().await?;
-            let (tls, signer) = (tls.clone(), Arc::clone(&signer));
+            let tls = tls.clone();
+            let signer = Arc::clone(&signer);
             // Ignore errors: a client that only probes the port disconnects before the handshake.
             tokio::spawn(async move { drop(handle_connection(stream, &tls, &signer).await) });
         }

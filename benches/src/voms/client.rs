@@ -71,7 +71,8 @@ impl VomsClient {
 
     /// Runs `clients` concurrent loops of sequential requests for the given duration.
     pub(super) async fn run(&self, port: u16, clients: usize, duration: Duration) -> anyhow::Result<RunStats> {
-        let (start, latencies) = (Instant::now(), RefCell::new(Vec::new()));
+        let start = Instant::now();
+        let latencies = RefCell::new(Vec::new());
         let workers = (0..clients).map(|_| async {
             while start.elapsed() < duration {
                 let sent_at = Instant::now();

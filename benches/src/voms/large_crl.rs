@@ -39,7 +39,8 @@ fn certificate_params(name: &str) -> anyhow::Result<CertificateParams> {
 
 impl TestCa {
     fn new() -> anyhow::Result<Self> {
-        let (key, mut params) = (KeyPair::generate()?, certificate_params("CA with a large CRL")?);
+        let key = KeyPair::generate()?;
+        let mut params = certificate_params("CA with a large CRL")?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate = params.self_signed(&key)?.pem();
@@ -70,7 +71,8 @@ impl TestCa {
 
     /// Issues a user certificate, and returns it in PEM with a client that uses it.
     fn issue_user_certificate(&self) -> anyhow::Result<(String, VomsClient)> {
-        let (key, mut params) = (KeyPair::generate()?, certificate_params("Somebody")?);
+        let key = KeyPair::generate()?;
+        let mut params = certificate_params("Somebody")?;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         let certificate = params.signed_by(&key, &self.issuer)?;
@@ -87,7 +89,8 @@ async fn start_node(
     wrapper: ProcessWrapper,
     dir: &Path,
 ) -> anyhow::Result<(Cluster, u16)> {
-    let (vo, port) = (TestVo::new()?, free_address()?.port());
+    let vo = TestVo::new()?;
+    let port = free_address()?.port();
     ca.install(&vo.ca_dir(), revoked)?;
     let (cluster, realm, alice) = start_vo_cluster(&vo, &[port], wrapper, dir).await?;
     let path = format!("/v1/realms/{}/users/{}/certificates", realm.id, alice.id);
@@ -102,7 +105,8 @@ pub(super) async fn run(dir: &Path, cpu: Option<usize>, report: &mut Report) -> 
     let (user_pem, client) = ca.issue_user_certificate()?;
     let (without, port) = start_node(&ca, 0, &user_pem, wrapper, dir).await?;
     let (with, long_port) = start_node(&ca, REVOKED_COUNT, &user_pem, wrapper, dir).await?;
-    let (mut short, mut long) = (RunSeries::default(), RunSeries::default());
+    let mut short = RunSeries::default();
+    let mut long = RunSeries::default();
     for _ in 0..RUNS {
         short.add(client.run(port, CLIENTS, RUN_DURATION).await?);
         long.add(client.run(long_port, CLIENTS, RUN_DURATION).await?);

@@ -68,13 +68,18 @@ async fn start_vo_cluster(
 }
 
 async fn compare_with_peers(dir: &Path, cpu: Option<usize>, report: &mut Report) -> anyhow::Result<()> {
-    let (vo, client, port) = (TestVo::new()?, VomsClient::new()?, free_address()?.port());
+    let vo = TestVo::new()?;
+    let client = VomsClient::new()?;
+    let port = free_address()?.port();
     let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() };
     let (cluster, ..) = start_vo_cluster(&vo, &[port], wrapper, dir).await?;
     let (mut bare, bare_port) = start_bare_signer(dir, wrapper).await?;
     let debian = start_debian_server(dir, wrapper).await?;
-    let (mut ours, mut theirs, mut signer_runs) = (RunSeries::default(), RunSeries::default(), RunSeries::default());
-    let (process, mut cpu_used) = (cluster.node(0)?.process_id()?, Duration::ZERO);
+    let mut ours = RunSeries::default();
+    let mut theirs = RunSeries::default();
+    let mut signer_runs = RunSeries::default();
+    let process = cluster.node(0)?.process_id()?;
+    let mut cpu_used = Duration::ZERO;
     for _ in 0..RUNS {
         signer_runs.add(client.run(bare_port, CLIENTS, RUN_DURATION).await?);
         if let Some((_, port)) = &debian {
@@ -117,7 +122,8 @@ async fn start_debian_server(dir: &Path, wrapper: ProcessWrapper) -> anyhow::Res
     let (Some(script), Some(_)) = (compared_systems::find("voms-server.sh"), compared_systems::find("voms")) else {
         return Ok(None);
     };
-    let (server, database) = (free_address()?, free_address()?);
+    let server = free_address()?;
+    let database = free_address()?;
     let mut command = compared_systems::build_command(&script, wrapper);
     command.args([server.port().to_string(), database.port().to_string()]);
     command.arg(dir.join("voms-server")).arg(TestVo::test_data_dir());
@@ -133,12 +139,15 @@ async fn start_debian_server(dir: &Path, wrapper: ProcessWrapper) -> anyhow::Res
 
 /// Requests certificates at a follower while the leader is killed.
 async fn measure_leader_loss(dir: &Path, report: &mut Report) -> anyhow::Result<()> {
-    let (vo, client) = (TestVo::new()?, VomsClient::new()?);
+    let vo = TestVo::new()?;
+    let client = VomsClient::new()?;
     let ports = [free_address()?.port(), free_address()?.port(), free_address()?.port()];
     let (cluster, ..) = start_vo_cluster(&vo, &ports, ProcessWrapper::default(), dir).await?;
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
     let port = ports.iter().enumerate().find(|(placement, _)| *placement != leader).map_or(0, |(_, port)| *port);
-    let (start, mut latencies, mut failed) = (Instant::now(), Vec::new(), 0_usize);
+    let start = Instant::now();
+    let mut latencies = Vec::new();
+    let mut failed = 0_usize;
     let mut killed = false;
     while start.elapsed() < 2 * MARGIN {
         if !killed && start.elapsed() >= MARGIN {

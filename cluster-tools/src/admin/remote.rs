@@ -72,8 +72,8 @@ impl RemoteTransport {
             builder = builder.tls_certs_only(roots);
         }
         let client = builder.build().map_err(|error| CliError::Usage(format!("--url: TLS: {error}")))?;
-        let (token, has_custom_ca) =
-            (load_token_header(connection.token_file.as_deref())?, connection.ca_file.is_some());
+        let token = load_token_header(connection.token_file.as_deref())?;
+        let has_custom_ca = connection.ca_file.is_some();
         Ok(Self { base, resolver, client, token, has_custom_ca })
     }
 
@@ -87,7 +87,8 @@ impl RemoteTransport {
 
     pub(super) async fn send(&self, call: &ApiCall) -> Result<RawResponse, TransportError> {
         let response = self.execute(call, call.timeout).await?;
-        let (status, age) = (response.status().as_u16(), parse_age(response.headers()));
+        let status = response.status().as_u16();
+        let age = parse_age(response.headers());
         let location = self.base_url();
         let read_error =
             |_| TransportError { target: location.clone(), reason: "no response".to_owned(), may_have_been_sent: true };

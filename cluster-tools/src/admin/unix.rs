@@ -56,7 +56,8 @@ pub(super) async fn send(path: &Path, call: &ApiCall) -> Result<RawResponse, Tra
     let to_error =
         |reason: String| TransportError { target: path.display().to_string(), reason, may_have_been_sent: true };
     let open_response = execute(path, call).await?;
-    let (status, age) = (open_response.response.status().as_u16(), parse_age(open_response.response.headers()));
+    let status = open_response.response.status().as_u16();
+    let age = parse_age(open_response.response.headers());
     let body = Limited::new(open_response.response.into_body(), MAX_RESPONSE_BYTES).collect();
     let body = timeout(RESPONSE_TIMEOUT, body).await.map_err(|_| to_error("the request timed out".to_owned()))?;
     let body = body.map_err(|error| to_error(error.to_string()))?;

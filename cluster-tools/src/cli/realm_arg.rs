@@ -234,9 +234,12 @@ fn normalise_word_order(root: &Command, mut argv: Vec<OsString>) -> Vec<OsString
 /// Finds the subcommand and the position of its realm, which is `None` if it takes no realm. A `--realm` before the
 /// subcommand, where `kubectl` accepts `--namespace`, is moved after it.
 fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command, Option<RealmSlot>) {
-    let (mut current, mut skip) = (root, false);
-    let (mut start, mut moved): (Vec<OsString>, Vec<OsString>) = (Vec::new(), Vec::new());
-    let (mut argv, mut first_argument) = (argv.into_iter(), None);
+    let mut current = root;
+    let mut skip = false;
+    let mut start: Vec<OsString> = Vec::new();
+    let mut moved: Vec<OsString> = Vec::new();
+    let mut argv = argv.into_iter();
+    let mut first_argument = None;
     start.extend(argv.next());
     while let Some(word) = argv.next() {
         if std::mem::take(&mut skip) {

@@ -305,7 +305,8 @@ mod tests {
 
     #[test]
     fn every_command_accepts_the_realm_in_the_same_ways() {
-        let (root, mut all) = (build_command(), Vec::new());
+        let root = build_command();
+        let mut all = Vec::new();
         collect_runnable(&root, "", &mut all);
         for (path, command) in &all {
             let Some(realm) = command.get_arguments().find(|arg| arg.get_id() == REALM_ARG) else { continue };

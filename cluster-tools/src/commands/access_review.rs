@@ -114,7 +114,8 @@ impl ConfirmReviewArgs {
     async fn confirm(&self, operator: &OperatorContext, question: &str) -> Result<(), CliError> {
         let ReviewArgs { realm, id } = &self.campaign;
         let is_target = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
-        let (lookup, label) = (ApiCall::new(&REVIEWS, &[realm]), format!("access review {id}"));
+        let lookup = ApiCall::new(&REVIEWS, &[realm]);
+        let label = format!("access review {id}");
         operator
             .confirm_listed(&self.confirmation, (lookup, "reviews"), is_target, (&label, "review list"), question)
             .await
@@ -136,7 +137,8 @@ fn format_held_counts(review: &Value) -> String {
 /// Renders a line for each held access review, with the commands that resolve it.
 fn render_held_notes(response: &Value) -> String {
     let note = |review: &Value| {
-        let (id, counts) = (format_cell(review, "id"), format_held_counts(review));
+        let id = format_cell(review, "id");
+        let counts = format_held_counts(review);
         format!("access review {id} is held ({counts}): woadctl review approve, extend or cancel\n")
     };
     held_reviews(response).map(note).collect()

@@ -119,7 +119,8 @@ fn format_client_selector(policy: &Value, client: &str, scope: &str) -> String {
 
 fn format_scopes(policy: &Value) -> String {
     let format_rule = |rule: &Value| {
-        let (denies, scope) = (format_cell(rule, "rule") == "DENY", format_cell(rule, "scope"));
+        let denies = format_cell(rule, "rule") == "DENY";
+        let scope = format_cell(rule, "scope");
         if denies { format!("not {scope}") } else { scope }
     };
     let items: Vec<String> = array_field(policy, "scopes").iter().map(format_rule).collect();
@@ -143,10 +144,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) ->
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
             operator.output.print(&response, |response| {
                 let row = |policy: &Value| {
-                    let (from, to) = (
-                        format_client_selector(policy, "from", "from_scope"),
-                        format_client_selector(policy, "to", "to_scope"),
-                    );
+                    let from = format_client_selector(policy, "from", "from_scope");
+                    let to = format_client_selector(policy, "to", "to_scope");
                     let [id, rule, description] = ["id", "rule", "description"].map(|name| format_cell(policy, name));
                     vec![id, rule, from, to, format_scopes(policy), description]
                 };

@@ -209,7 +209,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupCommand) -> Re
 /// Adds the members and subgroups to the error for a group that cannot be deleted because it is not empty.
 async fn not_empty_error(operator: &OperatorContext, args: &GroupArgs, failure: CliError) -> CliError {
     let Ok(group) = operator.call(args.build_call(&SHOW)).await else { return failure };
-    let (members, below) = (format_members(&group), format_cell(&group, "subgroups"));
+    let members = format_members(&group);
+    let below = format_cell(&group, "subgroups");
     let name = &args.group;
     failure.with_message(format!(
         "group {name} is not empty. Members: {members}; subgroups: {}. Remove them first: woadctl member \

@@ -9,7 +9,9 @@ use crate::table::array_field;
 pub(crate) fn format_labels(object: &Value, list_key: &str) -> Vec<String> {
     let text = |label: &Value, name: &str| label.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let pair = |label: &Value| {
-        let (prefix, name, value) = (text(label, "prefix"), text(label, "name"), text(label, "value"));
+        let prefix = text(label, "prefix");
+        let name = text(label, "name");
+        let value = text(label, "value");
         let prefix = if prefix.is_empty() { prefix } else { format!("{prefix}/") };
         let value = if value.is_empty() { value } else { format!("={value}") };
         format!("{prefix}{name}{value}")

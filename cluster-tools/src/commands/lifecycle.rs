@@ -107,7 +107,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -
 
 /// Approves the pending actions page by page, and returns their number.
 async fn approve_all(operator: &OperatorContext, realm: &str) -> Result<u64, CliError> {
-    let (mut approved, mut after) = (0, None::<String>);
+    let mut approved = 0;
+    let mut after = None::<String>;
     loop {
         let call = ApiCall::new(&APPROVE, &[realm]);
         let response = operator.call(after.iter().fold(call, |call, after| call.query("after", after))).await?;

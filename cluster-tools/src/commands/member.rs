@@ -114,10 +114,8 @@ async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Res
     let members = Paginator::new(&operator.admin, "members", || args.group.build_call(&MEMBERS)).fetch_all().await?;
     let matched = args.search.apply(members, &["user_name", "name"]);
     operator.output.print(&matched.to_json("members"), |response| {
-        let (mut keys, mut headings) = (
-            vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"],
-            vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "EXPIRES"],
-        );
+        let mut keys = vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"];
+        let mut headings = vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "EXPIRES"];
         if operator.output.is_wide() {
             keys.push("user");
             headings.push("ID");

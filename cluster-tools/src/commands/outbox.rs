@@ -61,13 +61,15 @@ fn noun_for(kind: &str) -> &str {
 /// Sends a test message, waits for its first delivery attempt, and reports whether it arrived.
 pub(super) async fn send_test(operator: &OperatorContext, test: &SendTestMessageRequest) -> Result<(), CliError> {
     let mut message = operator.call(ApiCall::with_body(&TEST, &[], test)).await?;
-    let (id, started) = (format_cell(&message, "id"), Instant::now());
+    let id = format_cell(&message, "id");
+    let started = Instant::now();
     while is_first_attempt_pending(&message) && started.elapsed() < TEST_TIMEOUT {
         sleep(POLL_INTERVAL).await;
         message = operator.call(ApiCall::new(&SHOW, &[&id])).await?;
     }
-    let (state, response, kind) =
-        (format_cell(&message, "state"), format_cell(&message, "answer"), noun_for(&test.kind));
+    let state = format_cell(&message, "state");
+    let response = format_cell(&message, "answer");
+    let kind = noun_for(&test.kind);
     if state == "sent" {
         return operator.output.print(&message, |message| {
             let response = if response == "-" { String::new() } else { format!(": {response}") };

@@ -161,7 +161,8 @@ async fn decide(
         return operator.call_and_show(call(&[&realm, &registration]), render_registration).await;
     }
     let pending = operator.call(ApiCall::new(&LIST, &[&realm]).query("status", "confirmed")).await?;
-    let (mut decided, mut failed) = (Vec::new(), Vec::new());
+    let mut decided = Vec::new();
+    let mut failed = Vec::new();
     for registration in array_field(&pending, "registrations") {
         match operator.call(call(&[&realm, &format_cell(registration, "id")])).await {
             Ok(updated) => decided.push(updated),

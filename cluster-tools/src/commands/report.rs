@@ -101,7 +101,8 @@ pub(crate) enum ReportCommand {
 
 /// Fetches all pages of a report and merges them.
 pub(super) async fn fetch_all_pages(operator: &OperatorContext, call: impl Fn() -> ApiCall) -> Result<Value, CliError> {
-    let (mut rows, mut after) = (Vec::new(), None);
+    let mut rows = Vec::new();
+    let mut after = None;
     loop {
         let page = operator.call(call().query_opt("after", after)).await?;
         let names: Vec<String> = array_field(&page, "columns").iter().map(csv::value_to_text).collect();
@@ -111,7 +112,8 @@ pub(super) async fn fetch_all_pages(operator: &OperatorContext, call: impl Fn() 
         rows.extend(array_field(&page, "rows").iter().map(object));
         after = page.get("next").and_then(Value::as_str).map(str::to_owned);
         if after.is_none() {
-            let (complete, missing) = (page.get("complete"), page.get("missing"));
+            let complete = page.get("complete");
+            let missing = page.get("missing");
             return Ok(
                 json!({ "complete": complete, "missing": missing, "count": rows.len(), "columns": names, "rows": rows }),
             );

@@ -326,7 +326,8 @@ async fn update(operator: &OperatorContext, args: UpdatePolicyArgs) -> Result<()
     if args.is_empty() {
         return Err(empty_update_error("policy update"));
     }
-    let (realm, id) = (args.policy.realm.clone(), args.policy.id.to_string());
+    let realm = args.policy.realm.clone();
+    let id = args.policy.id.to_string();
     let parts = [realm.as_str(), id.as_str()];
     let response = operator.call(ApiCall::new(&SHOW, &parts)).await?;
     let StoredPolicy { revision, policy } = serde_json::from_value(response).map_err(|_| CliError::InvalidResponse)?;

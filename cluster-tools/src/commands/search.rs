@@ -75,7 +75,8 @@ impl SearchResults {
     /// Prints how to get the next page, if there is one.
     pub(super) fn note_next_page(&self, noun: &str) {
         if let Some(next) = &self.next {
-            let (count, total) = (self.entries.len(), self.total);
+            let count = self.entries.len();
+            let total = self.total;
             print_note(&format!("{count} of {total} {noun}; for the next page, add --after '{next}'"));
         }
     }

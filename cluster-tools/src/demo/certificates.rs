@@ -91,8 +91,10 @@ impl DemoCa {
     pub(super) fn sign_request(&self, request: &str) -> Result<String, DemoError> {
         let mut request = CertificateSigningRequestParams::from_pem(request)?;
         let key_id = digest(&SHA1_FOR_LEGACY_USE_ONLY, request.public_key.der_bytes());
-        let (requested, validity) = (&mut request.params, build_params("")?);
-        (requested.not_before, requested.not_after) = (validity.not_before, validity.not_after);
+        let requested = &mut request.params;
+        let validity = build_params("")?;
+        requested.not_before = validity.not_before;
+        requested.not_after = validity.not_after;
         // Sites find a VO's signer by this identifier, which is written only together with `CA:FALSE`.
         requested.key_identifier_method = KeyIdMethod::PreSpecified(key_id.as_ref().to_vec());
         requested.is_ca = IsCa::ExplicitNoCa;

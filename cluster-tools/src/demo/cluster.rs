@@ -93,7 +93,8 @@ impl DemoCluster {
             let node = DemoNode::prepare(number, address, dir.path(), ports, &ca, &grid, &token_file)?;
             nodes.push(Arc::new(node));
         }
-        let (reporter, keep) = (reporter.clone(), args.keep);
+        let reporter = reporter.clone();
+        let keep = args.keep;
         Ok(Self {
             dir,
             nodes,
@@ -132,7 +133,8 @@ impl DemoCluster {
 
     /// Queries all nodes for their role. Fails unless exactly one reports that it is the leader.
     pub(super) async fn fetch_roles(&self) -> Result<NodeRoles, DemoError> {
-        let (mut leaders, mut others) = (Vec::new(), Vec::new());
+        let mut leaders = Vec::new();
+        let mut others = Vec::new();
         for node in &self.nodes {
             let status = node.call_admin(ApiCall::new(&STATUS, &[])).await?;
             let is_leader = status.get("state").and_then(Value::as_str) == Some("leader");
@@ -140,7 +142,9 @@ impl DemoCluster {
         }
         match (leaders.as_slice(), others.as_slice()) {
             ([leader], [first, second]) => {
-                let (leader, first, second) = (Arc::clone(leader), Arc::clone(first), Arc::clone(second));
+                let leader = Arc::clone(leader);
+                let first = Arc::clone(first);
+                let second = Arc::clone(second);
                 Ok(NodeRoles { leader, first_follower: first, second_follower: second })
             }
             _ => {

@@ -23,7 +23,8 @@ impl CpuUsage {
 
 impl fmt::Display for CpuUsage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (running, waiting) = (self.running.as_secs_f64(), self.waiting.as_secs_f64());
+        let running = self.running.as_secs_f64();
+        let waiting = self.waiting.as_secs_f64();
         write!(f, "the demo's threads ran for {running:.1} s and waited {waiting:.1} s for a CPU")
     }
 }

@@ -61,8 +61,11 @@ pub(super) fn write(path: &Path, cluster: &DemoCluster, demo: &DemoOutcome) -> R
     for (variable, node) in ShellVariable::URLS.into_iter().zip(&cluster.nodes) {
         values.push((variable.name(), node.url.clone()));
     }
-    let (ca, bundle, dir) = (cluster.ca_path(), cluster.bundle_path(), cluster.path());
-    let (voms_port, sign_in) = (cluster.grid.port.to_string(), sign_in_url(cluster));
+    let ca = cluster.ca_path();
+    let bundle = cluster.bundle_path();
+    let dir = cluster.path();
+    let voms_port = cluster.grid.port.to_string();
+    let sign_in = sign_in_url(cluster);
     let texts: [(ShellVariable, &str); 19] = [
         (ShellVariable::Ca, &ca.to_string_lossy()),
         (ShellVariable::Realm, &credentials.realm),

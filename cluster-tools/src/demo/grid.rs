@@ -118,7 +118,8 @@ impl GridFiles {
         let signer =
             X500Name::parse(&format!("/CN={HOST}")).map_err(|error| DemoError::CheckFailed(error.to_string()))?;
         let line = |node: &DemoNode| format_vomses_line(VO, &node.https_address.ip().to_string(), self.port, &signer);
-        let (path, text) = (self.vomses(), nodes.into_iter().map(line).collect::<String>());
+        let path = self.vomses();
+        let text = nodes.into_iter().map(line).collect::<String>();
         map_file_error(&path, fs::write(&path, text))
     }
 }

@@ -57,7 +57,8 @@ fn format_proxy_command(cluster: &DemoCluster) -> String {
 
 /// Prints suggestions for what to try.
 pub(super) async fn print_guide(cluster: &DemoCluster, demo: &DemoOutcome, env_file: &Path, reporter: &Reporter) {
-    let (administrator, alice) = (&demo.seeded.administrator, &demo.seeded.alice);
+    let administrator = &demo.seeded.administrator;
+    let alice = &demo.seeded.alice;
     reporter.print_line(&format!(
         "
 The cluster keeps running. Five things to try:
@@ -169,7 +170,8 @@ pub(super) async fn watch_nodes(cluster: &mut DemoCluster, reporter: &Reporter) 
 
 /// Formats the command that restarts a node manually.
 fn format_start_hint(cluster: &DemoCluster, node: &DemoNode) -> String {
-    let (binary, config) = (quote_path(cluster.processes.binary()), quote_path(&node.config_path()));
+    let binary = quote_path(cluster.processes.binary());
+    let config = quote_path(&node.config_path());
     // The user's shell sets this variable for `woadctl`. In the node, it would override the configuration file.
     format!("To start it again: env -u WOAD_OPERATIONS_SOCKET {binary} --config {config}")
 }

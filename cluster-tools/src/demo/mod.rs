@@ -148,8 +148,9 @@ async fn run_and_keep_alive(
 /// Waits for SIGINT, SIGTERM or SIGHUP, and returns its name.
 pub(crate) async fn wait_for_shutdown_signal() -> &'static str {
     let listen = |kind| signal(kind).ok();
-    let (mut interrupt, mut terminate, mut hangup) =
-        (listen(SignalKind::interrupt()), listen(SignalKind::terminate()), listen(SignalKind::hangup()));
+    let mut interrupt = listen(SignalKind::interrupt());
+    let mut terminate = listen(SignalKind::terminate());
+    let mut hangup = listen(SignalKind::hangup());
     tokio::select! {
         Some(()) = async { interrupt.as_mut()?.recv().await } => "SIGINT",
         Some(()) = async { terminate.as_mut()?.recv().await } => "SIGTERM",

@@ -112,7 +112,8 @@ impl DemoNode {
         };
         std::fs::create_dir(&dir).map_err(file_error(&dir))?;
         let tls = ca.issue_node_certificate(address)?;
-        let (certificate, key) = (dir.join("tls.pem"), dir.join("tls.key"));
+        let certificate = dir.join("tls.pem");
+        let key = dir.join("tls.key");
         private_file::write(&certificate, &tls.certificate).map_err(file_error(&certificate))?;
         private_file::write(&key, &tls.key).map_err(file_error(&key))?;
 
@@ -136,7 +137,8 @@ impl DemoNode {
 
         let client = build_https_client(&ca.pem)?;
         let url = format!("https://{https}");
-        let (admin, id) = (AdminClient::unix(socket), AtomicU64::new(u64::from(number)));
+        let admin = AdminClient::unix(socket);
+        let id = AtomicU64::new(u64::from(number));
         Ok(Self { number, dir, https_address: https, url, client, admin, id })
     }
 

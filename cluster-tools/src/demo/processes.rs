@@ -113,7 +113,8 @@ impl NodeProcesses {
         let output = output?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_end().to_owned();
         if !output.status.success() {
-            let (number, status) = (node.number, output.status.to_string());
+            let number = node.number;
+            let status = output.status.to_string();
             return Err(DemoError::CommandFailed { number, name, status, stderr: text(&output.stderr) });
         }
         Ok(text(&output.stdout))

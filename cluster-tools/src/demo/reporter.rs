@@ -131,7 +131,8 @@ impl Reporter {
 
     /// Prints the closing line after all steps have passed.
     pub(super) fn print_summary(&self) {
-        let (steps, slow) = (self.step_count.load(Relaxed), self.slow_count.load(Relaxed));
+        let steps = self.step_count.load(Relaxed);
+        let slow = self.slow_count.load(Relaxed);
         let seconds = self.started.elapsed().as_secs_f64();
         print_raw(&if slow == 0 {
             format!("\nAll {steps} steps passed in {seconds:.1} s.\n")

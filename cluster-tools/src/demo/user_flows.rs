@@ -50,7 +50,8 @@ pub(super) async fn sign_in(
     };
     let verifier = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
     let challenge = URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()));
-    let (state, nonce) = (Uuid::new_v4().simple().to_string(), Uuid::new_v4().simple().to_string());
+    let state = Uuid::new_v4().simple().to_string();
+    let nonce = Uuid::new_v4().simple().to_string();
     let parameters = [
         ("response_type", "code"),
         ("client_id", client),

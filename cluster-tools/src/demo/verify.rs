@@ -138,7 +138,8 @@ mod tests {
         fn new() -> Self {
             let key = KeyPair::generate().unwrap();
             let point = key.der_bytes();
-            let (x, y) = (base64url(&point[1..33]), base64url(&point[33..]));
+            let x = base64url(&point[1..33]);
+            let y = base64url(&point[33..]);
             let jwk = json!({"keys": [{"kty": "EC", "crv": "P-256", "kid": "k", "alg": "ES256", "x": x, "y": y}]});
             let credentials = DemoCredentials {
                 realm: "demo".to_owned(),
@@ -204,7 +205,8 @@ mod tests {
 
     #[test]
     fn a_foreign_or_forged_signature_does_not_verify() {
-        let (issuer, other) = (TestIssuer::new(), TestIssuer::new());
+        let issuer = TestIssuer::new();
+        let other = TestIssuer::new();
         assert!(issuer.verifier.verify(1, &other.sign(&TestIssuer::claims())).is_err());
         let token = issuer.sign(&TestIssuer::claims());
         let unsigned = &token[..=token.rfind('.').unwrap()];

@@ -73,8 +73,11 @@ async fn fetch_all(
     (args, token): (&ImportScimArgs, &str),
     kind: &'static str,
 ) -> Result<Vec<Value>, CliError> {
-    let (mut resources, mut ids, progress) = (Vec::new(), BTreeSet::new(), Progress::new(print_note));
-    let (address, mut start) = (format!("{}/{kind}", args.from.as_str().trim_end_matches('/')), 1);
+    let mut resources = Vec::new();
+    let mut ids = BTreeSet::new();
+    let progress = Progress::new(print_note);
+    let address = format!("{}/{kind}", args.from.as_str().trim_end_matches('/'));
+    let mut start = 1;
     progress.begin(kind, None);
     loop {
         let request = client.get(&address).query(&[("startIndex", start), ("count", usize::from(args.page_size))]);
@@ -125,12 +128,10 @@ fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
 }
 
 fn map_fields(user: &Value) -> Value {
-    let (name, enterprise, indigo, id) = (
-        get_attribute(user, "name"),
-        get_attribute(user, ENTERPRISE_SCHEMA),
-        get_attribute(user, INDIGO_SCHEMA),
-        get_str(user, "id"),
-    );
+    let name = get_attribute(user, "name");
+    let enterprise = get_attribute(user, ENTERPRISE_SCHEMA);
+    let indigo = get_attribute(user, INDIGO_SCHEMA);
+    let id = get_str(user, "id");
     let multi_valued = |name| map_entries(user, name, &[("value", "value"), ("kind", "type")]);
     let address = [
         ("formatted", "formatted"),
@@ -168,8 +169,9 @@ fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo:
     let owned = |item: &Value, name| get_str(item, name).to_owned();
     let primary = |item| get_bool(item, "primary") == Some(true);
     for item in iter_array(indigo, "certificates") {
-        let (subject, issuer, pem) =
-            (owned(item, "subjectDn"), owned(item, "issuerDn"), owned(item, "pemEncodedCertificate"));
+        let subject = owned(item, "subjectDn");
+        let issuer = owned(item, "issuerDn");
+        let pem = owned(item, "pemEncodedCertificate");
         plan.add_certificate(
             row_ref,
             key,
@@ -212,7 +214,8 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
         by_path.get(path).map_or_else(|| format!("group:name:{}", path.to_lowercase()), |id| key("group", id))
     };
     for group in resources {
-        let (full, id) = (path(group), get_str(group, "id"));
+        let full = path(group);
+        let id = get_str(group, "id");
         let ancestor = full
             .match_indices('/')
             .filter_map(|(timestamp, _)| full.get(..timestamp))
@@ -240,19 +243,18 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
 /// # Errors
 /// When the server does not return all of them.
 pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliError> {
-    let (client, token) =
-        (external_http::build_client(args.server_ca_file.as_deref(), None)?, input::read_text(&args.bearer_file)?);
-    let (users, group_resources) = (
-        fetch_all(&client, (args, token.trim()), "Users").await?,
-        fetch_all(&client, (args, token.trim()), "Groups").await?,
-    );
+    let client = external_http::build_client(args.server_ca_file.as_deref(), None)?;
+    let token = input::read_text(&args.bearer_file)?;
+    let users = fetch_all(&client, (args, token.trim()), "Users").await?;
+    let group_resources = fetch_all(&client, (args, token.trim()), "Groups").await?;
     // IDs that are not UUIDs are unique only within one server.
     let key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };
     let mut plan = ImportPlan::default();
     add_groups(&mut plan, &group_resources, key);
     for user in &users {
-        let (row_ref, own_id) = (("Users", get_str(user, "userName")), key("person", get_str(user, "id")));
+        let row_ref = ("Users", get_str(user, "userName"));
+        let own_id = key("person", get_str(user, "id"));
         if !is_uuid(get_str(user, "id")) {
             plan.report_row(RowVerdict::Altered, row_ref, "gets a new id, because the old one is not a UUID");
         }
@@ -275,8 +277,8 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
     }
     for group in &group_resources {
         for member in array_field(group, "members") {
-            let (id, label) =
-                (get_str(member, "value"), format!("{}: {}", get_str(group, "displayName"), get_str(member, "value")));
+            let id = get_str(member, "value");
+            let label = format!("{}: {}", get_str(group, "displayName"), get_str(member, "value"));
             if !plan.contains(&key("group", id)) {
                 plan.add_membership(("Groups", &label), &key("person", id), &key("group", get_str(group, "id")));
             }

@@ -117,8 +117,8 @@ impl<'a> VomsDatabase<'a> {
 }
 
 fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
-    let (group_attributes, role_attributes) =
-        (vo.dump.index_by("group_attrs", "g_id"), vo.dump.index_by("role_attrs", "g_id"));
+    let group_attributes = vo.dump.index_by("group_attrs", "g_id");
+    let role_attributes = vo.dump.index_by("role_attrs", "g_id");
     let plain_groups = vo.dump.rows("groups").map(|row| (row.text("gid"), ""));
     let held_roles: BTreeSet<_> =
         vo.dump.rows("m").map(|row| (row.text("gid"), row.text("rid"))).filter(|(_, role)| !role.is_empty()).collect();
@@ -126,7 +126,8 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
         let Some((fqan, row)) = vo.fqan(row_id, role).zip(vo.groups.find_first(row_id)) else { continue };
         // Derive the parent from the name, because the root group is stored as its own parent.
         let (parent_path, leaf) = fqan.rsplit_once('/').unwrap_or_default();
-        let (name, row_ref) = (leaf.strip_prefix("Role=").unwrap_or(leaf), (&*row.location("gid"), fqan.as_str()));
+        let name = leaf.strip_prefix("Role=").unwrap_or(leaf);
+        let row_ref = (&*row.location("gid"), fqan.as_str());
         let own_attributes = if role.is_empty() { &group_attributes } else { &role_attributes };
         let attributes =
             vo.map_attributes(own_attributes.find_all(row_id).iter().copied().filter(|row| row.text("r_id") == role));
@@ -179,7 +180,8 @@ fn add_aup<'a>(plan: &mut ImportPlan, vo: &VomsDatabase<'a>) -> Option<&'a str> 
         .index_by("aup", "id")
         .find_first(version.text("aup_id"))
         .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
-    let (url, text) = (version.text("url").to_owned(), version.text("text").to_owned());
+    let url = version.text("url").to_owned();
+    let text = version.text("text").to_owned();
     let aup_body = SetAupRequest { url: Some(url), text: Some(text), validity_days: days, ..SetAupRequest::default() };
     let data = ImportRecordKind::Aup { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
     plan.add_record((&version.location("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), data);
@@ -193,17 +195,21 @@ fn add_users(
     users_by_label: &BTreeMap<(String, String), String>,
 ) {
     let version = add_aup(plan, vo);
-    let (signatures, certificates) =
-        (vo.dump.index_by("aup_acc_record", "usr_id"), vo.dump.index_by("certificate", "usr_id"));
-    let (attributes, label) = (vo.dump.index_by("usr_attrs", "u_id"), format!("voms.{}.id", vo.name));
-    let (memberships, group_attributes) = (vo.dump.index_by("m", "userid"), vo.dump.index_by("group_attrs", "g_id"));
+    let signatures = vo.dump.index_by("aup_acc_record", "usr_id");
+    let certificates = vo.dump.index_by("certificate", "usr_id");
+    let attributes = vo.dump.index_by("usr_attrs", "u_id");
+    let label = format!("voms.{}.id", vo.name);
+    let memberships = vo.dump.index_by("m", "userid");
+    let group_attributes = vo.dump.index_by("group_attrs", "g_id");
     for row in vo.dump.rows("usr") {
-        let (row_id, own_attributes) = (row.text("userid"), attributes.find_all(row.text("userid")));
+        let row_id = row.text("userid");
+        let own_attributes = attributes.find_all(row.text("userid"));
         let preferred_name =
             own_attributes.iter().find(|entry| Some(vo.attribute_name(**entry)) == args.user_name_attribute.as_deref());
         let preferred_name = preferred_name.map(|entry| entry.text("a_value")).filter(|name| !name.is_empty());
         // Attribute certificates contain only the user's own attributes, each name once.
-        let (groups, mut names) = (memberships.column_values(row_id, "gid"), BTreeSet::new());
+        let groups = memberships.column_values(row_id, "gid");
+        let mut names = BTreeSet::new();
         let rows =
             own_attributes.iter().chain(groups.iter().flat_map(|group| group_attributes.find_all(group))).copied();
         let attributes = vo.map_attributes(rows.filter(|entry| names.insert(entry.text("a_id"))));
@@ -216,7 +222,8 @@ fn add_users(
                     .then(|| json!({ "prefix": prefix, "name": name, "value": row.text(column) })),
             );
         }
-        let (email, phone) = (row.text("email_address").trim(), row.text("phone_number"));
+        let email = row.text("email_address").trim();
+        let phone = row.text("phone_number");
         let fields = json!({
             "user_name": preferred_name.map_or_else(|| format!("voms.{row_id}"), str::to_owned), "active": !row.is_true("suspended"),
             "name": { "given": row.text("name"), "family": row.text("surname") }, "affiliation": row.text("institution"),
@@ -244,7 +251,8 @@ fn add_users(
     let mut rows: Vec<_> = vo.dump.rows("certificate").collect();
     rows.sort_by_key(|row| row.number("usr_id"));
     for row in rows {
-        let (row_id, location) = (row.text("usr_id"), row.location("id"));
+        let row_id = row.text("usr_id");
+        let location = row.location("id");
         let row_label = format!("{}: {}", vo.user_label(row_id), row.text("subject_string"));
         // VOMS Admin suspends a user's certificates together with the user, with the same reason code. These become
         // valid again when the user is resumed.
@@ -265,7 +273,8 @@ fn add_users(
 /// Adds administrators and group managers. Full permissions on the VO's root group make a realm administrator; full
 /// permissions on another group make a manager of that group.
 fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
-    let (acls, permissions) = (vo.dump.index_by("acl2", "acl_id"), vo.dump.index_by("acl2_permissions", "admin_id"));
+    let acls = vo.dump.index_by("acl2", "acl_id");
+    let permissions = vo.dump.index_by("acl2_permissions", "admin_id");
     let mut holders: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for row in vo.dump.rows("m") {
         holders
@@ -274,8 +283,8 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             .push(row.text("userid"));
     }
     for admin in vo.dump.rows("admins").filter(|admin| !admin.text("dn").starts_with(SYSTEM_ADMIN_PREFIX)) {
-        let (row_ref, rows) =
-            ((&*admin.location("adminid"), admin.text("dn")), permissions.find_all(admin.text("adminid")));
+        let row_ref = (&*admin.location("adminid"), admin.text("dn"));
+        let rows = permissions.find_all(admin.text("adminid"));
         let is_full = |permission: &&DumpRow<'_>| {
             permission.number("permissions").is_some_and(|mask| mask & ALL_PERMISSIONS == ALL_PERMISSIONS)
         };
@@ -307,16 +316,19 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 
 fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
     let by_request = |table| vo.dump.index_by(table, "request_id");
-    let (joins, groups, roles) =
-        (by_request("vo_membership_req"), by_request("group_membership_req"), by_request("role_membership_req"));
+    let joins = by_request("vo_membership_req");
+    let groups = by_request("group_membership_req");
+    let roles = by_request("role_membership_req");
     let requesters = vo.dump.index_by("requester_info", "id");
     let (decided, pending): (Vec<_>, Vec<_>) =
         vo.dump.rows("req").partition(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
     plan.skip_rows("req", decided.len(), "these requests have already been decided");
     for row in pending {
-        let (id, requester) = (row.text("request_id"), requesters.find_first(row.text("requester_info_id")));
+        let id = row.text("request_id");
+        let requester = requesters.find_first(row.text("requester_info_id"));
         let text = |column| requester.map_or("", |requester| requester.text(column));
-        let (location, key) = (row.location("request_id"), format!("request:voms:{}:{id}", vo.name));
+        let location = row.location("request_id");
+        let key = format!("request:voms:{}:{id}", vo.name);
         let row_ref = (location.as_str(), text("certificatesubject"));
         let role_fqan =
             roles.find_first(id).map(|entry| format!("{}/Role={}", entry.text("groupname"), entry.text("rolename")));

@@ -91,7 +91,8 @@ pub(crate) async fn extract(
         let managers = array_field(&managers, "managers").iter().filter(|manager| is_selected(manager)).cloned();
         pairs.extend(managers.map(|manager| (RecordKind::Manager, group, manager)));
     }
-    let (mut left_out, mut users) = (BTreeSet::new(), BTreeMap::new());
+    let mut left_out = BTreeSet::new();
+    let mut users = BTreeMap::new();
     pairs.retain(|(_, _, entry)| {
         let id = str_field(entry, "user").to_owned();
         let keep = only_user.is_some() || deleted.include || !deleted.ids.contains(&id);

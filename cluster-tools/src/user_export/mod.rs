@@ -88,7 +88,8 @@ pub(crate) async fn export_realm(
 
     progress.begin(RecordKind::Membership.plural(), None);
     for group in &groups {
-        let (path_params, name) = ([realm, str_field(group, "id")], str_field(group, "full_name"));
+        let path_params = [realm, str_field(group, "id")];
+        let name = str_field(group, "full_name");
         let mut pages = Paginator::new(admin, "members", || ApiCall::new(&group::MEMBERS, &path_params)).with_retries();
         while let Some(members) = pages.next_page().await? {
             for member in &members {

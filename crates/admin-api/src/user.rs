@@ -78,7 +78,9 @@ pub struct Email {
 
 impl Default for Email {
     fn default() -> Self {
-        let (value, kind, display) = (String::new(), String::new(), String::new());
+        let value = String::new();
+        let kind = String::new();
+        let display = String::new();
         Self { value, kind, display, primary: false, verified: true }
     }
 }

@@ -389,7 +389,8 @@ mod tests {
         let limiter = new_limiter(3, 2, 3);
         let [proxy, client] = [[10, 9, 1, 1], [192, 0, 2, 7]].map(IpAddr::from);
         let connect = || limiter.acquire(Some(proxy)).unwrap().reassign_to_client(client);
-        let (first, second) = (connect().unwrap(), connect().unwrap());
+        let first = connect().unwrap();
+        let second = connect().unwrap();
         assert!(!is_evicted(&first).await);
         let third = connect().unwrap();
         assert!(is_evicted(&first).await, "the client's own connection is evicted");
@@ -408,7 +409,8 @@ mod tests {
         assert!(slot.is_silent_for(Duration::ZERO) && !slot.has_request_stalled_for(Duration::ZERO));
         let request = slot.begin_request();
         assert!(!slot.is_silent_for(Duration::ZERO) && slot.has_request_stalled_for(Duration::ZERO));
-        let (duration, later) = (Duration::from_secs(60), slot.begin_request());
+        let duration = Duration::from_secs(60);
+        let later = slot.begin_request();
         for since in slot.requests.lock().in_flight.values_mut() {
             *since -= duration;
         }
@@ -432,7 +434,8 @@ mod tests {
         let mut seed = 7u64;
         for _ in 0..20_000 {
             seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            let (choice, which) = (seed >> 60, usize::try_from(seed >> 33 & 0xffff).unwrap());
+            let choice = seed >> 60;
+            let which = usize::try_from(seed >> 33 & 0xffff).unwrap();
             let source = SourceAddress::V6(seed >> 40 & 7);
             match choice {
                 0..8 => {

@@ -124,7 +124,8 @@ impl ConnectionTable {
         self.event_counter += 1;
         let now = self.event_counter;
         if let Some(connection) = self.connections.get_mut(&id) {
-            (connection.state, connection.state_entered_at_event) = (state, now);
+            connection.state = state;
+            connection.state_entered_at_event = now;
         }
         self.enqueue(id);
     }
@@ -153,7 +154,9 @@ impl ConnectionTable {
 
     fn update_queues(&mut self, id: u64, add: bool) {
         let Some(connection) = self.connections.get(&id) else { return };
-        let (source, privileged, since) = (connection.source, connection.privileged, connection.state_entered_at_event);
+        let source = connection.source;
+        let privileged = connection.privileged;
+        let since = connection.state_entered_at_event;
         let Some(group) = self.by_source.get_mut(&source) else { return };
         match connection.state {
             ConnectionState::Fresh => {

@@ -205,7 +205,8 @@ mod tests {
         for (limit, first) in [(60_u32, 0), (600, 17_300), (6_000, 59_900)] {
             let nodes = [RateLimiter::default(), RateLimiter::default(), RateLimiter::default()];
             let gap = MINUTE_MS * 1_000 / u64::from(limit) / 10;
-            let (mut passed, mut next_news) = (0_u32, 0);
+            let mut passed = 0_u32;
+            let mut next_news = 0;
             for number in 0..u64::from(limit) * 50 {
                 let ms = number * gap / 1_000;
                 if ms >= next_news {

@@ -191,9 +191,11 @@ mod tests {
 
     #[test]
     fn failures_are_limited_and_the_allowance_recovers_over_time() {
-        let (throttle, start) = (new_throttle(), Instant::now());
-        let (source, other_source, principal) =
-            (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"unknown"));
+        let throttle = new_throttle();
+        let start = Instant::now();
+        let source = SourceAddress::V6(1);
+        let other_source = SourceAddress::V6(2);
+        let principal = throttle.hash_principal(b"unknown");
         let guess = |n: u8| throttle.hash_credential(b"client", &[n]);
         for n in 0..3 {
             assert_eq!(throttle.admit_at(source, principal, guess(n), start), Ok(()));
@@ -214,8 +216,11 @@ mod tests {
     /// One client uses an outdated secret from an address that a whole institution shares.
     #[test]
     fn failures_of_a_known_client_do_not_throttle_other_clients() {
-        let (throttle, now, here) = (new_throttle(), Instant::now(), SourceAddress::V6(1));
-        let (wrong, neighbour) = (throttle.hash_principal(b"outdated"), throttle.hash_principal(b"neighbour"));
+        let throttle = new_throttle();
+        let now = Instant::now();
+        let here = SourceAddress::V6(1);
+        let wrong = throttle.hash_principal(b"outdated");
+        let neighbour = throttle.hash_principal(b"neighbour");
         for _ in 0..1_000 {
             throttle.record_failure_at(here, Some(wrong), now);
         }
@@ -226,10 +231,13 @@ mod tests {
 
     #[test]
     fn recently_valid_credential_is_not_throttled_by_guesses_from_its_address() {
-        let (throttle, start) = (new_throttle(), Instant::now());
-        let (here, elsewhere, principal) =
-            (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"robot"));
-        let (good, new) = (throttle.hash_credential(b"robot", b"secret"), throttle.hash_credential(b"robot", b"guess"));
+        let throttle = new_throttle();
+        let start = Instant::now();
+        let here = SourceAddress::V6(1);
+        let elsewhere = SourceAddress::V6(2);
+        let principal = throttle.hash_principal(b"robot");
+        let good = throttle.hash_credential(b"robot", b"secret");
+        let new = throttle.hash_credential(b"robot", b"guess");
         throttle.record_success_at(here, good, start);
         for _ in 0..1_000 {
             throttle.record_failure_at(here, None, start);
@@ -262,7 +270,8 @@ mod tests {
 
     #[test]
     fn memory_is_bounded_and_zero_burst_disables_counting() {
-        let (throttle, start) = (new_throttle(), Instant::now());
+        let throttle = new_throttle();
+        let start = Instant::now();
         for n in 0..u64::try_from(MAX_SOURCES + 10).unwrap() {
             throttle.record_failure_at(SourceAddress::V6(n), None, start);
             throttle.record_success_at(SourceAddress::V6(n), throttle.hash_credential(b"", b""), start);

@@ -127,7 +127,8 @@ impl IncarnationBackups {
         for segment in self.segments.iter().filter(|segment| segment.last_index > index) {
             if segment.first_index > reached.saturating_add(1) {
                 let after_ms = segments.last().map(|last| last.last_ms);
-                let (before_index, before_ms) = (segment.first_index, segment.last_ms);
+                let before_index = segment.first_index;
+                let before_ms = segment.last_ms;
                 gap = Some(LogGap { after_index: reached, after_ms, before_index, before_ms });
                 break;
             }

@@ -73,7 +73,8 @@ impl BackupTarget {
         for (name, object) in incarnation_objects.log {
             match SegmentName::parse(&name) {
                 Some(SegmentName { last_entry_at_ms: last_ms, first_index, last_index }) => {
-                    let (cluster, sealed_bytes) = (incarnation.cluster.clone(), object.bytes);
+                    let cluster = incarnation.cluster.clone();
+                    let sealed_bytes = object.bytes;
                     incarnation.segments.push(LogSegment {
                         cluster,
                         name,
@@ -158,7 +159,8 @@ enum BackupProblem {
 
 impl BackupProblem {
     fn into_damaged_backup(self, name: String, BackupName { time_ms, index }: BackupName) -> DamagedBackup {
-        let (newer, may_be_whole) = (matches!(self, Self::NewerVersion(_)), !matches!(self, Self::Corrupt(_)));
+        let newer = matches!(self, Self::NewerVersion(_));
+        let may_be_whole = !matches!(self, Self::Corrupt(_));
         let (Self::NewerVersion(reason) | Self::Unreadable(reason) | Self::Corrupt(reason)) = self;
         DamagedBackup { name, index, time_ms, why: reason, newer, may_be_whole }
     }

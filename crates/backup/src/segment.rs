@@ -141,7 +141,8 @@ pub fn open_segment(
     signature.verify(keys)?;
     let SegmentMetadata { cluster, first_index, last_index, .. } = &header.about;
     if (cluster, *first_index, *last_index) != (&segment.cluster, segment.first_index, segment.last_index) {
-        let (first_index, last_index) = (*first_index, *last_index);
+        let first_index = *first_index;
+        let last_index = *last_index;
         return Err(SegmentError::NameMismatch { cluster: cluster.clone(), first_index, last_index });
     }
     verify_size_and_hash(&body, header.sealed_bytes, header.sealed_sha256)?;

@@ -79,7 +79,8 @@ pub async fn verify(
     progress(bytes_done, total);
     for part in &manifest.parts {
         let sealed = target.read_part(backup, part).await?;
-        let (keys, owned_part) = (keys.clone(), part.clone());
+        let keys = keys.clone();
+        let owned_part = part.clone();
         let hashed = tokio::task::spawn_blocking(move || hash_part(hasher, &keys, &owned_part, sealed)).await;
         let hashed = hashed.unwrap_or_else(|error| Err(PartError::Decompress(std::io::Error::other(error))));
         let to_error = |error| VerifyError::Part { backup: name(), part: part.name.clone(), error };

@@ -146,11 +146,13 @@ impl Certificate {
                 self.path_length = basic.path_len_constraint;
             }
             ParsedExtension::KeyUsage(usage) => {
-                let (digital_signature, certificates) = (usage.digital_signature(), usage.key_cert_sign());
+                let digital_signature = usage.digital_signature();
+                let certificates = usage.key_cert_sign();
                 self.key_usage = Some(KeyUsage { digital_signature, key_cert_sign: certificates });
             }
             ParsedExtension::ExtendedKeyUsage(purposes) => {
-                let (client, server) = (purposes.any || purposes.client_auth, purposes.any || purposes.server_auth);
+                let client = purposes.any || purposes.client_auth;
+                let server = purposes.any || purposes.server_auth;
                 self.extended_key_usage = Some(ExtendedKeyUsage { client, server });
             }
             ParsedExtension::SubjectAlternativeName(names) => {

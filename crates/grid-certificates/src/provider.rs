@@ -64,8 +64,10 @@ mod tests {
 
     #[test]
     fn both_sides_derive_the_same_secret() {
-        let (one, other) = (Secp521r1.start().unwrap(), Secp521r1.start().unwrap());
-        let (first_public, second_public) = (one.pub_key().to_vec(), other.pub_key().to_vec());
+        let one = Secp521r1.start().unwrap();
+        let other = Secp521r1.start().unwrap();
+        let first_public = one.pub_key().to_vec();
+        let second_public = other.pub_key().to_vec();
         let secret = one.complete(&second_public).unwrap();
         // RFC 8446 §7.4.2: leading zeros are kept.
         assert_eq!(secret.secret_bytes().len(), 66);

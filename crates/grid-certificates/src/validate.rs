@@ -264,7 +264,8 @@ fn check_intermediate_ca(
     now: i64,
 ) -> Result<(), CertificateValidationError> {
     if ca.is_ca != Some(true) || ca.key_usage.is_some_and(|usage| !usage.key_cert_sign) {
-        let (subject, issuer) = (below.subject.clone(), ca.subject.clone());
+        let subject = below.subject.clone();
+        let issuer = ca.subject.clone();
         return Err(if proxy::is_legacy(below) {
             CertificateValidationError::InvalidProxy { subject, cause: InvalidProxyError::Legacy }
         } else {

@@ -101,7 +101,8 @@ fn classify_ipv6(address: Ipv6Addr) -> Option<SpecialAddressKind> {
 /// (RFC 3056) addresses.
 fn embedded_ipv4(address: Ipv6Addr) -> Option<Ipv4Addr> {
     let from_segments = |high: u16, low: u16| {
-        let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
+        let [a, b] = high.to_be_bytes();
+        let [c, d] = low.to_be_bytes();
         Some(Ipv4Addr::new(a, b, c, d))
     };
     match address.segments() {

@@ -85,8 +85,11 @@ impl OutgoingClient {
     pub async fn get(&self, purpose: RequestPurpose, url: &str, limit: usize) -> Result<OutgoingResponse, FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
-        let (body_mode, is_success) = (BodyMode::Collect(limit), |status: StatusCode| status == StatusCode::OK);
-        let (method, body, trust) = (Method::GET, Bytes::new(), TlsOverrides::default());
+        let body_mode = BodyMode::Collect(limit);
+        let is_success = |status: StatusCode| status == StatusCode::OK;
+        let method = Method::GET;
+        let body = Bytes::new();
+        let trust = TlsOverrides::default();
         self.send(
             purpose.into(),
             PreparedRequest { method, url: &url, headers, body, body_mode, is_success, tls_overrides: trust },
@@ -108,7 +111,8 @@ impl OutgoingClient {
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/samlmetadata+xml, */*;q=0.5"))]);
-        let (body_mode, is_success) = (BodyMode::Stream(chunks), |status: StatusCode| status == StatusCode::OK);
+        let body_mode = BodyMode::Stream(chunks);
+        let is_success = |status: StatusCode| status == StatusCode::OK;
         let prepared = PreparedRequest {
             method: Method::GET,
             url: &url,
@@ -145,7 +149,8 @@ impl OutgoingClient {
         is_still_wanted: impl Future<Output = bool>,
     ) -> Result<OutgoingResponse, FetchError> {
         let OutgoingRequest { method, url, headers, body, max_response_bytes: limit, tls_overrides: trust } = request;
-        let (url, body_mode) = (Url::parse(url).map_err(|_| FetchError::InvalidUrl)?, BodyMode::Collect(limit));
+        let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
+        let body_mode = BodyMode::Collect(limit);
         let prepared =
             PreparedRequest { method, url: &url, headers, body, body_mode, is_success: |_| true, tls_overrides: trust };
         self.send_if(requester, prepared, is_still_wanted).await
@@ -258,7 +263,8 @@ impl OutgoingClient {
             Host::Ipv6(address) => vec![(*address, port).into()],
             Host::Domain(name) => {
                 let unknown = |error| FetchError::UnresolvedHost { host: (*name).to_owned(), error };
-                let (slot, target) = (self.slots.acquire_lookup(requester).await?, ((*name).to_owned(), port));
+                let slot = self.slots.acquire_lookup(requester).await?;
+                let target = ((*name).to_owned(), port);
                 // A timeout does not stop the thread, so the thread holds the slot.
                 let resolved = spawn_blocking(move || {
                     let _slot = slot;
@@ -282,7 +288,8 @@ impl OutgoingClient {
     }
 
     fn check_address(&self, host: &Host<&str>, socket: SocketAddr, standard_ports: &[u16]) -> Result<(), FetchError> {
-        let (address, port) = (socket.ip(), socket.port());
+        let address = socket.ip();
+        let port = socket.port();
         if self.allowed_networks.iter().any(|network| network.contains(address)) {
             return Ok(());
         }

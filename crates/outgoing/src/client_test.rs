@@ -82,7 +82,8 @@ async fn unresponsive_servers_do_not_block_requests_to_other_servers() {
     server.set_response("200 OK", "", "{}");
     let outgoing = std::sync::Arc::new(client_allowing(&server, &["127.0.0.0/8"]));
     for number in 0..30 {
-        let (outgoing, url) = (std::sync::Arc::clone(&outgoing), format!("https://127.0.0.2:{port}/{number}"));
+        let outgoing = std::sync::Arc::clone(&outgoing);
+        let url = format!("https://127.0.0.2:{port}/{number}");
         tokio::spawn(async move { outgoing.get(RequestPurpose::ClientKeys, &url, 100).await });
     }
     // The requests to the unresponsive server have now progressed as far as they can.
@@ -123,7 +124,8 @@ async fn each_purpose_has_its_own_slots() {
     let outgoing =
         std::sync::Arc::new(OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], None).with_delivery_connections(2));
     for _ in 0..4 {
-        let (outgoing, url) = (std::sync::Arc::clone(&outgoing), url.clone());
+        let outgoing = std::sync::Arc::clone(&outgoing);
+        let url = url.clone();
         tokio::spawn(async move {
             outgoing.post(RequestPurpose::Webhooks.into(), &url, HeaderMap::new(), Bytes::new()).await
         });

@@ -187,7 +187,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn deliveries_to_one_ip_address_do_not_wait_for_each_other() {
-        let (slots, server) = (SlotPool::new(100), [SocketAddr::from(([127, 0, 0, 1], 443))]);
+        let slots = SlotPool::new(100);
+        let server = [SocketAddr::from(([127, 0, 0, 1], 443))];
         for (purpose, limit) in
             [(RequestPurpose::Webhooks, 100), (RequestPurpose::Subscriptions, 100), (RequestPurpose::ClientKeys, 2)]
         {
@@ -200,7 +201,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_realm_leaves_slots_to_other_realms_and_to_sign_ins() {
-        let (slots, mut hanging) = (SlotPool::new(32), Vec::new());
+        let slots = SlotPool::new(32);
+        let mut hanging = Vec::new();
         for realm in ["cms", "atlas"] {
             let requester = |purpose| Requester { purpose, realm: Some(realm) };
             hanging.push(acquire_all(async || slots.acquire_lookup(requester(RequestPurpose::Webhooks)).await).await);

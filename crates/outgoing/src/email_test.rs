@@ -41,7 +41,8 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
     received: &Mutex<String>,
 ) -> Option<S> {
     let mut stream = BufReader::new(stream);
-    let (mut line, mut in_message) = (String::new(), false);
+    let mut line = String::new();
+    let mut in_message = false;
     while stream.read_line(&mut line).await.unwrap_or(0) > 0 {
         received.lock().unwrap().push_str(&line);
         let reply = replies.iter().find(|(command, _)| line.starts_with(command)).map(|(_, reply)| *reply);
@@ -162,7 +163,8 @@ async fn credentials_are_sent_only_to_a_verified_server() {
             from: "iam@example.org".to_owned(),
             ca_file: is_known.then(|| file.path().to_owned()),
         };
-        let (tls, transcript) = (tls.clone(), Arc::new(Mutex::new(String::new())));
+        let tls = tls.clone();
+        let transcript = Arc::new(Mutex::new(String::new()));
         let received = Arc::clone(&transcript);
         tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.unwrap();

@@ -39,7 +39,8 @@ impl Server {
             response: Arc::default(),
             request: Arc::default(),
         };
-        let (connections, response) = (Arc::clone(&server.connections), Arc::clone(&server.response));
+        let connections = Arc::clone(&server.connections);
+        let response = Arc::clone(&server.response);
         let last_request = Arc::clone(&server.request);
         tokio::spawn(async move {
             let tls = TlsAcceptor::from(Arc::new(tls));

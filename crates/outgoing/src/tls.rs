@@ -30,7 +30,8 @@ impl TlsOverrides<'_> {
         if self.certificates.is_empty() && self.identity.is_empty() {
             return Ok(Arc::clone(base));
         }
-        let (mut config, provider) = (ClientConfig::clone(base), Arc::clone(base.crypto_provider()));
+        let mut config = ClientConfig::clone(base);
+        let provider = Arc::clone(base.crypto_provider());
         // Disable resumption, because a resumed session is not verified again.
         config.resumption = Resumption::disabled();
         if !self.identity.is_empty() {

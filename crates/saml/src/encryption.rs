@@ -105,9 +105,11 @@ pub(crate) fn parse_encryption_key(certificate: &[u8]) -> Option<rsa::OaepPublic
 
 /// Encrypts an element with AES-256-GCM for a certificate's key, and returns the `EncryptedData`.
 pub(crate) fn encrypt(element: &ElementBuilder, certificate: &[u8]) -> Option<ElementBuilder> {
-    let (mut key, recipient) = (Zeroizing::new([0; 32]), parse_encryption_key(certificate)?);
+    let mut key = Zeroizing::new([0; 32]);
+    let recipient = parse_encryption_key(certificate)?;
     rand::fill(key.as_mut()).ok()?;
-    let (mut sealed, mut buffer) = (element.to_string().into_bytes(), vec![0; recipient.ciphertext_size()]);
+    let mut sealed = element.to_string().into_bytes();
+    let mut buffer = vec![0; recipient.ciphertext_size()];
     let sealing = aead::RandomizedNonceKey::new(&aead::AES_256_GCM, key.as_ref()).ok()?;
     let nonce = sealing.seal_in_place_append_tag(aead::Aad::empty(), &mut sealed).ok()?;
     let wrapped = recipient.encrypt(&rsa::OAEP_SHA1_MGF1SHA1, key.as_ref(), &mut buffer, None).ok()?;

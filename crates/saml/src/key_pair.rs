@@ -82,8 +82,8 @@ impl SamlKeyPairs {
         let mut parameters = CertificateParams::default();
         parameters.distinguished_name = DistinguishedName::new();
         parameters.distinguished_name.push(DnType::CommonName, name);
-        (parameters.not_before, parameters.not_after) =
-            (instant::to_datetime(now), instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS));
+        parameters.not_before = instant::to_datetime(now);
+        parameters.not_after = instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS);
         let certificate = parameters.self_signed(&key).map_err(|_| KeyPairError::GenerationFailed)?;
         Ok(Zeroizing::new([Zeroizing::new(key.serialize_pem()).as_str(), &certificate.pem()].concat()))
     }

@@ -36,7 +36,8 @@ impl<R: BufRead> DocumentHead<R> {
             return Err(SamlError::NotExactlyOne("EntityDescriptor or EntitiesDescriptor"));
         }
         let valid_until = instant::parse_optional(&root, "validUntil")?;
-        let (mut leading, mut signed_digest) = (Vec::new(), None);
+        let mut leading = Vec::new();
+        let mut signed_digest = None;
         while !certificates.is_empty() && signed_digest.is_none() {
             match reader.next_token()? {
                 XmlToken::Start(first) if first.is(SIGNATURE, "Signature") => {

@@ -45,7 +45,8 @@ impl LocalSp<'_> {
         idp: &SamlIdp,
         now: u64,
     ) -> Result<VerifiedAssertion, SamlError> {
-        let (response, certificates) = (&received.root, idp.certificates.as_slice());
+        let response = &received.root;
+        let certificates = idp.certificates.as_slice();
         if !response.is(PROTOCOL, "Response") {
             return Err(SamlError::NotExactlyOne("Response"));
         }

@@ -148,7 +148,8 @@ pub(crate) fn verify_enveloped(element: &Element, certificates: &[Vec<u8>]) -> R
 
 /// Parses an outgoing element, and returns it with its canonical form.
 fn canonicalize(tag: &ElementBuilder) -> Result<(Element, String), SamlError> {
-    let (element, mut form) = (xml::parse(tag.to_string().as_bytes(), NamespaceScope::default())?, String::new());
+    let element = xml::parse(tag.to_string().as_bytes(), NamespaceScope::default())?;
+    let mut form = String::new();
     Canonicalizer::new(&InclusivePrefixes::Listed(BTreeSet::new()), |chunk| form.push_str(chunk))
         .write_tree(&element, None);
     Ok((element, form))

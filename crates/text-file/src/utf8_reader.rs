@@ -128,7 +128,8 @@ mod tests {
     }
 
     fn read_all(bytes: &[u8]) -> io::Result<Vec<u8>> {
-        let (mut at_once, mut slowly) = (Vec::new(), Vec::new());
+        let mut at_once = Vec::new();
+        let mut slowly = Vec::new();
         let read = Utf8Reader::new(bytes).read_to_end(&mut at_once);
         assert_eq!(read.is_ok(), Utf8Reader::new(ByteAtATimeReader(bytes)).read_to_end(&mut slowly).is_ok());
         read.map(|_| assert_eq!(at_once, slowly))?;

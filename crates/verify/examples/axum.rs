@@ -10,8 +10,8 @@ use woad_verify::{Refused, Request, Settings, Verifier};
 const ADDRESS: &str = "https://storage.example.org";
 
 async fn read(State(verifier): State<Verifier>, method: Method, uri: Uri, headers: HeaderMap) -> StatusCode {
-    let (header, url) =
-        (|name| headers.get(name).and_then(|value| value.to_str().ok()), format!("{ADDRESS}{}", uri.path()));
+    let header = |name| headers.get(name).and_then(|value| value.to_str().ok());
+    let url = format!("{ADDRESS}{}", uri.path());
     let authorization = header("authorization").unwrap_or_default();
     match verifier.check(&Request {
         authorization,

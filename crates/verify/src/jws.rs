@@ -27,14 +27,17 @@ impl VerificationKey {
     /// Creates a key, or returns `None` if the JWK is not a public key for this algorithm.
     pub(crate) fn new(jwk: &Jwk, algorithm: &Value) -> Option<Self> {
         let name = algorithm.as_str().filter(|name| !name.starts_with("HS"))?;
-        let (key, algorithm) = (DecodingKey::from_jwk(jwk).ok()?, name.parse::<Algorithm>().ok()?);
+        let key = DecodingKey::from_jwk(jwk).ok()?;
+        let algorithm = name.parse::<Algorithm>().ok()?;
         (key.family() == algorithm.family()).then_some(Self(key, algorithm))
     }
 
     /// Returns the claims if this key signed them. The claims themselves are not validated.
     pub(crate) fn verify<T: DeserializeOwned>(&self, text: &str) -> Option<T> {
         let mut validation = Validation::new(self.1);
-        (validation.validate_exp, validation.validate_nbf, validation.validate_aud) = (false, false, false);
+        validation.validate_exp = false;
+        validation.validate_nbf = false;
+        validation.validate_aud = false;
         validation.required_spec_claims.clear();
         jsonwebtoken::decode(text, &self.0, &validation).ok().map(|data| data.claims)
     }

@@ -104,8 +104,10 @@ impl RealmState {
         old: Option<&Self>,
         now: u64,
     ) -> Result<Self, NotRead> {
-        let (address, (id, secret)) = (settings.address.trim_end_matches('/'), &settings.client);
-        let (keys, mut fetched_at) = (KeySet::fetch(http, address).await?, now);
+        let address = settings.address.trim_end_matches('/');
+        let (id, secret) = &settings.client;
+        let keys = KeySet::fetch(http, address).await?;
+        let mut fetched_at = now;
         let base = old
             .map(|old| &old.revocations)
             .filter(|list| now.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
@@ -141,9 +143,11 @@ impl RealmState {
                     .or_insert(first);
             }
             // Keep the first page's position, because changes made while later pages are fetched come after it.
-            (list.position, list.sector, list.lost_revisions) =
-                (list.position.min(page.position), page.sector, page.lost);
-            (fetched_at, next) = (fetched_at.min(page.iat.saturating_add(CLOCK_SKEW_SECS)), page.next);
+            list.position = list.position.min(page.position);
+            list.sector = page.sector;
+            list.lost_revisions = page.lost;
+            fetched_at = fetched_at.min(page.iat.saturating_add(CLOCK_SKEW_SECS));
+            next = page.next;
         }
         Ok(Self { keys, revocations: list, fetched_at })
     }

@@ -106,7 +106,8 @@ impl Verifier {
     /// # Errors
     /// See [`Refused`].
     pub fn check_at(&self, request: &Request<'_>, now: SystemTime) -> Result<Token, Refused> {
-        let (VerifierInner { settings, replay_cache, .. }, now) = (&*self.0, unix_seconds(now));
+        let VerifierInner { settings, replay_cache, .. } = &*self.0;
+        let now = unix_seconds(now);
         let max_age = settings.max_list_age.min(settings.max_keys_age).as_secs();
         let is_fresh = |state: &Arc<RealmState>| {
             now.saturating_sub(state.fetched_at) <= max_age && state.fetched_at <= now + CLOCK_SKEW_SECS

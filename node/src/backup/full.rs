@@ -24,7 +24,8 @@ impl BackupWorker {
                 () = tokio::time::sleep_until(at) => {}
                 Ok(()) = log.changed() => continue,
             }
-            let (work, started) = (Arc::clone(&self), Instant::now());
+            let work = Arc::clone(&self);
+            let started = Instant::now();
             let message = match step {
                 BackupStep::Create => match run_low_priority(async move || work.create_backup().await).await {
                     Ok(backup) => {
@@ -143,7 +144,8 @@ impl BackupWorker {
             status.newest_ms = Some(metadata.time_ms);
             // The log before this backup is still shipped, to allow restoring to points between the backups.
             if status.saved_ms.is_none() {
-                (status.saved_index, status.saved_ms) = (metadata.index, Some(metadata.time_ms));
+                status.saved_index = metadata.index;
+                status.saved_ms = Some(metadata.time_ms);
                 status.complete_ms = Some(started_ms);
             }
         });

@@ -74,8 +74,12 @@ impl BackupWorker {
                         *end != before
                     });
                     let Some(end) = resume_at else { return Err(error.into()) };
-                    (after, time_ms) = (end.index, end.time_ms);
-                    self.status_board.update(|status| (status.saved_index, status.saved_ms) = (after, Some(time_ms)));
+                    after = end.index;
+                    time_ms = end.time_ms;
+                    self.status_board.update(|status| {
+                        status.saved_index = after;
+                        status.saved_ms = Some(time_ms);
+                    });
                     continue;
                 }
                 Err(error) => return Err(error.into()),
@@ -87,14 +91,17 @@ impl BackupWorker {
             }
             let keys = target::key_ring(&self.source)?;
             let metadata = self.segment_metadata(&piece, time_ms);
-            (after, time_ms) = (metadata.last_index, metadata.last_ms);
-            let (recipients, random) = (target::recipients(&self.schedule), pack::random_suffix()?);
+            after = metadata.last_index;
+            time_ms = metadata.last_ms;
+            let recipients = target::recipients(&self.schedule);
+            let random = pack::random_suffix()?;
             let pack = move || pack_segment(&keys, &recipients, metadata, &piece.plaintext, random);
             let segment = tokio::task::spawn_blocking(pack).await??;
             target.put_segment(&self.cluster, segment).await?;
             self.status_board.update(|status| {
                 if after > status.saved_index {
-                    (status.saved_index, status.saved_ms) = (after, Some(time_ms));
+                    status.saved_index = after;
+                    status.saved_ms = Some(time_ms);
                 }
             });
         }

@@ -53,7 +53,8 @@ impl BackupService {
     /// Creates the service without starting any work.
     #[must_use]
     pub fn new(source: BackupSource, options: &StoreOptions) -> Self {
-        let (data_dir, watermarks) = (options.data_dir.clone(), options.watermarks);
+        let data_dir = options.data_dir.clone();
+        let watermarks = options.watermarks;
         Self { source, status_board: Arc::default(), probes: ProbeCache::default(), data_dir, watermarks }
     }
 

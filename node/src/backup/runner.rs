@@ -59,10 +59,12 @@ impl ScheduleRunner {
         board: Arc<StatusBoard>,
     ) -> Self {
         let status = control.status();
-        let (cluster, node) = (status.cluster_id, status.node.0);
+        let cluster = status.cluster_id;
+        let node = status.node.0;
         board.set(Some(initial_status(board.get(), node, &schedule.to)));
         let stop = CancellationToken::new();
-        let (own_schedule, log) = (schedule.clone(), watch::Sender::default());
+        let own_schedule = schedule.clone();
+        let log = watch::Sender::default();
         let worker = Arc::new(BackupWorker {
             source,
             store,
@@ -74,7 +76,8 @@ impl ScheduleRunner {
             status_board: board,
             log_end: log,
         });
-        let (stop_token, running) = (stop.clone(), Arc::clone(&worker));
+        let stop_token = stop.clone();
+        let running = Arc::clone(&worker);
         tokio::spawn(async move {
             tokio::select! {
                 () = stop_token.cancelled() => {}
@@ -130,8 +133,10 @@ impl BackupWorker {
                 Err(error) => {
                     tracing::warn!(%error, place = self.schedule.to, "the backup target cannot be used");
                     let message = error.to_string();
-                    self.status_board
-                        .update(|status| (status.backup_fault, status.log_fault) = (message.clone(), message));
+                    self.status_board.update(|status| {
+                        status.backup_fault = message.clone();
+                        status.log_fault = message;
+                    });
                     tokio::time::sleep(MAX_TARGET_RETRY.min(self.ship_interval())).await;
                 }
             }
@@ -152,18 +157,24 @@ impl BackupWorker {
         let Some(newest) = incarnation.backups.last() else {
             // The previous status is meaningless without a backup. A failure stays reported until there is one.
             self.status_board.update(|status| {
-                (status.newest, status.newest_ms, status.verified_ms) = (None, None, None);
-                (status.saved_index, status.saved_ms, status.complete_ms) = (0, None, None);
+                status.newest = None;
+                status.newest_ms = None;
+                status.verified_ms = None;
+                status.saved_index = 0;
+                status.saved_ms = None;
+                status.complete_ms = None;
             });
             return Ok(BackupTimetable::new(self.backup_interval(), now, None, now));
         };
-        let (metadata, end) = (&newest.manifest.about, LogEnd::after_backup(&incarnation, newest));
+        let metadata = &newest.manifest.about;
+        let end = LogEnd::after_backup(&incarnation, newest);
         self.log_end.send_replace(end);
         let saved = end.unsaved_since(&incarnation);
         self.status_board.update(|status| {
             status.newest = Some(newest.manifest.name.clone());
             status.newest_ms = Some(metadata.time_ms);
-            (status.saved_index, status.saved_ms) = (saved.index, Some(saved.time_ms));
+            status.saved_index = saved.index;
+            status.saved_ms = Some(saved.time_ms);
         });
         // The next backup is due within one interval, however wrong the clock was when the latest one was created.
         let age = self.control.status().clock.0.saturating_sub(metadata.time_ms);

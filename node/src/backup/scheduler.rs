@@ -79,7 +79,8 @@ impl SchedulerTask {
         while tokio::time::timeout(POLL_INTERVAL, self.stop.cancelled()).await.is_err() {
             let Some((schedule, drills)) = self.load_settings().await else { continue };
             let Some(schedule) = schedule else {
-                (runner, last_shipment) = (None, None);
+                runner = None;
+                last_shipment = None;
                 self.status_board.set(None);
                 self.source.set_log_retention(None);
                 self.metrics.update(None);
@@ -99,8 +100,10 @@ impl SchedulerTask {
             } else if runner.as_ref().is_none_or(|runner| runner.schedule != schedule) {
                 // Stop the old runner first.
                 drop(runner.take());
-                let (source, control) = (self.source.clone(), self.member.control());
-                let (store, board) = (self.store.clone(), Arc::clone(&self.status_board));
+                let source = self.source.clone();
+                let control = self.member.control();
+                let store = self.store.clone();
+                let board = Arc::clone(&self.status_board);
                 runner =
                     Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
             }

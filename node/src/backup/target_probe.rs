@@ -53,7 +53,8 @@ impl ProbeCache {
             return serde_json::to_string(outcome).ok();
         }
         entries.insert(query.to_owned(), (Instant::now(), ProbeOutcome::Looking));
-        let (outcomes, query) = (self.clone(), query.to_owned());
+        let outcomes = self.clone();
+        let query = query.to_owned();
         runtime.spawn(async move {
             let schedule =
                 BackupSchedule { to: request.to, credentials_file: request.credentials_file, ..Default::default() };

@@ -17,9 +17,13 @@ pub(crate) fn key_ring() -> BackupKeyRing {
 pub(crate) async fn create_target_with(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> IncarnationBackups {
     let dir = tempfile::tempdir().unwrap();
     let target = BackupTarget::open(&dir.path().to_str().unwrap().parse().unwrap(), None).unwrap();
-    let (incarnation, node, level, term) = (0, 1, 1, 1);
+    let incarnation = 0;
+    let node = 1;
+    let level = 1;
+    let term = 1;
     for (index, time_ms) in backups.iter().copied() {
-        let (cluster, version) = (CLUSTER.to_owned(), String::new());
+        let cluster = CLUSTER.to_owned();
+        let version = String::new();
         let metadata = BackupMetadata { cluster, incarnation, node, version, level, index, term, time_ms };
         let mut packer = BackupPacker::new(&key_ring(), &[], metadata, time_ms, [1; 8]).unwrap();
         packer.write("state", b"x").unwrap();
@@ -32,7 +36,9 @@ pub(crate) async fn create_target_with(backups: &[(u64, u64)], log: &[(u64, u64,
         upload.complete(manifest).await.unwrap();
     }
     for (first_index, last_index, last_ms) in log.iter().copied() {
-        let (cluster, version, first_ms) = (CLUSTER.to_owned(), String::new(), last_ms);
+        let cluster = CLUSTER.to_owned();
+        let version = String::new();
+        let first_ms = last_ms;
         let metadata = SegmentMetadata {
             cluster,
             incarnation,

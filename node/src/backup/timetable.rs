@@ -51,13 +51,15 @@ impl<B: Clone> BackupTimetable<B> {
 
     /// Records the completion of a backup that started at `started`.
     pub(super) fn record_created(&mut self, started: Instant, backup: B) {
-        (self.due_at, self.not_before) = (started + self.interval, started);
+        self.due_at = started + self.interval;
+        self.not_before = started;
         self.unverified = Some(backup);
     }
 
     /// Records that the latest backup is verified and older ones are pruned.
     pub(super) fn record_verified(&mut self) {
-        (self.unverified, self.failures) = (None, 0);
+        self.unverified = None;
+        self.failures = 0;
     }
 
     /// Records that verification failed although the backup may be intact. It is retried until the next backup is due.
@@ -68,7 +70,8 @@ impl<B: Clone> BackupTimetable<B> {
     /// Records that no backup was created, or that the new backup is corrupt.
     pub(super) fn record_failure(&mut self, now: Instant) {
         self.not_before = now + self.next_backoff();
-        (self.due_at, self.unverified) = (self.not_before, None);
+        self.due_at = self.not_before;
+        self.unverified = None;
     }
 
     fn next_backoff(&mut self) -> Duration {
@@ -89,7 +92,9 @@ mod tests {
     fn simulate_day(outcome: impl Fn(&BackupStep<u32>, &mut BackupTimetable<u32>, Instant)) -> (Vec<u64>, usize) {
         let started = Instant::now();
         let mut timetable = BackupTimetable::new(DAY, started, None, started);
-        let (mut now, mut created, mut checks) = (started, Vec::new(), 0);
+        let mut now = started;
+        let mut created = Vec::new();
+        let mut checks = 0;
         loop {
             let (at, step) = timetable.next_step(false);
             now = now.max(at);

@@ -27,9 +27,11 @@ pub(super) fn print(
     env_file: &EnvFile,
     took: Duration,
 ) -> Result<(), DevError> {
-    let (issuer, secret) = (settings.issuer(), settings.secret()?);
+    let issuer = settings.issuer();
+    let secret = settings.secret()?;
     let DevSettings { user, password, second, .. } = settings;
-    let (leads, team) = (seed::LEADS, seed::TEAM);
+    let leads = seed::LEADS;
+    let team = seed::TEAM;
     let users = match second {
         Some(second) => format!("{user}, in the groups {team} and {leads}; or {second}, only in {team}"),
         None => user.clone(),

@@ -77,7 +77,8 @@ impl DevDataDir {
     /// Stores the settings, readable only by the current user. This precedes the creation of the store, so that no
     /// store lacks its marker file.
     pub(super) fn write_settings(&self, bytes: &[u8]) -> Result<(), DevError> {
-        let (path, temp_path) = (self.path.join(MARKER_FILE), self.path.join("dev.json.new"));
+        let path = self.path.join(MARKER_FILE);
+        let temp_path = self.path.join("dev.json.new");
         let write = || {
             let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&temp_path)?;
             file.write_all(bytes)?;

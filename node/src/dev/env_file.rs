@@ -92,7 +92,8 @@ fn write_atomically(path: &Path, text: &str) -> Result<(), DevError> {
 /// Returns the variables: generic names for applications, and the names that Auth.js (for a provider called `woad`) and
 /// oauth2-proxy read.
 fn build_variables(settings: &DevSettings) -> Result<Vec<(&'static str, String)>, DevError> {
-    let (issuer, secret) = (settings.issuer(), settings.secret()?);
+    let issuer = settings.issuer();
+    let secret = settings.secret()?;
     let secret = secret.reveal();
     let discovery = format!("{issuer}/.well-known/openid-configuration");
     let variables = [

@@ -120,7 +120,8 @@ fn build_config(dir: &DevDataDir, listen: Vec<SocketAddr>) -> Config {
 fn cancel_on_signals() -> Result<CancellationToken, DevError> {
     let stop = CancellationToken::new();
     for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
-        let (mut signals, stop) = (signal(kind).map_err(DevError::Signals)?, stop.clone());
+        let mut signals = signal(kind).map_err(DevError::Signals)?;
+        let stop = stop.clone();
         tokio::spawn(async move {
             signals.recv().await;
             stop.cancel();

@@ -44,7 +44,8 @@ pub(super) fn listen_addresses(port: u16) -> Result<Vec<SocketAddr>, DevError> {
         Err(error) if error.kind() == io::ErrorKind::AddrInUse => Err(DevError::PortInUse(port)),
         result => Ok(result.map(drop)),
     };
-    let (v4, v6) = (SocketAddr::from((Ipv4Addr::LOCALHOST, port)), SocketAddr::from((Ipv6Addr::LOCALHOST, port)));
+    let v4 = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+    let v6 = SocketAddr::from((Ipv6Addr::LOCALHOST, port));
     try_bind(v4)?.map_err(|source| DevError::Port { port, source })?;
     Ok(if try_bind(v6)?.is_ok() { vec![v4, v6] } else { vec![v4] })
 }

@@ -117,9 +117,11 @@ impl SeedData {
         }
         let secrets = prepared.unwrap_or_else(|| self.prepare()).await??;
         let new = self.build_realm(id)?;
-        let (secret_key, user, second) =
-            (random_bytes()?, UserId::from_random(random_bytes()?), UserId::from_random(random_bytes()?));
-        let (team, leads) = (GroupId::from_random(random_bytes()?), GroupId::from_random(random_bytes()?));
+        let secret_key = random_bytes()?;
+        let user = UserId::from_random(random_bytes()?);
+        let second = UserId::from_random(random_bytes()?);
+        let team = GroupId::from_random(random_bytes()?);
+        let leads = GroupId::from_random(random_bytes()?);
         let client =
             NewClient { id: ClientId::parse(CLIENT_ID)?, fields: self.build_client(), dynamically_registered: false };
         let secret = self.settings.secret()?;
@@ -154,7 +156,8 @@ impl SeedData {
     }
 
     async fn add_redirect_uris(&self, store: &Store, id: &RealmId) -> Result<(), DevError> {
-        let (client, caller) = (ClientId::parse(CLIENT_ID)?, Caller::system());
+        let client = ClientId::parse(CLIENT_ID)?;
+        let caller = Caller::system();
         let request = StoreRequest::new("dev");
         let added = store.transact(&request, |tx| {
             transaction_step::run_all(tx, |tx: &mut Tx<'_>| {

@@ -30,7 +30,8 @@ async fn advance_due_reviews(ctx: &JobContext) -> Result<(), StoreError> {
     let reviews = ctx.store().view(&ctx.request(), Freshness::Local, review::find_due).await?.value;
     ctx.metrics.reviews_held.set(i64::try_from(reviews.held).unwrap_or(i64::MAX));
     for campaign in reviews.due {
-        let (mut cursor, caller) = (None, ctx.caller());
+        let mut cursor = None;
+        let caller = ctx.caller();
         while !ctx.is_cancelled() {
             cursor = ctx
                 .store()

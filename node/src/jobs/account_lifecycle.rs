@@ -65,7 +65,9 @@ impl Job for LifecycleJob {
             Ok(enabled_realms)
         });
         let Ok(realms) = realms.await else { return ctx.record_failure() };
-        let (mut waiting, mut held, mut scan_time) = (0, BTreeSet::new(), Duration::ZERO);
+        let mut waiting = 0;
+        let mut held = BTreeSet::new();
+        let mut scan_time = Duration::ZERO;
         for realm in realms.value {
             match run_realm(ctx, &realm).await {
                 Ok(summary) => {
@@ -98,8 +100,11 @@ struct RunSummary {
 
 /// Scans all users and clients of a realm, and applies the steps that are due.
 async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<RunSummary, LifecycleRunError> {
-    let (mut due, mut users, mut clients) = (Vec::new(), ExpiryTally::default(), ExpiryTally::default());
-    let (caller, started) = (ctx.caller(), Instant::now());
+    let mut due = Vec::new();
+    let mut users = ExpiryTally::default();
+    let mut clients = ExpiryTally::default();
+    let caller = ctx.caller();
+    let started = Instant::now();
     let mut after = None;
     loop {
         let page = read_page(ctx, |view| lifecycle::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
@@ -168,7 +173,8 @@ async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAct
     if ctx.is_cancelled() {
         return Err(LifecycleRunError::Cancelled);
     }
-    let (random, caller) = (ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?, ctx.caller());
+    let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
+    let caller = ctx.caller();
     let request = ctx.request();
     if let Some(priority) = due.action.required_email() {
         let has_room = |view: &View<'_>| outbox::has_room_for_email(view, &realm.key, priority);
@@ -264,7 +270,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_full_outbox_delays_no_suspension_and_the_removal_is_announced_later() {
-        let (memory, realm) = (create_store(3, 2), RealmId::parse("vo").unwrap());
+        let memory = create_store(3, 2);
+        let realm = RealmId::parse("vo").unwrap();
         run_now(&memory).await;
         let changed = memory.run(|tx| {
             let row = Realm { removal_days: 30, ..realm::get(tx, &realm)?.unwrap().row };

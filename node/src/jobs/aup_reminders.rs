@@ -59,7 +59,8 @@ mod tests {
     fn create_realm(memory: &MemoryStore, name: &str) -> RealmId {
         let realm = RealmId::parse(name).unwrap();
         let created = memory.run(|tx| {
-            let (issuer, mail_language) = (format!("https://{name}.example.org/"), "en".into());
+            let issuer = format!("https://{name}.example.org/");
+            let mail_language = "en".into();
             let row = Realm { issuer, mail_language, ..Realm::default() };
             tx.put::<Realms>(realm.clone(), row)?.unwrap();
             let email = Email { value: format!("anna@{name}.example.org"), ..Email::default() };

@@ -39,7 +39,8 @@ impl Job for ErasureJob {
 /// Removes one user's traces until none is left or this node loses leadership. The next leader then starts over.
 async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<(), StoreError> {
     delete_idempotency_keys(ctx, user_key).await?;
-    let (request, caller) = (ctx.request(), ctx.caller());
+    let request = ctx.request();
+    let caller = ctx.caller();
     let mut erasure_scan = ErasureScan::new(user_key.clone());
     while !ctx.is_cancelled() {
         let scanned = ctx.store().view(&request, Freshness::Local, |view| erasure_scan.scan_next(view)).await?;
@@ -66,11 +67,14 @@ async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<()
 /// Deletes the idempotency key of the request that created the account, which holds the user's ID for a day. The domain
 /// layer does not know about these keys.
 async fn delete_idempotency_keys(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<(), StoreError> {
-    let (store, request, realm) = (ctx.store(), ctx.request(), user_key.0.to_string());
+    let store = ctx.store();
+    let request = ctx.request();
+    let realm = user_key.0.to_string();
     let erased = store.view(&request, Freshness::Local, |view| view.get::<ErasedUsers>(user_key)).await?.value;
     let traces = erased.and_then(|erased| erased.row.traces);
     let Some(id) = traces.and_then(|traces| traces.id.try_into().ok()).map(UserId) else { return Ok(()) };
-    let (created_id, mut after) = (id.to_string(), None);
+    let created_id = id.to_string();
+    let mut after = None;
     loop {
         let scan = |view: &View<'_>| view.scan::<IdempotencyRecords>(&realm, after.as_ref(), KEYS_PER_SCAN);
         let keys = store.view(&request, Freshness::Local, scan).await?.value;
@@ -98,7 +102,8 @@ mod tests {
     async fn erasure_completes_in_one_round_even_when_two_nodes_run_it() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_http::tables());
         let realm = RealmId::parse("vo").unwrap();
-        let (gone, called) = (UserId([1; 16]), UserId([2; 16]));
+        let gone = UserId([1; 16]);
+        let called = UserId([2; 16]);
         memory
             .run(|tx| {
                 // Status 3: being deleted.
@@ -117,9 +122,10 @@ mod tests {
                 Ok(TxDecision::Commit(()))
             })
             .unwrap();
-        let (ctx, other) =
-            (JobContext::for_test(&memory, ErasureJob::NAME), JobContext::for_test(&memory, ErasureJob::NAME));
-        let (mut one, mut two) = (ErasureJob, ErasureJob);
+        let ctx = JobContext::for_test(&memory, ErasureJob::NAME);
+        let other = JobContext::for_test(&memory, ErasureJob::NAME);
+        let mut one = ErasureJob;
+        let mut two = ErasureJob;
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
         let left = memory.with_view(|view| {
             let erased = view.get::<ErasedUsers>(&(realm.clone(), called))?.unwrap().row;

@@ -36,7 +36,8 @@ impl Job for ExpiringCertificatesJob {
         if is_new_count && self.started.is_some_and(|started| started.elapsed() < COUNT_INTERVAL) {
             return;
         }
-        let (caller, request) = (ctx.caller(), ctx.request());
+        let caller = ctx.caller();
+        let request = ctx.request();
         let result = ctx.store().view(&request, Freshness::Local, |view| {
             let remaining_realms = if is_new_count {
                 realm::list(view)?.into_iter().map(|realm| realm.key).collect()
@@ -54,7 +55,8 @@ impl Job for ExpiringCertificatesJob {
             *self = Self { started: Some(Instant::now()), ..Self::default() };
         }
         let (remaining_realms, (expiring, after)) = result.value;
-        (self.remaining_realms, self.last_user) = (remaining_realms, after);
+        self.remaining_realms = remaining_realms;
+        self.last_user = after;
         self.expiring_count += expiring;
         if after.is_none() {
             self.remaining_realms.pop();

@@ -55,7 +55,9 @@ mod tests {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(std::sync::Arc::<MemoryStore>::clone(&memory)), metrics);
-        let (realm, mira, unknown_user) = (RealmId::parse("vo").unwrap(), UserId([1; 16]), UserId([2; 16]));
+        let realm = RealmId::parse("vo").unwrap();
+        let mira = UserId([1; 16]);
+        let unknown_user = UserId([2; 16]);
         let row = User { user_name: "mira".into(), status: 1, ..User::default() };
         let put = memory.run(|tx| {
             tx.put::<Users>((realm.clone(), mira), row.clone())?.unwrap();

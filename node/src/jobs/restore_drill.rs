@@ -25,7 +25,8 @@ impl Job for RestoreDrillJob {
         }
         tracing::info!(place = schedule.to, "starting a restore drill");
         let Some(outcome) = backups.run_drill(&schedule).await else { return };
-        let (name, failure) = (&outcome.backup, &outcome.fault);
+        let name = &outcome.backup;
+        let failure = &outcome.fault;
         if failure.is_empty() {
             tracing::info!(backup = name, "the latest backup was restored in a drill, and all checks passed");
         } else {

@@ -87,7 +87,9 @@ async fn panicking_job_is_restarted() {
 
 #[tokio::test(start_paused = true)]
 async fn jobs_move_to_the_new_leader() {
-    let (first, second, leader) = (test_context(), test_context(), Cell::new(1));
+    let first = test_context();
+    let second = test_context();
+    let leader = Cell::new(1);
     let moves = async {
         wait_for_fast_steps(&first, 1).await;
         assert_eq!(step_counts(&second), [0, 0, 0]);

@@ -36,7 +36,8 @@ impl Job for ScheduledEventsJob {
 }
 
 async fn advance(ctx: &JobContext, realm: &RealmId, cursor: &mut ScheduleCursor) -> Result<(), StoreError> {
-    let (mut pace, caller) = (WorkPacer::default(), Caller::job(ScheduledEventsJob::NAME));
+    let mut pace = WorkPacer::default();
+    let caller = Caller::job(ScheduledEventsJob::NAME);
     for _ in 0..MAX_STEPS_PER_TURN {
         if ctx.is_cancelled()
             || !ctx.store().view(&ctx.request(), Freshness::Local, |view| cursor.has_work(view, realm)).await?.value

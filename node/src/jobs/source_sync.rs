@@ -72,7 +72,8 @@ async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPl
             ctx.record_success();
         }
         Err(error) => {
-            let (realm, manager) = (&remote.source().realm, &remote.source().id);
+            let realm = &remote.source().realm;
+            let manager = &remote.source().id;
             tracing::warn!(target: LOG_TARGET, %realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
             ctx.record_failure();
         }
@@ -103,7 +104,8 @@ impl Job for SourceSyncJob {
         let SyncProgress { running, finished } = self.progress.lock().clone();
         let count_warnings = self.last_counted.is_none_or(|at| at.elapsed() >= WARNING_COUNT_INTERVAL);
         let scan = |view: &View<'_>| {
-            let (mut due, mut warnings) = (Vec::new(), 0);
+            let mut due = Vec::new();
+            let mut warnings = 0;
             for source in list_sources(view)? {
                 warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
                 let key = (source.realm.clone(), source.id.clone());

@@ -75,7 +75,8 @@ async fn flush_client_counts(services: &Services, day: u32) {
 
 /// Writes the counts since the last flush.
 async fn flush_counts(services: &Services, node: u64, day: u32) -> Result<(), StoreError> {
-    let (request, mut outcome) = (StoreRequest::new("figures"), Ok(()));
+    let request = StoreRequest::new("figures");
+    let mut outcome = Ok(());
     for batch in services.stats.drain().chunks(BATCH_SIZE) {
         match services.store.transact(&request, |tx| stats::write_counts(tx, node, day, batch)).await {
             Ok(_) => {}
@@ -107,7 +108,8 @@ mod tests {
         let memory = MemoryStore::new(Timestamp(MIDNIGHT.0 - 60_000), woad_identity::tables());
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<MemoryStore>::clone(&memory)), metrics);
-        let (realm, stop) = (RealmId::parse("vo").unwrap(), CancellationToken::new());
+        let realm = RealmId::parse("vo").unwrap();
+        let stop = CancellationToken::new();
         let task = tokio::spawn(run(services.clone(), 7, stop.clone()));
         let count = || (0..1_000).for_each(|_| services.stats.record_token(&realm));
         let pass = async |seconds| tokio::time::sleep(Duration::from_secs(seconds)).await;

@@ -75,7 +75,8 @@ mod tests {
     async fn deleted_users_are_purged_in_steps_and_others_are_kept() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
-        let (deleted, kept) = (UserId([1; 16]), UserId([2; 16]));
+        let deleted = UserId([1; 16]);
+        let kept = UserId([2; 16]);
         for (id, status) in [(deleted, DELETING), (kept, 1)] {
             memory
                 .run(|tx| {
@@ -91,11 +92,10 @@ mod tests {
                 .unwrap();
         }
         // Two nodes may both believe that they are the leader.
-        let (ctx, other) = (
-            JobContext::for_test(&memory, UserDeletionJob::NAME),
-            JobContext::for_test(&memory, UserDeletionJob::NAME),
-        );
-        let (mut one, mut two) = (UserDeletionJob, UserDeletionJob);
+        let ctx = JobContext::for_test(&memory, UserDeletionJob::NAME);
+        let other = JobContext::for_test(&memory, UserDeletionJob::NAME);
+        let mut one = UserDeletionJob;
+        let mut two = UserDeletionJob;
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
 
         let left = |id: UserId| {

@@ -30,7 +30,8 @@ pub enum LogLevelError {
 /// # Errors
 /// When the text is empty or contains an invalid part.
 pub fn parse_filter(text: &str) -> Result<EnvFilter, LogLevelError> {
-    let (mut default_level, mut targets): (_, Vec<(String, LevelFilter)>) = (None, Vec::new());
+    let mut default_level = None;
+    let mut targets: Vec<(String, LevelFilter)> = Vec::new();
     for directive in text.split(',').map(str::trim).filter(|directive| !directive.is_empty()) {
         let unknown = || LogLevelError::Unknown(directive.escape_debug().to_string());
         match directive.split_once('=') {

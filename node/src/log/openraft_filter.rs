@@ -122,7 +122,8 @@ mod tests {
 
     #[test]
     fn persistent_warning_is_logged_again_after_the_interval() {
-        let (filter, start) = (OpenraftFilter::default(), Instant::now());
+        let filter = OpenraftFilter::default();
+        let start = Instant::now();
         let admit = |seconds| filter.admit_warning("unreachable".to_owned(), start + Duration::from_secs(seconds));
         assert_eq!([0, 9, 10, 19, 20].map(admit), [true, false, true, false, true]);
     }

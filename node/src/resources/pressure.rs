@@ -43,7 +43,8 @@ impl MemoryMetrics {
 
 /// Returns the share of the configured load to admit, in thousandths.
 fn admitted_per_mille(used: u64, limit: u64) -> u64 {
-    let (soft, hard) = (limit / 100 * SOFT_PERCENT, limit / 100 * HARD_PERCENT);
+    let soft = limit / 100 * SOFT_PERCENT;
+    let hard = limit / 100 * HARD_PERCENT;
     (hard.saturating_sub(used)).saturating_mul(1000) / (hard - soft).max(1)
 }
 

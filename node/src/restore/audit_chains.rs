@@ -35,7 +35,8 @@ impl AuditChainCheck {
 
     /// Returns the number of the first event that does not follow from its predecessor.
     fn find_break(&mut self, view: &View<'_>, chain: &str) -> Result<Option<u64>, AbortError> {
-        let (mut head, end) = (view.audit_base(chain)?.head, view.audit_head(chain)?);
+        let mut head = view.audit_base(chain)?.head;
+        let end = view.audit_head(chain)?;
         while head.count < end.count {
             let next = head.count + 1;
             let events = view.audit_events(chain, next, BATCH_SIZE)?;

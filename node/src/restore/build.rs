@@ -64,10 +64,12 @@ impl ReadProgress {
             return;
         }
         self.last_report = Instant::now();
-        let (done, total) = (self.done.max(1), self.total.max(self.done));
+        let done = self.done.max(1);
+        let total = self.total.max(self.done);
         let spent = self.started.elapsed().as_secs();
         let left = spent.saturating_mul(total - done) / done;
-        let (mib, rate) = (1024 * 1024, done / spent.max(1) / 1024 / 1024);
+        let mib = 1024 * 1024;
+        let rate = done / spent.max(1) / 1024 / 1024;
         // If standard error is closed, there is nowhere to report that.
         let _ = writeln!(
             io::stderr(),
@@ -177,7 +179,8 @@ impl RestoreChanges {
         proof: Option<ReplayProof>,
         (read_seconds, write_seconds): (f64, f64),
     ) -> RestoreReport {
-        let (backup, (index, time)) = (plan.to_restore_point.backup, self.point);
+        let backup = plan.to_restore_point.backup;
+        let (index, time) = self.point;
         let deleted = self.plan.revocations.iter().filter(|revocation| revocation.kind == RevocationKind::Deletion);
         RestoreReport {
             cluster: backup.manifest.about.cluster.clone(),

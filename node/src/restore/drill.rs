@@ -152,7 +152,8 @@ fn min_free_bytes(free: u64, reserved: u64) -> u64 {
 
 /// Runs the drill within the limits on time and disk space.
 async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
-    let (dir, reserved) = (request.folder.clone(), request.spared);
+    let dir = request.folder.clone();
+    let reserved = request.spared;
     let (name, name_rx) = std::sync::mpsc::channel();
     let attempt = async {
         remove_dir_with_retries(&dir);
@@ -192,10 +193,8 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let plan = plan::build_plan(incarnation, None, &ring).map_err(RestoreCommandError::from)?;
     let manifest = &plan.to_restore_point.backup.manifest;
     let _ = name.send(manifest.name.clone());
-    let (needed, free) = (
-        manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD),
-        free_bytes(&request.folder)?,
-    );
+    let needed = manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD);
+    let free = free_bytes(&request.folder)?;
     let available = free.saturating_sub(min_free_bytes(free, request.spared));
     if needed > available {
         return Err(DrillError::InsufficientSpace {

@@ -19,9 +19,13 @@ pub(super) fn open_ahead(
     backup: &Backup,
     keys: &BackupKeyRing,
 ) -> impl Stream<Item = Result<(BackupPart, Vec<u8>), RestoreCommandError>> + Unpin + use<> {
-    let (target, backup, keys) = (target.clone(), Arc::new(backup.clone()), keys.clone());
+    let target = target.clone();
+    let backup = Arc::new(backup.clone());
+    let keys = keys.clone();
     let opening = stream::iter(backup.manifest.parts.clone()).map(move |part| {
-        let (target, backup, keys) = (target.clone(), Arc::clone(&backup), keys.clone());
+        let target = target.clone();
+        let backup = Arc::clone(&backup);
+        let keys = keys.clone();
         spawn(async move {
             let sealed = target.read_part(&backup, &part).await?;
             let plain = block_in_place(|| {

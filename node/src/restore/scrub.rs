@@ -109,7 +109,8 @@ impl ScrubRun {
 fn clean_up_on_signal(dir: PathBuf) {
     tokio::spawn(async move {
         let listen = |kind| signal(kind).ok();
-        let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt()), listen(SignalKind::terminate()));
+        let mut interrupt = listen(SignalKind::interrupt());
+        let mut terminate = listen(SignalKind::terminate());
         tokio::select! {
             Some(()) = async { interrupt.as_mut()?.recv().await } => {}
             Some(()) = async { terminate.as_mut()?.recv().await } => {}
@@ -179,7 +180,8 @@ fn copy_state(mut state: StateCopy, to: &mut StateLoader, newest: u32) -> Result
     };
     let read_error = || RestoreCommandError::io("the rewritten state");
     while let Some(piece) = state.next_batch().map_err(read_error())? {
-        let (mut rest, mut kept) = (piece.plaintext.as_slice(), Vec::new());
+        let mut rest = piece.plaintext.as_slice();
+        let mut kept = Vec::new();
         while !rest.is_empty() {
             let record = rest;
             let key = read_length_prefixed(&mut rest).map_err(read_error())?;

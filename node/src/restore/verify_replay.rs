@@ -63,6 +63,7 @@ pub(super) async fn verify_replay(
     if digest != backup.manifest.sha256.to_string() {
         return Err(RestoreCommandError::StateMismatch { from: from.name.clone(), to: backup.manifest.name.clone() });
     }
-    let (segments, seconds) = (path.log.len(), started.elapsed().as_secs_f64());
+    let segments = path.log.len();
+    let seconds = started.elapsed().as_secs_f64();
     Ok(Some(ReplayProof { from: from.name.clone(), segments, digest, seconds }))
 }

@@ -160,7 +160,8 @@ fn client_certificates(
     ca_directory: &Arc<CaDirectory>,
     metrics: &NodeMetrics,
 ) -> Option<ClientCertificates> {
-    let (ca_directory, voms_metrics) = (Arc::clone(ca_directory), metrics.voms.clone());
+    let ca_directory = Arc::clone(ca_directory);
+    let voms_metrics = metrics.voms.clone();
     let validator = ClientCertValidator::new(
         Arc::new(move || ca_directory.current()),
         Arc::new(move |reason| voms_metrics.record_certificate_rejected(reason)),

@@ -76,7 +76,8 @@ impl PemError {
 /// # Errors
 /// When the chain or the key is missing or unusable, or they do not match.
 pub fn parse_certified_key(chain: &[u8], key: &[u8]) -> Result<LoadedCertificate, PemError> {
-    let (chain, key) = (strip_indentation(chain), strip_indentation(key));
+    let chain = strip_indentation(chain);
+    let key = strip_indentation(key);
     let chain: Vec<CertificateDer<'static>> =
         CertificateDer::pem_slice_iter(&chain).collect::<Result<_, _>>().map_err(|_| PemError::BadCertificate)?;
     if chain.len() > MAX_CHAIN_LEN {
@@ -122,7 +123,8 @@ mod tests {
 
     #[test]
     fn an_indented_chain_is_read_whole() {
-        let ((cert, key), (other, _)) = (generate_certificate(), generate_certificate());
+        let (cert, key) = generate_certificate();
+        let (other, _) = generate_certificate();
         let chain = format!("{cert}{}", other.replace('\n', "\r\n  "));
         let indented = key.replace('\n', "\n\t");
         assert_eq!(parse_certified_key(chain.as_bytes(), indented.as_bytes()).unwrap().key.cert.len(), 2);

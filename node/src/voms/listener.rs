@@ -61,7 +61,9 @@ impl VoListener {
             match accepted {
                 Ok((stream, peer)) => {
                     let Ok(slot) = self.limiter.acquire(Some(peer.ip())) else { continue };
-                    let (vo, tls, authority) = (self.vo.clone(), Arc::clone(&self.tls), Arc::clone(&authority));
+                    let vo = self.vo.clone();
+                    let tls = Arc::clone(&self.tls);
+                    let authority = Arc::clone(&authority);
                     tasks.spawn(async move {
                         tokio::select! {
                             () = slot.wait_for_eviction() => {}
@@ -125,7 +127,8 @@ async fn serve_connection(
 async fn read_request(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
 ) -> io::Result<Result<VomsRequest, RequestParseError>> {
-    let (mut incoming, mut buffer) = (RequestParser::new(), [0; BUFFER_SIZE]);
+    let mut incoming = RequestParser::new();
+    let mut buffer = [0; BUFFER_SIZE];
     let deadline = Instant::now() + REQUEST_TIMEOUT;
     loop {
         let count = match timeout_at(deadline, stream.read(&mut buffer)).await {

@@ -110,7 +110,8 @@ async fn reconcile_listeners(dependencies: VomsDependencies, tls: TlsProvider, s
         dependencies.metrics.clone(),
     );
     let authority = Arc::new(authority);
-    let (mut open, mut tasks): (BTreeMap<VoName, OpenListener>, _) = (BTreeMap::new(), JoinSet::new());
+    let mut open: BTreeMap<VoName, OpenListener> = BTreeMap::new();
+    let mut tasks = JoinSet::new();
     loop {
         let mut pause = POLL_INTERVAL;
         match desired_addresses(&dependencies).await {
@@ -130,7 +131,8 @@ async fn reconcile_listeners(dependencies: VomsDependencies, tls: TlsProvider, s
                     match TcpListener::bind(address).await {
                         Ok(socket) => {
                             let stop = CancellationToken::new();
-                            let (tls, limiter) = (Arc::clone(&tls), Arc::clone(&dependencies.limiter));
+                            let tls = Arc::clone(&tls);
+                            let limiter = Arc::clone(&dependencies.limiter);
                             let listener = VoListener { vo: vo.clone(), socket, tls, limiter };
                             tasks.spawn(listener.serve(Arc::clone(&authority), stop.clone()));
                             tracing::info!(%vo, %address, "VOMS listener open");

@@ -111,7 +111,8 @@ impl IndexBackfill {
     /// Describes the index `I`.
     #[must_use]
     pub fn for_index<I: Index>() -> Self {
-        let (index, since) = (I::ID, I::SINCE);
+        let index = I::ID;
+        let since = I::SINCE;
         Self { name: I::NAME, index, since, table: <I::Table as Table>::ID, entries: compute_index_entries::<I> }
     }
 }
@@ -168,7 +169,8 @@ pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<Backf
     }
     let pairs = tx.kv().range(Keyspace::State, &from, &prefix_end(&prefix), MAX_RECORDS_PER_STEP)?;
     let mut reached_end = pairs.len() < MAX_RECORDS_PER_STEP;
-    let (mut after, mut written) = (progress.last_key, 0);
+    let mut after = progress.last_key;
+    let mut written = 0;
     for (physical, value) in pairs {
         if written >= MAX_ENTRIES_PER_STEP {
             reached_end = false;

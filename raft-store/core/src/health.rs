@@ -123,7 +123,8 @@ pub fn evaluate_cluster(members: &[MemberConfig], reports: &BTreeMap<u64, Member
     let pending = voters.iter().filter(|voter| voter.is_promotion_pending).map(|voter| voter.id);
     let health = ClusterHealth { pending_promotions: pending.collect(), ..ClusterHealth::default() };
     if reachable <= voters.len() / 2 || !has_quorum {
-        let (voter_count, needed) = (voters.len(), voters.len() / 2 + 1);
+        let voter_count = voters.len();
+        let needed = voters.len() / 2 + 1;
         let reason = if reachable < needed {
             format!("{reachable} of {voter_count} voters can be reached from here")
         } else {
@@ -198,7 +199,8 @@ fn silent_member_finding(id: u64, reports: &BTreeMap<u64, MemberReport>) -> Heal
 /// Returns the problems that a member reports about itself.
 fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> {
     let finding = |code, message: String, remedy: &str| {
-        let (node, remedy) = (Some(id), remedy.to_owned());
+        let node = Some(id);
+        let remedy = remedy.to_owned();
         HealthFinding { code, node, message, remedy, seconds: None }
     };
     let mut out = Vec::new();

@@ -170,7 +170,8 @@ impl MemoryStore {
     #[must_use]
     pub fn new(now: Timestamp, tables: impl IntoIterator<Item = TableDescriptor>) -> Arc<Self> {
         let position = ApplyPosition { level: ClusterLevel::FIRST, ..ApplyPosition::default() };
-        let (kv, outcomes) = (MemoryKv::default(), Outcomes::default());
+        let kv = MemoryKv::default();
+        let outcomes = Outcomes::default();
         let replica = Mutex::new(MemoryReplica { kv, outcomes, position, now, last_entry_size: EntrySize::default() });
         let tables = tables.into_iter().map(|table| table.id).chain([backfill::Backfills::ID]).collect();
         let this = Self { replica, tables, counters: ReadCounters::default() };
@@ -184,7 +185,8 @@ impl MemoryStore {
         let result = self.run(|tx| backfill::init_cluster_level(tx).map(TxDecision::Commit));
         debug_assert!(result.is_ok(), "the first write to an empty store cannot fail");
         let replica = &mut *self.replica.lock();
-        (replica.outcomes, replica.last_entry_size) = (Outcomes::default(), EntrySize::default());
+        replica.outcomes = Outcomes::default();
+        replica.last_entry_size = EntrySize::default();
         replica.position = ApplyPosition { level: replica.position.level, ..ApplyPosition::default() };
         let written = replica.kv.write(Batch { writes: vec![replica.position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
@@ -196,7 +198,8 @@ impl MemoryStore {
     pub fn fork(&self, next: Revision) -> Arc<Self> {
         let replica = self.replica.lock();
         let position = ApplyPosition { applied: Revision(next.0.saturating_sub(1)), ..replica.position };
-        let (kv, outcomes) = (replica.kv.fork(), Outcomes::default());
+        let kv = replica.kv.fork();
+        let outcomes = Outcomes::default();
         let written = kv.write(Batch { writes: vec![position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
         let replica = Mutex::new(MemoryReplica {

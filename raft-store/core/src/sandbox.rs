@@ -42,7 +42,8 @@ impl<'a> Sandbox<'a> {
         run: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>,
     ) -> Result<A, AbortError> {
         let view = self.view()?;
-        let (mut position, now) = (view.position(), view.now());
+        let mut position = view.position();
+        let now = view.now();
         let mut tx = Tx::new(view);
         let result = match run(&mut tx)? {
             TxDecision::Commit(result) => result,
@@ -50,7 +51,8 @@ impl<'a> Sandbox<'a> {
         };
         let mut entry = tx.finish(AttemptId([0; 16]), now.plus_ms(MAX_DEADLINE_MS))?;
         entry.timestamp_ms = now.0;
-        let (mut overlay, index) = (Overlay::new(self), Revision(position.applied.0 + 1));
+        let mut overlay = Overlay::new(self);
+        let index = Revision(position.applied.0 + 1);
         let applied = apply::apply(&mut overlay, &mut Outcomes::default(), &mut position, index, &entry);
         if !applied.is_ok_and(|applied| applied.verdict == ApplyVerdict::Committed) {
             return Err(AbortError::corrupt("transaction in a sandbox"));

@@ -57,7 +57,8 @@ impl AgreementTasks {
     /// Starts the tasks; they end when `stop` is cancelled.
     pub(crate) fn start(self) {
         let this = Arc::new(self);
-        let (reporter, scheduler) = (Arc::clone(&this), Arc::clone(&this));
+        let reporter = Arc::clone(&this);
+        let scheduler = Arc::clone(&this);
         tokio::spawn(async move { reporter.report_hashes().await });
         tokio::spawn(async move { scheduler.schedule_rounds().await });
         tokio::spawn(async move {
@@ -208,7 +209,8 @@ impl AgreementTasks {
             let others = cluster.voters().iter().any(|voter| *voter != cluster.node);
             if cluster.raft.as_leader().is_err() || !others {
                 cluster.raft.runtime_config().elect(false);
-                let (shared, quarantine) = (Arc::clone(&cluster.shared), Arc::clone(&cluster.quarantine));
+                let shared = Arc::clone(&cluster.shared);
+                let quarantine = Arc::clone(&cluster.quarantine);
                 let reason = reason.to_owned();
                 let quarantined = cluster.env.spawn_blocking(move || quarantine.enter(&shared.database, &reason));
                 drop(quarantined.await);

@@ -60,7 +60,8 @@ impl BackupSource {
     pub async fn copy_state(&self, cx: &StoreRequest) -> Result<StateCopy, StoreError> {
         self.cluster.internal_store.view(cx, Freshness::Linearizable, |_| Ok(())).await?;
         let shared = Arc::clone(&self.cluster.shared);
-        let (cluster, node) = (self.cluster.id_text.clone(), self.cluster.node);
+        let cluster = self.cluster.id_text.clone();
+        let node = self.cluster.node;
         let copied = self.cluster.env.spawn_blocking(move || StateCopy::create(&shared, cluster, node)).await;
         copied.and_then(|copied| copied).map_err(|error| {
             tracing::error!(%error, "the state cannot be copied for a backup");
@@ -74,7 +75,8 @@ impl BackupSource {
     /// # Errors
     /// See [`LogCopyError`].
     pub async fn copy_log(&self, after: u64, max_bytes: usize) -> Result<Option<LogCopy>, LogCopyError> {
-        let (log, applied) = (self.cluster.log.clone(), self.cluster.shared.applied_index().0);
+        let log = self.cluster.log.clone();
+        let applied = self.cluster.shared.applied_index().0;
         self.cluster.env.spawn_blocking(move || LogCopy::read(&log, after, applied, max_bytes)).await?
     }
 

@@ -115,7 +115,9 @@ impl ClusterControl for Cluster {
         let configs = metrics.committed_membership_config.membership().get_joint_config();
         let nodes = members_until_removal(&metrics);
         let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
-        let (disk_usage, now, records) = (self.disk_monitor.usage(), self.env.boot_time(), self.node_records());
+        let disk_usage = self.disk_monitor.usage();
+        let now = self.env.boot_time();
+        let records = self.node_records();
         let members = nodes.iter().map(|(id, node)| {
             let is_local = *id == self.node;
             let record = records.iter().find(|record| record.id == *id);
@@ -331,7 +333,8 @@ mod tests {
 
     #[test]
     fn node_is_a_voter_once_its_promotion_is_complete() {
-        let (two, three) = (BTreeSet::from([1, 2]), BTreeSet::from([1, 2, 3]));
+        let two = BTreeSet::from([1, 2]);
+        let three = BTreeSet::from([1, 2, 3]);
         assert!(
             !is_voter_in(&[two.clone(), three.clone()], 3),
             "node 2 may be lost before it accepts the new configuration"

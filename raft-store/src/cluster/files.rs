@@ -84,7 +84,8 @@ impl NodeFiles {
 
     /// Loads the current and the new cluster key, where they exist.
     pub(crate) fn load_keys(&self) -> Result<Vec<ClusterKey>, KeyFileError> {
-        let (current, next) = (self.load_key()?, ClusterKey::load(&self.next_key_path())?);
+        let current = self.load_key()?;
+        let next = ClusterKey::load(&self.next_key_path())?;
         Ok(current.into_iter().chain(next).collect())
     }
 

@@ -128,7 +128,8 @@ impl Cluster {
     /// Evaluates the health of the whole cluster from this node's information. Never waits.
     pub(crate) fn cluster_health(&self) -> ClusterHealth {
         let metrics = self.raft.metrics().borrow_watched().clone();
-        let (config, pending) = (&metrics.membership_config, pending_voters(&metrics));
+        let config = &metrics.membership_config;
+        let pending = pending_voters(&metrics);
         let members = config.nodes().map(|(&id, node)| MemberConfig {
             id,
             voter: config.voter_ids().any(|voter| voter == id),

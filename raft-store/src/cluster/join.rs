@@ -174,10 +174,12 @@ pub(crate) async fn request_join(
     };
     let mut last_error = String::from("the token lists no member");
     for member in &token.addresses {
-        let (tls, to) = (tls.clone(), member.to_string());
+        let tls = tls.clone();
+        let to = member.to_string();
         let endpoint = Endpoint::from_static("http://peer.woad.invalid").connect_timeout(JOIN_TIMEOUT);
         let connect = endpoint.connect_with_connector(tower::service_fn(move |_: Uri| {
-            let (tls, to) = (tls.clone(), to.clone());
+            let tls = tls.clone();
+            let to = to.clone();
             async move {
                 let stream = tokio::net::TcpStream::connect(&to).await?;
                 let name = ServerName::try_from("peer.woad.invalid").map_err(io::Error::other)?;

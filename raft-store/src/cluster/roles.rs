@@ -87,8 +87,8 @@ impl Cluster {
                 return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe("the node is the last voter".to_owned()))));
             }
             if tolerated_failures(remaining) < tolerated_failures(voters) && !force {
-                let (now, then) =
-                    (format_failures(tolerated_failures(voters)), format_failures(tolerated_failures(remaining)));
+                let now = format_failures(tolerated_failures(voters));
+                let then = format_failures(tolerated_failures(remaining));
                 let reason = format!("{voters} voters tolerate {now}; the remaining {remaining} would tolerate {then}");
                 return Ok(TxDecision::NoWrite(Err(ClusterError::ReducesFaultTolerance(reason))));
             }

@@ -43,10 +43,8 @@ struct RotationState {
 
 impl RotationState {
     fn load(view: &View<'_>, node: u64, sealing: Option<u32>) -> Result<Self, AbortError> {
-        let (key, ca) = (
-            rotation::find_in_progress(view, RotationTarget::ClusterKey)?,
-            rotation::find_in_progress(view, RotationTarget::Ca)?,
-        );
+        let key = rotation::find_in_progress(view, RotationTarget::ClusterKey)?;
+        let ca = rotation::find_in_progress(view, RotationTarget::Ca)?;
         let nodes = nodes::current_node_ids(view)?;
         let current = match (&ca, &key) {
             (Some(row), _) => Some((RotationTarget::Ca, row)),

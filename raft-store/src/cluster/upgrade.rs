@@ -32,7 +32,8 @@ impl Cluster {
             };
             possible = possible.min(info.supported_level);
             if info.supported_level < newest {
-                let (version, supports) = (info.version, info.supported_level);
+                let version = info.version;
+                let supports = info.supported_level;
                 blockers.push(format!(
                     "node {node} has version {version}, which supports level {supports}: install {} there",
                     self.version

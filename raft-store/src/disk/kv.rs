@@ -63,7 +63,8 @@ impl<'a> SnapshotCache<'a> {
         let position = read_position(snapshot, database, generation, sequence)?;
         Ok(position.and_then(|position| {
             let revision = ApplyPosition::parse_applied_index(&position)?.0;
-            let (values, changed) = (Arc::clone(&generation.cache), Arc::clone(&generation.changed));
+            let values = Arc::clone(&generation.cache);
+            let changed = Arc::clone(&generation.changed);
             Some(Self { values, changed, stats: &database.cache_stats, position, revision })
         }))
     }

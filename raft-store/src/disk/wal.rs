@@ -67,7 +67,8 @@ impl WalPosition {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             log => log?,
         };
-        let (length, synced) = (log.metadata()?.len(), self.bytes);
+        let length = log.metadata()?.len();
+        let synced = self.bytes;
         let path = path.display();
         if length < synced {
             return Ok(Some(format!("the write-ahead log {path} has {length} bytes, {synced} were synced")));

@@ -11,7 +11,9 @@ use crate::types::SnapshotMeta;
 
 /// Replaces the state with the snapshot. A crash at any point leaves either the old or the new state.
 pub(super) async fn install(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
-    let (env, shared, meta) = (shared.env.clone(), Arc::clone(shared), meta.clone());
+    let env = shared.env.clone();
+    let shared = Arc::clone(shared);
+    let meta = meta.clone();
     env.spawn_blocking(move || install_blocking(&shared, &meta, source)).await?
 }
 

@@ -124,7 +124,8 @@ fn read(view: &StateView<'_>, number: u8) -> Option<Vec<u8>> {
 }
 
 async fn run_steps(steps: Vec<TestStep>) {
-    let (mut cached, mut uncached) = (TestReplica::new(64 * 1024), TestReplica::new(0));
+    let mut cached = TestReplica::new(64 * 1024);
+    let mut uncached = TestReplica::new(0);
     let databases = [&cached, &uncached].map(|replica| Arc::clone(&replica.machine.0.database));
     let [cached_database, uncached_database] = &databases;
     let mut views = Vec::new();

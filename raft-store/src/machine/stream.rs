@@ -303,7 +303,9 @@ pub(super) fn outcomes_run_path(dir: &StagedDir) -> PathBuf {
 pub(crate) fn parse_header(header: &proto::SnapshotHeader) -> io::Result<(Vote, SnapshotMeta)> {
     use crate::convert::{optional_log_id_from_proto, stored_membership_from_proto, vote_from_proto};
     if !SUPPORTED_FORMATS.contains(&header.format) {
-        let (found, first, last) = (header.format, SUPPORTED_FORMATS.start(), SUPPORTED_FORMATS.end());
+        let found = header.format;
+        let first = SUPPORTED_FORMATS.start();
+        let last = SUPPORTED_FORMATS.end();
         return Err(invalid_stream_error(format!(
             "the snapshot has format {found}; this version reads formats {first} to {last}"
         )));

@@ -111,7 +111,8 @@ fn trailer(sent: &mut [SnapshotChunk]) -> &mut SnapshotTrailer {
 
 #[tokio::test]
 async fn installed_snapshot_equals_the_senders_state_and_survives_a_restart() {
-    let (mut from, mut to) = (TestReplica::new(), TestReplica::new());
+    let mut from = TestReplica::new();
+    let mut to = TestReplica::new();
     from.apply(1, 301).await;
     to.apply(1, 20).await;
     let (meta, sent) = from.snapshot_chunks();
@@ -127,7 +128,8 @@ async fn installed_snapshot_equals_the_senders_state_and_survives_a_restart() {
 
 #[tokio::test]
 async fn corrupt_stream_is_rejected_and_leaves_nothing_behind() {
-    let (mut from, to) = (TestReplica::new(), TestReplica::new());
+    let mut from = TestReplica::new();
+    let to = TestReplica::new();
     from.apply(1, 301).await;
     let (meta, intact) = from.snapshot_chunks();
     let before = digest(&to.machine.0).unwrap();
@@ -166,7 +168,8 @@ async fn reordered_runs_with_valid_checksums_are_rejected() {
 
 #[tokio::test]
 async fn state_that_does_not_match_its_header_is_rejected() {
-    let (mut from, to) = (TestReplica::new(), TestReplica::new());
+    let mut from = TestReplica::new();
+    let to = TestReplica::new();
     from.apply(1, 50).await;
     let (mut meta, sent) = from.snapshot_chunks();
     meta.last_log_id = Some(LogId::new(LeaderId::new(1, 1), 60));
@@ -184,7 +187,8 @@ async fn state_that_does_not_match_its_header_is_rejected() {
 
 #[tokio::test]
 async fn failed_transfer_does_not_affect_the_next() {
-    let (mut from, mut to) = (TestReplica::new(), TestReplica::new());
+    let mut from = TestReplica::new();
+    let mut to = TestReplica::new();
     from.apply(1, 50).await;
     let (meta, sent) = from.snapshot_chunks();
     let mut broken = SnapshotReceiver::start(&volume(), to.dir.path(), &meta).unwrap();
@@ -197,7 +201,8 @@ async fn failed_transfer_does_not_affect_the_next() {
 
 #[tokio::test]
 async fn a_crash_between_staging_and_switch_leaves_the_old_state() {
-    let (mut from, mut to) = (TestReplica::new(), TestReplica::new());
+    let mut from = TestReplica::new();
+    let mut to = TestReplica::new();
     from.apply(1, 301).await;
     to.apply(1, 20).await;
     let before = digest(&to.machine.0).unwrap();

@@ -104,7 +104,9 @@ pub(super) async fn accept(
         match accepted {
             Ok((stream, from)) => match limiters.members.acquire(Some(from.ip())) {
                 Ok(slot) => {
-                    let (tls, limiters, sender) = (Arc::clone(&tls), Arc::clone(&limiters), sender.clone());
+                    let tls = Arc::clone(&tls);
+                    let limiters = Arc::clone(&limiters);
+                    let sender = sender.clone();
                     tokio::spawn(async move { admit(stream, from, &tls, slot, &limiters, sender).await });
                 }
                 Err(rejection) => {

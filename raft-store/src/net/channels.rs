@@ -90,8 +90,9 @@ impl PeerChannels {
 
     fn connect(&self, node: u64, purpose: ChannelPurpose) -> Channel {
         let _here = self.runtime.enter();
-        let (dialer, addresses, attempts) =
-            (Arc::clone(&self.dialer), Arc::clone(&self.addresses), AtomicUsize::new(0));
+        let dialer = Arc::clone(&self.dialer);
+        let addresses = Arc::clone(&self.addresses);
+        let attempts = AtomicUsize::new(0);
         let ping_timeout = if purpose == ChannelPurpose::Snapshot { SNAPSHOT_PING_TIMEOUT } else { PING_TIMEOUT };
         // The host name is not used: the peer is authenticated by its certificate.
         let endpoint = Endpoint::from_static("http://peer.woad.invalid")
@@ -101,8 +102,8 @@ impl PeerChannels {
             .initial_stream_window_size(4 * 1024 * 1024)
             .initial_connection_window_size(8 * 1024 * 1024);
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
-            let (dialer, address) =
-                (Arc::clone(&dialer), addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed)));
+            let dialer = Arc::clone(&dialer);
+            let address = addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed));
             async move {
                 let dialled = tokio::time::timeout(CONNECT_TIMEOUT, dialer.dial(node, &address)).await;
                 dialled.map_err(|_| std::io::Error::from(std::io::ErrorKind::TimedOut))?.map(TokioIo::new)

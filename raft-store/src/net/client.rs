@@ -264,11 +264,15 @@ impl RemotePeer {
     }
 
     fn start_snapshot(&self, vote: Vote, snapshot: Snapshot) -> SnapshotTransfer {
-        let (node, last, env) = (self.target, snapshot.meta.last_log_id, self.env.clone());
-        let (index, started_at) = (last.map_or(0, |last| last.index), env.boot_time());
+        let node = self.target;
+        let last = snapshot.meta.last_log_id;
+        let env = self.env.clone();
+        let index = last.map_or(0, |last| last.index);
+        let started_at = env.boot_time();
         tracing::info!(node, index, "sending a snapshot");
         let retention = self.catch_up.start_transfer(node, index);
-        let (client, fatal_errors) = (self.client.clone(), Arc::clone(&self.fatal_errors));
+        let client = self.client.clone();
+        let fatal_errors = Arc::clone(&self.fatal_errors);
         let sending = snapshots::send(client, vote, snapshot, self.cluster_id.clone(), env.clone(), fatal_errors);
         let task = tokio::spawn(async move {
             let sent = sending.await;

@@ -118,8 +118,8 @@ mod tests {
     /// Returns the previous index, number of entries and commit index of each request that is sent.
     async fn coalesced_requests(requests: Vec<AppendRequest>) -> Vec<(u64, usize, u64)> {
         let output = |request: AppendRequest| {
-            let (previous, committed) =
-                (index_or_zero(request.prev_log_id.as_ref()), index_or_zero(request.leader_commit.as_ref()));
+            let previous = index_or_zero(request.prev_log_id.as_ref());
+            let committed = index_or_zero(request.leader_commit.as_ref());
             (previous, request.entries.len(), committed)
         };
         coalesce_commits(iter(requests), MEMBER).map(output).collect().await

@@ -277,7 +277,8 @@ impl proto::peer_server::Peer for PeerService {
         let node = self.authenticate_member(&request)?;
         let mut batches = request.into_inner();
         let (rejection_sender, rejections) = mpsc::channel::<ProposalRejection>(REJECTION_QUEUE_SIZE);
-        let (proposer, gate) = (self.proposer.clone(), Arc::clone(&self.gate));
+        let proposer = self.proposer.clone();
+        let gate = Arc::clone(&self.gate);
         tokio::spawn(async move {
             while let Ok(Some(batch)) = batches.message().await {
                 if !gate.is_admitted(node) {
@@ -313,9 +314,11 @@ impl proto::peer_server::Peer for PeerService {
         request: Request<Streaming<proto::ReadIndexRequest>>,
     ) -> Result<Response<Self::ReadIndexStream>, Status> {
         let node = self.authenticate_member(&request)?;
-        let (cluster, gate) = (Arc::clone(&self.cluster), Arc::clone(&self.gate));
+        let cluster = Arc::clone(&self.cluster);
+        let gate = Arc::clone(&self.gate);
         let responses = request.into_inner().then(move |message| {
-            let (cluster, gate) = (Arc::clone(&cluster), Arc::clone(&gate));
+            let cluster = Arc::clone(&cluster);
+            let gate = Arc::clone(&gate);
             async move {
                 message?;
                 gate.check(node)?;

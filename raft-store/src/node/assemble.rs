@@ -334,7 +334,8 @@ impl NodeBuilder {
         let metrics = Arc::new(StoreMetrics::new().map_err(metrics_error)?);
         let channels = Arc::new(PeerChannels::new(dialer, self.options.peer_addresses.clone()));
         let id_text = self.cluster.to_string();
-        let (replication, reachability) = (ReplicationTracker::default(), Arc::new(Reachability::default()));
+        let replication = ReplicationTracker::default();
+        let reachability = Arc::new(Reachability::default());
         let catch_up = Arc::new(CatchUpTracker::default());
         let acks = Arc::new(HeartbeatAcks::default());
         let network = NetworkFactory {
@@ -477,7 +478,8 @@ impl NodeBuilder {
         };
         agreement_tasks.start();
         let recovered = Arc::new(AtomicBool::new(false));
-        let (recovered_flag, recovering) = (Arc::clone(&recovered), raft.clone());
+        let recovered_flag = Arc::clone(&recovered);
+        let recovering = raft.clone();
         tokio::spawn(async move {
             if recovering.wait_for_recovery(None).await.is_ok() {
                 recovered_flag.store(true, Ordering::Relaxed);

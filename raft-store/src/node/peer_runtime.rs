@@ -50,7 +50,8 @@ mod tests {
     #[test]
     fn resources_outlive_blocking_work_that_exceeds_the_limit() {
         let runtime = Runtime::new().unwrap();
-        let ((started, has_started), (unblock, unblocked)) = (mpsc::channel(), mpsc::channel::<()>());
+        let (started, has_started) = mpsc::channel();
+        let (unblock, unblocked) = mpsc::channel::<()>();
         runtime.spawn_blocking(move || {
             started.send(()).unwrap();
             unblocked.recv().unwrap_err();

@@ -41,7 +41,8 @@ impl LeaderReads {
     /// Returns an index that covers every write acknowledged before this call, and the timestamp that the leader would
     /// give an entry now. Completes once a quorum has acknowledged heartbeats that were sent after this call began.
     pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
-        let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_TIMEOUT);
+        let first_heartbeat = self.acks.next_number();
+        let deadline = Instant::now() + QUORUM_TIMEOUT;
         // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends,
         // and reads must not depend on how it pairs those with their requests (docs/internals/adr/0056).
         let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_TIMEOUT);

@@ -72,7 +72,8 @@ fn wall_ms() -> u64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
     let (_folder, node) = start_single_node().await;
-    let (store, clock) = (&node.cluster.store, &node.cluster.shared.clock);
+    let store = &node.cluster.store;
+    let clock = &node.cluster.shared.clock;
     let request = StoreRequest::new("r");
     let ahead = || clock.reset(Timestamp(wall_ms() + HOUR_MS));
     let is_ahead = |time: Timestamp| time.0 > wall_ms() + HOUR_MS / 2;

@@ -89,7 +89,8 @@ impl ReadIndexClient {
     fn single_node_index(&self) -> Option<Revision> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let (config, applied) = (&metrics.membership_config, metrics.last_applied.as_ref()?);
+        let config = &metrics.membership_config;
+        let applied = metrics.last_applied.as_ref()?;
         let is_leader = metrics.state == ServerState::Leader && applied.leader_id.term == metrics.current_term;
         let mut members = config.nodes();
         let is_only_member = members.next().is_some_and(|(id, _)| *id == self.node) && members.next().is_none();
@@ -266,7 +267,8 @@ mod tests {
         let (readers, mut sent_requests) = TestReaders::new(2);
         let early = readers.start_read();
         let first = sent_requests.recv().await.unwrap();
-        let (mut late, mut later) = (readers.start_read(), readers.start_read());
+        let mut late = readers.start_read();
+        let mut later = readers.start_read();
         let (one_more, _) = oneshot::channel();
         assert!(
             matches!(readers.0.try_send(one_more), Err(TrySendError::Full(_))),

@@ -38,7 +38,8 @@ fn late_outcome(stamp: u64) -> AppliedEntry {
 }
 
 fn committed_outcome() -> AppliedEntry {
-    let (index, stamp) = (Revision(77), Timestamp(5));
+    let index = Revision(77);
+    let stamp = Timestamp(5);
     AppliedEntry { attempt: ATTEMPT, verdict: ApplyVerdict::Committed, index, timestamp: stamp, duplicate: false }
 }
 

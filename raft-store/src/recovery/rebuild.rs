@@ -129,7 +129,8 @@ impl RebuiltState {
         if progress.log_id.is_none() {
             return Err(RestoreError::InvalidBackup("the backup contains no state".to_owned()));
         }
-        let (found, supported) = (progress.position.level.0, ClusterLevel::SUPPORTED.0);
+        let found = progress.position.level.0;
+        let supported = ClusterLevel::SUPPORTED.0;
         if found > supported {
             return Err(crate::node::StartError::UnsupportedLevel { found, supported }.into());
         }
@@ -176,7 +177,8 @@ impl RebuiltState {
         let mut overlay = Overlay::new(&view);
         let mut has_applied = false;
         for entry in entries {
-            let (index, applied) = (entry.log_id.index, self.progress.position.applied.0);
+            let index = entry.log_id.index;
+            let applied = self.progress.position.applied.0;
             if index <= applied {
                 continue;
             }

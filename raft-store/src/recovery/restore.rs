@@ -358,7 +358,9 @@ pub(crate) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError
 fn move_into_place(options: &NodeOptions) -> Result<Option<PathBuf>, StartError> {
     let data_dir = &options.data_dir;
     let dir = data_dir.join(WORK_DIR);
-    let (ready, placing, point) = (dir.join(READY_MARKER), dir.join(PLACING_MARKER), dir.join(POINT_DIR));
+    let ready = dir.join(READY_MARKER);
+    let placing = dir.join(PLACING_MARKER);
+    let point = dir.join(POINT_DIR);
     if ready.try_exists()? {
         let name = fs::read_to_string(&ready)?;
         node::move_aside(data_dir, &name, &[WORK_DIR])?;
@@ -367,8 +369,8 @@ fn move_into_place(options: &NodeOptions) -> Result<Option<PathBuf>, StartError>
     }
     let replaced_dir = data_dir.join(fs::read_to_string(&placing)?);
     if let Some(external_key_path) = &options.cluster_key_file {
-        let (files, replaced_dir) =
-            (NodeFiles::new(data_dir, Some(external_key_path)), NodeFiles::new(&replaced_dir, None));
+        let files = NodeFiles::new(data_dir, Some(external_key_path));
+        let replaced_dir = NodeFiles::new(&replaced_dir, None);
         if let Some(new_cluster) = NodeFiles::new(&point, None).load_key()? {
             if let Some(old) = files.load_key()?.filter(|old| old.id() != new_cluster.id()) {
                 replaced_dir.create_data_dir()?;

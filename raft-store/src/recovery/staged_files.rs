@@ -53,7 +53,8 @@ impl StagedFiles {
         for old in ["snapshots", "staged"] {
             remove_dir_if_exists(&data_dir.join(old))?;
         }
-        let (staged, installed) = (NodeFiles::new(&self.0, None), NodeFiles::new(data_dir, None));
+        let staged = NodeFiles::new(&self.0, None);
+        let installed = NodeFiles::new(data_dir, None);
         if let Some(identity) = staged.load_identity()? {
             installed.store_identity(&identity)?;
         }

@@ -127,7 +127,8 @@ mod tests {
     use crate::trust::testing::{self, NOW, fill};
 
     fn bundle() -> RecoveryBundle {
-        let (cluster, ca) = (testing::cluster(1), testing::ca(1));
+        let cluster = testing::cluster(1);
+        let ca = testing::ca(1);
         let earlier = vec![ClusterKey::generate(&fill), ClusterKey::generate(&fill)];
         RecoveryBundle { cluster, created: NOW, cluster_key: ClusterKey::generate(&fill), earlier_keys: earlier, ca }
     }

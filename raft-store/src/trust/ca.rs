@@ -290,7 +290,8 @@ mod tests {
         let end = NOW.plus_ms(CA_LIFETIME_MS);
         let node = PeerIdentity { cluster: testing::cluster(1), node: NodeId(4) };
         let address = "127.0.0.1:1".parse().unwrap();
-        let (serial, lifetime_ms) = ([1; 16], NODE_LIFETIME_MS);
+        let serial = [1; 16];
+        let lifetime_ms = NODE_LIFETIME_MS;
         let at = |now| ca.issue(&CertificateRequest { csr: &csr, node, address: &address, now, serial, lifetime_ms });
         let late = at(Timestamp(end.0 - DAY_MS)).unwrap();
         assert_eq!(x509::validity(&late).unwrap().1, end);
@@ -300,7 +301,8 @@ mod tests {
 
     #[test]
     fn ca_is_restored_only_from_a_matching_certificate_and_key() {
-        let (ca, other) = (testing::ca(1), testing::ca(2));
+        let ca = testing::ca(1);
+        let other = testing::ca(2);
         let again = ClusterCa::from_parts(ca.certificate().clone(), ca.private_key()).unwrap();
         assert_eq!(again.pin(), ca.pin());
         assert_ne!(ca.pin(), other.pin());

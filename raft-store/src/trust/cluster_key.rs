@@ -219,7 +219,8 @@ mod tests {
 
     #[test]
     fn data_key_unwraps_only_with_its_cluster_key_and_id() {
-        let (key, other) = (ClusterKey::generate(&fill), ClusterKey::generate(&fill));
+        let key = ClusterKey::generate(&fill);
+        let other = ClusterKey::generate(&fill);
         let data = [9; KEY_BYTES];
         let wrapped = key.wrap(3, &data, &fill).unwrap();
         assert_eq!(key.unwrap(3, &wrapped).unwrap().as_slice(), data);

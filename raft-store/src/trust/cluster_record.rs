@@ -217,7 +217,8 @@ mod tests {
     #[test]
     fn record_is_created_once_and_its_ca_can_be_reloaded() {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
-        let (id, cluster_ca) = (testing::cluster(1), testing::ca(1));
+        let id = testing::cluster(1);
+        let cluster_ca = testing::ca(1);
         assert!(store.with_view(|view| get(view)).unwrap().is_none());
         assert!(store.with_view(|view| load_ca(view)).unwrap().is_none());
         store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::Commit)).unwrap().unwrap();
@@ -243,7 +244,8 @@ mod tests {
 
     #[test]
     fn log_entry_contains_the_ca_key_only_sealed_with_the_data_key_of_the_same_transaction() {
-        let (key, data) = (ClusterKey::generate(&fill), keyring::DataKey::generate(keyring::FIRST_KEY_ID, &fill));
+        let key = ClusterKey::generate(&fill);
+        let data = keyring::DataKey::generate(keyring::FIRST_KEY_ID, &fill);
         let sealer = KeyringSealer::new(fill);
         sealer.init_with_first_key(key.clone(), &data).unwrap();
         let wrapping = keyring::wrap_key(&data, &key, &fill).unwrap();

@@ -156,7 +156,10 @@ impl FromStr for JoinToken {
         if part()? != VERSION {
             return Err(ParseJoinTokenError);
         }
-        let (id, secret, pin, addresses) = (part()?, part()?, part()?, part()?);
+        let id = part()?;
+        let secret = part()?;
+        let pin = part()?;
+        let addresses = part()?;
         if parts.next().is_some() {
             return Err(ParseJoinTokenError);
         }

@@ -216,7 +216,8 @@ mod tests {
     fn lifetime_outside_the_bounds_is_rejected() {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         let token = JoinToken::generate(testing::ca(1).pin(), vec![address()], &testing::fill).unwrap();
-        let (short, long) = (MIN_LIFETIME.mul_f32(0.9), MAX_LIFETIME.mul_f32(1.1));
+        let short = MIN_LIFETIME.mul_f32(0.9);
+        let long = MAX_LIFETIME.mul_f32(1.1);
         for lifetime in [Duration::ZERO, short, long, Duration::MAX] {
             let created = store
                 .run(|tx| create(tx, &token, lifetime, None, JoinOptions::default()).map(TxDecision::NoWrite))

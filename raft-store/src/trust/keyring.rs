@@ -147,7 +147,8 @@ pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<Wrap
 /// Only an [`AbortError`], which the caller must propagate.
 pub(crate) fn import_key(tx: &mut Tx<'_>, id: u32, wrapping: &WrappedKey) -> Result<(), AbortError> {
     let current = tx.get::<DataKeys>(&id)?.map(|stored| stored.row);
-    let (created_ms, state) = (tx.now().0, DataKeyState::Active.into());
+    let created_ms = tx.now().0;
+    let state = DataKeyState::Active.into();
     let current = current.unwrap_or(DataKeyRow { wrappings: Vec::new(), created_ms, state });
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DataKeys>(id, DataKeyRow { wrappings: vec![wrapping.clone()], ..current })?;

@@ -109,7 +109,8 @@ fn expect_rejection(result: Result<ConnectionPair, Error>) -> PeerCertificateErr
 #[test]
 fn members_identify_each_other_by_node_id() {
     let ca = testing::ca(1);
-    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let node1 = member_tls(&ca, 1, 1);
+    let node2 = member_tls(&ca, 1, 2);
     let connected = handshake(node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap()).unwrap();
     assert_eq!(node1.peer_identity(connected.server.peer_certificates()), Some(node2.name()));
     assert_eq!(node2.peer_identity(connected.client.peer_certificates()), Some(node1.name()));
@@ -120,8 +121,8 @@ fn members_identify_each_other_by_node_id() {
 #[test]
 fn sessions_are_never_resumed() {
     let ca = testing::ca(1);
-    let (client, server) =
-        (member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), member_tls(&ca, 1, 1).server_config().unwrap());
+    let client = member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap();
+    let server = member_tls(&ca, 1, 1).server_config().unwrap();
     for _ in 0..3 {
         let connected = handshake(Arc::clone(&client), Arc::clone(&server)).unwrap();
         assert_eq!(connected.client.handshake_kind(), Some(HandshakeKind::Full));
@@ -140,7 +141,8 @@ fn client_without_a_certificate_has_no_identity() {
 
 #[test]
 fn client_of_another_cluster_is_rejected() {
-    let (ca, other) = (testing::ca(1), testing::ca(2));
+    let ca = testing::ca(1);
+    let other = testing::ca(2);
     let server = member_tls(&ca, 1, 1).server_config().unwrap();
     // This client accepts the server, so it is the server that must reject it.
     let foreign = testing::node(&other, 2, 2, NOW);
@@ -159,7 +161,8 @@ fn client_of_another_cluster_is_rejected() {
 #[test]
 fn identity_of_another_cluster_issued_by_our_ca_is_rejected() {
     let ca = testing::ca(1);
-    let (server, side) = (member_tls(&ca, 1, 1).server_config().unwrap(), member_tls(&ca, 1, 9));
+    let server = member_tls(&ca, 1, 1).server_config().unwrap();
+    let side = member_tls(&ca, 1, 9);
     let mislabelled = testing::node(&ca, 2, 2, NOW);
     let client = client_presenting(&side, 1, mislabelled.chain().to_vec(), mislabelled.private_key());
     assert_eq!(expect_rejection(handshake(client, server)), PeerCertificateError::ForeignCluster(mislabelled.name()));
@@ -170,7 +173,8 @@ fn identity_of_another_cluster_issued_by_our_ca_is_rejected() {
 #[test]
 fn server_that_is_another_node_is_rejected() {
     let ca = testing::ca(1);
-    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let node1 = member_tls(&ca, 1, 1);
+    let node2 = member_tls(&ca, 1, 2);
     let rejection =
         expect_rejection(handshake(node2.client_config(NodeId(3)).unwrap(), node1.server_config().unwrap()));
     let expected = PeerIdentity { cluster: testing::cluster(1), node: NodeId(3) };
@@ -179,7 +183,8 @@ fn server_that_is_another_node_is_rejected() {
 
 #[test]
 fn server_of_another_cluster_is_rejected() {
-    let (ca, other) = (testing::ca(1), testing::ca(2));
+    let ca = testing::ca(1);
+    let other = testing::ca(2);
     let foreign = member_tls(&other, 2, 1);
     let result = handshake(member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), foreign.server_config().unwrap());
     assert_eq!(expect_rejection(result), PeerCertificateError::ForeignCluster(foreign.name()));
@@ -188,7 +193,8 @@ fn server_of_another_cluster_is_rejected() {
 #[test]
 fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
-    let (node1, node2) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let node1 = member_tls(&ca, 1, 1);
+    let node2 = member_tls(&ca, 1, 2);
     let (chain, key) = self_signed(1, 2);
     let client = client_presenting(&node2, 1, chain, &key);
     assert_eq!(
@@ -281,8 +287,10 @@ fn a_renewed_certificate_is_presented_without_restart() {
         )
         .unwrap()
     };
-    let (node1, node2) = (side(1), side(2));
-    let (client, server) = (node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap());
+    let node1 = side(1);
+    let node2 = side(2);
+    let client = node2.client_config(NodeId(1)).unwrap();
+    let server = node1.server_config().unwrap();
     assert!(handshake(Arc::clone(&client), Arc::clone(&server)).is_ok());
 
     let later = NOW.plus_ms(NODE_LIFETIME_MS + 1000);
@@ -304,7 +312,8 @@ fn a_renewed_certificate_is_presented_without_restart() {
 
 #[test]
 fn joining_accepts_only_the_pinned_ca() {
-    let (ca, other) = (testing::ca(1), testing::ca(2));
+    let ca = testing::ca(1);
+    let other = testing::ca(2);
     let join = |pin: CaPin, server: &PeerTls| {
         handshake(join_client_config(pin, &clock_at(NOW)).unwrap(), server.server_config().unwrap())
     };
@@ -358,10 +367,12 @@ fn garbage_closes_the_connection() {
 #[test]
 fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     // Both CAs have the same name: that of the cluster.
-    let (old, new) = (testing::ca(1), ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap());
+    let old = testing::ca(1);
+    let new = ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap();
     let identity_from = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
     let both = [new.certificate().clone(), old.certificate().clone()];
-    let (node1, node2) = (member_tls(&old, 1, 1), member_tls(&old, 1, 2));
+    let node1 = member_tls(&old, 1, 1);
+    let node2 = member_tls(&old, 1, 2);
     let connect = |node1: &PeerTls, node2: &PeerTls| {
         handshake(node2.client_config(NodeId(1)).unwrap(), node1.server_config().unwrap())
     };

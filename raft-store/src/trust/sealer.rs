@@ -166,8 +166,9 @@ mod tests {
     use crate::trust::testing::{NOW, fill};
 
     fn new_sealer() -> (KeyringSealer, ClusterKey, DataKey) {
-        let (sealer, key, data) =
-            (KeyringSealer::new(fill), ClusterKey::generate(&fill), DataKey::generate(FIRST_KEY_ID, &fill));
+        let sealer = KeyringSealer::new(fill);
+        let key = ClusterKey::generate(&fill);
+        let data = DataKey::generate(FIRST_KEY_ID, &fill);
         sealer.init_with_first_key(key.clone(), &data).unwrap();
         (sealer, key, data)
     }
@@ -185,8 +186,8 @@ mod tests {
     #[test]
     fn sealed_field_opens_only_in_its_own_record() {
         let (sealer, ..) = new_sealer();
-        let (first_value, second_value) =
-            (sealer.seal(b"row 1", b"secret").unwrap(), sealer.seal(b"row 2", b"other").unwrap());
+        let first_value = sealer.seal(b"row 1", b"secret").unwrap();
+        let second_value = sealer.seal(b"row 2", b"other").unwrap();
         assert_eq!(sealer.open(b"row 1", &first_value).unwrap().as_slice(), b"secret");
         assert_eq!(sealer.open(b"row 1", &second_value), Err(SealError::InvalidCiphertext), "swapped");
         assert_eq!(sealer.open(b"row 2", &first_value), Err(SealError::InvalidCiphertext), "swapped");
@@ -251,7 +252,8 @@ mod tests {
         let (_, key, data) = new_sealer();
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         add_data_key(&store, &data, &key);
-        let (sealer, wrong) = (KeyringSealer::new(fill), ClusterKey::generate(&fill));
+        let sealer = KeyringSealer::new(fill);
+        let wrong = ClusterKey::generate(&fill);
         let current = wrong.id();
         let error = with_view(&store, |view| sealer.unseal(wrong, view).unwrap());
         assert_eq!(error, Err(KeyringError::WrongClusterKey { held: current, needed: key.id().to_string() }));

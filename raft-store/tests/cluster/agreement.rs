@@ -17,7 +17,8 @@ const STATE_FAMILY: &str = "data.1";
 
 /// Opens the database of a stopped member.
 fn open_db(dir: &Path) -> Db {
-    let (options, path) = (Options::default(), dir.join("db"));
+    let options = Options::default();
+    let path = dir.join("db");
     let names = Db::list_cf(&options, &path).unwrap();
     Db::open_cf(&options, &path, names).unwrap()
 }
@@ -251,7 +252,8 @@ fn has_mismatch_alarm(member: &TestMember) -> bool {
 async fn corrupt_block_is_detected_and_its_node_leaves_service() {
     let mut members = start_populated_cluster().await;
     for step in 0..20 {
-        let (store, request) = (members[0].store(), StoreRequest::new("test"));
+        let store = members[0].store();
+        let request = StoreRequest::new("test");
         let stored = store.transact(&request, |tx| {
             for id in 0..100 {
                 let id = 1_000 + 100 * step + id;

@@ -88,7 +88,8 @@ async fn a_certificate_is_renewed_while_the_node_runs() {
 async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_restart() {
     let (mut members, bundle) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (out, other) = ((leader + 1) % 3, (leader + 2) % 3);
+    let out = (leader + 1) % 3;
+    let other = (leader + 2) % 3;
     members[out].stop().await;
     install_expired_certificate(&members[out], &bundle);
     let key = members[out].options.data_dir.join("cluster.key");
@@ -120,7 +121,8 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
 #[tokio::test(flavor = "multi_thread")]
 async fn node_with_the_certificate_of_another_node_does_not_start() {
     let mut members = start_cluster(|_| {}).await;
-    let (one, two) = (0, 1);
+    let one = 0;
+    let two = 1;
     members[one].stop().await;
     members[two].stop().await;
     let aside = peer_dir(&members[one]).with_extension("aside");

@@ -30,7 +30,8 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
         let result = store.transact(&request, |tx| {
             for id in start..(start + RECORDS_PER_TRANSACTION).min(records) {
                 let mut row = new_item(id);
-                (row.owner, row.expires_ms) = (format!("owner-{start}"), expires_ms);
+                row.owner = format!("owner-{start}");
+                row.expires_ms = expires_ms;
                 let _ = tx.put::<Items>(id, row)?;
             }
             Ok(TxDecision::Commit(()))
@@ -45,7 +46,9 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
     while left().await >= initial_count {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    let (start, mut slowest, mut writes) = (Instant::now(), Duration::ZERO, 0u64);
+    let start = Instant::now();
+    let mut slowest = Duration::ZERO;
+    let mut writes = 0u64;
     loop {
         let began = Instant::now();
         assert!(insert(&store, 10_000_000 + writes, new_item(10_000_000 + writes)).await.unwrap());

@@ -40,7 +40,8 @@ async fn single_member_can_reread_a_revision_that_it_has_read() {
             write.await.unwrap();
         }
     });
-    let (store, request) = (member.store(), StoreRequest::new("test"));
+    let store = member.store();
+    let request = StoreRequest::new("test");
     while !writes.is_finished() {
         let observed = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().value;
         let again = store.view(&request, Freshness::AtLeast(observed), |view| Ok(view.revision())).await;

@@ -143,7 +143,8 @@ async fn request_transfer_vote(transfer_from: impl Fn(Vote) -> Option<Vote>) -> 
     let mut members = start_cluster(|_| {}).await;
     assert_all_accept_writes(&members, 1).await;
     let leader = wait_for_leader(&members).await;
-    let (candidate, voter) = (&members[(leader + 1) % 3], &members[(leader + 2) % 3]);
+    let candidate = &members[(leader + 1) % 3];
+    let voter = &members[(leader + 2) % 3];
     let mut client = connect_peer(candidate, voter).await;
     let vote = vote_for(node_id(candidate));
     let last = Some(LogId { leader: Some(LeaderId { term: 999, node: 1 }), index: 1_000_000 });
@@ -178,7 +179,8 @@ async fn a_transfer_to_a_node_of_release_0_3_overrides_the_lease() {
 async fn member_cannot_send_messages_in_the_name_of_another() {
     let mut members = start_cluster(|_| {}).await;
     let mut client = connect_peer(&members[1], &members[0]).await;
-    let (own_id, other) = (node_id(&members[1]), node_id(&members[2]));
+    let own_id = node_id(&members[1]);
+    let other = node_id(&members[2]);
 
     let request = VoteRequest { vote: Some(vote_for(other)), leadership_transfer: true, ..VoteRequest::default() };
     assert_eq!(error_code(client.vote(request).await), Code::PermissionDenied);

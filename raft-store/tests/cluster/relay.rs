@@ -64,7 +64,8 @@ async fn serve(listener: TcpListener, target: SocketAddr, conditions: watch::Rec
             let Ok(upstream) = TcpStream::connect(target).await else { return };
             stream.set_nodelay(true).unwrap();
             upstream.set_nodelay(true).unwrap();
-            let ((from, back), (responses, to)) = (stream.into_split(), upstream.into_split());
+            let (from, back) = stream.into_split();
+            let (responses, to) = upstream.into_split();
             let current_conditions = conditions.clone();
             tokio::select! {
                 () = forward(from, to, current_conditions.clone()) => {}
@@ -80,7 +81,8 @@ async fn forward(
     mut to: impl AsyncWrite + Unpin,
     conditions: watch::Receiver<LinkConditions>,
 ) {
-    let (bandwidth_conditions, final_conditions) = (conditions.clone(), conditions.clone());
+    let bandwidth_conditions = conditions.clone();
+    let final_conditions = conditions.clone();
     let (pieces, mut due) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
     let read = async move {
         let mut buffer = vec![0; 64 * 1024];

@@ -33,7 +33,8 @@ async fn start_two_voters() -> (TestMember, TestMember) {
 async fn stopped_member_can_be_removed() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (gone, other) = ((leader + 1) % 3, (leader + 2) % 3);
+    let gone = (leader + 1) % 3;
+    let other = (leader + 2) % 3;
     let node = node_id(&members[gone]);
     members[gone].stop().await;
     remove(&members[other], node).await.unwrap();
@@ -155,7 +156,8 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
 async fn a_voter_that_has_just_failed_does_not_count_towards_the_remaining_quorum() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (failed, other) = ((leader + 1) % 3, node_id(&members[(leader + 2) % 3]));
+    let failed = (leader + 1) % 3;
+    let other = node_id(&members[(leader + 2) % 3]);
     members[failed].stop().await;
     let demoted = members[leader].node().control().demote(&StoreRequest::new("test"), other, true).await;
     for result in [demoted, remove(&members[leader], other).await] {

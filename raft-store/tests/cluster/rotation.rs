@@ -63,9 +63,11 @@ struct WriteLoad {
 
 impl WriteLoad {
     fn start(stores: Vec<Store>) -> Self {
-        let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
+        let stop = Arc::new(AtomicBool::new(false));
+        let written = Arc::new(AtomicU64::new(0));
         let task = |(at, store): (usize, Store)| {
-            let (stop, written) = (Arc::clone(&stop), Arc::clone(&written));
+            let stop = Arc::clone(&stop);
+            let written = Arc::clone(&written);
             tokio::spawn(async move {
                 let mut id = 1_000_000 * (at as u64 + 1);
                 while !stop.load(Ordering::Relaxed) {
@@ -150,7 +152,8 @@ async fn both_rotate_under_load_and_no_write_fails() {
 async fn node_that_was_down_during_both_rotations_can_return() {
     let (mut members, first) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
+    let down = (leader + 1) % 3;
+    let up = (leader + 2) % 3;
     let id = control(&members[down]).status().node;
     members[down].stop().await;
     rotate_key(&members[up]).await;
@@ -181,7 +184,8 @@ async fn node_that_was_down_during_both_rotations_can_return() {
 async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
     let (mut members, _) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
+    let down = (leader + 1) % 3;
+    let up = (leader + 2) % 3;
     let id = control(&members[down]).status().node;
     let finish = || {
         let control = control(&members[up]);
@@ -208,7 +212,8 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
 async fn secrets_of_a_removed_node_are_useless() {
     let (mut members, first) = start_cluster_with_bundle(|_| {}).await;
     let leader = wait_for_leader(&members).await;
-    let (gone, left) = ((leader + 1) % 3, (leader + 2) % 3);
+    let gone = (leader + 1) % 3;
+    let left = (leader + 2) % 3;
     let id = control(&members[gone]).status().node;
     let token = control(&members[left])
         .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())

@@ -164,7 +164,9 @@ fn spawn_clients(
     member: u64,
 ) -> Vec<tokio::task::JoinHandle<()>> {
     let client = |number: u64| {
-        let (store, stop, observations) = (Arc::clone(store), Arc::clone(stop), Arc::clone(observations));
+        let store = Arc::clone(store);
+        let stop = Arc::clone(stop);
+        let observations = Arc::clone(observations);
         tokio::spawn(async move {
             let seed: [u8; 32] = [u8::try_from(member * 16 + number).unwrap(); 32];
             let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
@@ -206,7 +208,8 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         assert!(insert(&store, id, row).await.unwrap());
     }
     drop(store);
-    let (stop, observations) = (Arc::new(AtomicBool::new(false)), Arc::new(Mutex::new(Observations::default())));
+    let stop = Arc::new(AtomicBool::new(false));
+    let observations = Arc::new(Mutex::new(Observations::default()));
     let stores: Vec<_> = members.iter().map(|member| Arc::new(Mutex::new(Some(member.store())))).collect();
     let mut running = Vec::new();
     for (member, store) in stores.iter().enumerate() {

@@ -66,7 +66,8 @@ async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
     let mut node1 = init_member(|options| options.debug_certificate_lifetime = Some(Duration::from_secs(3))).await;
     // Certificate renewal reads this file. A FIFO in its place blocks the read, as a slow disk would.
     let path = node1.options.data_dir.join("ca.der");
-    let (authorities, temporary) = (fs::read(&path).unwrap(), path.with_extension("test"));
+    let authorities = fs::read(&path).unwrap();
+    let temporary = path.with_extension("test");
     mkfifoat(CWD, &temporary, Mode::RUSR | Mode::WUSR).unwrap();
     fs::rename(&temporary, &path).unwrap();
     // A non-blocking open for writing fails until the reader has opened the FIFO.
@@ -88,7 +89,8 @@ async fn shutdown_waits_for_a_blocked_peer_request() {
     let mut node1 = init_member(|_| {}).await;
     let mut node2 = join_member(&node1, |_| {}).await;
     let (unblock, unblocked) = mpsc::channel::<()>();
-    let (unblocked, blocked) = (Mutex::new(unblocked), Arc::new(Notify::new()));
+    let unblocked = Mutex::new(unblocked);
+    let blocked = Arc::new(Notify::new());
     let notify_blocked = Arc::clone(&blocked);
     node2.node().control().set_query_handler(Arc::new(move |_| {
         notify_blocked.notify_one();

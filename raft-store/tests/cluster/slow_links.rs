@@ -67,7 +67,8 @@ fn keep_short_log(options: &mut NodeOptions) {
 
 /// Writes about 3 MB.
 async fn write_large_state(member: &TestMember) {
-    let (store, request) = (member.store(), StoreRequest::new("test"));
+    let store = member.store();
+    let request = StoreRequest::new("test");
     for id in 0..30 {
         let filled = store.transact(&request, |tx| {
             for id in id * 100..id * 100 + 100 {
@@ -240,7 +241,8 @@ async fn isolated_member_does_not_increase_its_term() {
         members[at].stop().await;
     }
     let term = || members[isolated].node().control().status().term;
-    let (before, vote_failures) = (term(), count_rpc_failures(&members[isolated], "vote"));
+    let before = term();
+    let vote_failures = count_rpc_failures(&members[isolated], "vote");
     wait_until("it has asked for votes again and again", || {
         count_rpc_failures(&members[isolated], "vote") > vote_failures + 4.0
     })

@@ -34,8 +34,10 @@ async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follow
         options.compaction.retention_bytes = 1024;
     })
     .await;
-    let (snapshots, saved) = (node1.options.data_dir.join("snapshots"), tempfile::tempdir().unwrap());
-    let (old_snapshots, mut written) = (saved.path().join("snapshots"), 0);
+    let snapshots = node1.options.data_dir.join("snapshots");
+    let saved = tempfile::tempdir().unwrap();
+    let old_snapshots = saved.path().join("snapshots");
+    let mut written = 0;
     write_until_purged(&node1, &mut written).await;
     node1.stop().await;
     copy_directory(&snapshots, &old_snapshots);

@@ -27,7 +27,8 @@ async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
         node1.node().control().status().members.iter().any(|member| member.peer_address == node1.options.peer_advertise)
     })
     .await;
-    let (mut two, mut three) = (join_member(&node1, |_| {}).await, join_member(&node1, |_| {}).await);
+    let mut two = join_member(&node1, |_| {}).await;
+    let mut three = join_member(&node1, |_| {}).await;
     let control = node1.node().control();
     wait_until("three vote", || control.status().members.iter().filter(|member| member.voter).count() == 3).await;
     wait_until("all can do more", || control.upgrade_plan().possible > control.status().level).await;

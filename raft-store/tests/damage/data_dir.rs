@@ -29,7 +29,8 @@ static TEMPLATE_DIR: LazyLock<TempDir> = LazyLock::new(|| {
 
 async fn insert_items(node: &Node, ids: std::ops::Range<u64>) {
     for from in ids.clone().step_by(usize::try_from(ITEMS_PER_TRANSACTION).unwrap()) {
-        let (store, request) = (node.store(), StoreRequest::new("test"));
+        let store = node.store();
+        let request = StoreRequest::new("test");
         let written = store.transact(&request, |tx| {
             for id in from..(from + ITEMS_PER_TRANSACTION).min(ids.end) {
                 tx.insert::<Items>(id, new_item(id))?.unwrap();
@@ -134,7 +135,8 @@ impl RunningNode {
     pub(crate) fn count_items_and_stop(self) -> u64 {
         self.runtime.block_on(async {
             wait_until_leader(&self.node).await;
-            let (store, request) = (self.node.store(), StoreRequest::new("test"));
+            let store = self.node.store();
+            let request = StoreRequest::new("test");
             let counted = store.view(&request, Freshness::Linearizable, |view| {
                 let mut item_count = 0;
                 for id in 0..ITEM_COUNT {

@@ -24,7 +24,8 @@ fn run_and_write(copy: &DataDirCopy) {
 /// Catches the mutant `sentinel-ignored`.
 #[test]
 fn database_older_than_the_sentinel_is_rejected() {
-    let (copy, older) = (DataDirCopy::new(), DataDirCopy::new());
+    let copy = DataDirCopy::new();
+    let older = DataDirCopy::new();
     run_and_write(&copy);
     replace_database(&copy, &older);
     let message = copy.expect_rejection();
@@ -34,7 +35,8 @@ fn database_older_than_the_sentinel_is_rejected() {
 #[test]
 fn database_newer_than_the_sentinel_is_accepted() {
     // This is the state after a crash between the two writes.
-    let (copy, newer) = (DataDirCopy::new(), DataDirCopy::new());
+    let copy = DataDirCopy::new();
+    let newer = DataDirCopy::new();
     run_and_write(&newer);
     replace_database(&copy, &newer);
     copy.assert_intact();
@@ -61,7 +63,8 @@ fn one_corrupt_slot_is_tolerated_and_two_are_rejected() {
 
 #[test]
 fn directory_of_another_member_is_rejected_even_if_all_else_matches() {
-    let (copy, other) = (DataDirCopy::new(), DataDirCopy::new());
+    let copy = DataDirCopy::new();
+    let other = DataDirCopy::new();
     let text = fs::read_to_string(copy.path().join("member")).unwrap();
     let (_, cluster) = text.split_once(' ').unwrap();
     fs::write(other.path().join("member"), format!("2 {cluster}")).unwrap();

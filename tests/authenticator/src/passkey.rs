@@ -105,7 +105,8 @@ impl Passkey {
             }
             PasskeyKeyPair::EdDsa(key) => (1, -8, vec![Value::from(6), bytes(key.public_key().as_ref())]),
             PasskeyKeyPair::Rs256(key) => {
-                let (n, e) = (key.public_key().modulus(), key.public_key().exponent());
+                let n = key.public_key().modulus();
+                let e = key.public_key().exponent();
                 (3, -257, vec![bytes(n.big_endian_without_leading_zero()), bytes(e.big_endian_without_leading_zero())])
             }
         };
@@ -128,7 +129,8 @@ impl Passkey {
     /// Signs a challenge, and returns `clientDataJSON`, `authenticatorData` and the signature.
     pub fn get(&mut self, challenge: &str) -> [Vec<u8>; 3] {
         self.counter += 1;
-        let (client_data, data) = (self.client_data("webauthn.get", challenge), self.authenticator_data(self.flags));
+        let client_data = self.client_data("webauthn.get", challenge);
+        let data = self.authenticator_data(self.flags);
         let message = [&data[..], digest(&SHA256, &client_data).as_ref()].concat();
         let signature = match &self.key {
             PasskeyKeyPair::Es256(key) => key.sign(&SystemRandom::new(), &message).unwrap().as_ref().to_vec(),

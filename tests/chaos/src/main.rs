@@ -91,7 +91,9 @@ async fn run_scenarios(dir: &Path, cli: &Cli, scenario_list: &[&'static Scenario
     };
     let environment = cli.environment.iter().map(variable).collect::<Result<Vec<_>>>()?;
     let mut runner = ScenarioRunner::new(Testbed::create(dir)?, environment);
-    let (mut results, mut remaining, mut closed) = (Vec::new(), scenario_list.iter(), Ok(()));
+    let mut results = Vec::new();
+    let mut remaining = scenario_list.iter();
+    let mut closed = Ok(());
     while let Some(scenario) = remaining.next() {
         let scenario = runner.run(scenario).await;
         scenario.print_progress();

@@ -31,7 +31,8 @@ struct RaftObservations {
 impl RaftObservations {
     fn observe(&mut self, status: &Value) -> Option<()> {
         let number = |name: &str| status.get(name).and_then(Value::as_u64);
-        let (node, term) = (number("node")?, number("term")?);
+        let node = number("node")?;
+        let term = number("term")?;
         if term == 0 && number("last_log")? == 0 {
             // The node is starting, and Raft has not reported its stored state yet.
             return None;
@@ -57,7 +58,8 @@ impl RaftObservations {
                 }
             }
         }
-        let (purged, snapshot) = (number("purged")?, number("snapshot")?);
+        let purged = number("purged")?;
+        let snapshot = number("snapshot")?;
         if purged > snapshot {
             self.violations.push(Violation::new(
                 "I13",

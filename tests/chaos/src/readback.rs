@@ -48,14 +48,18 @@ pub(crate) async fn verify(
     let mut reads: JoinSet<Result<Option<Violation>>> = JoinSet::new();
     for node in &participants.nodes {
         for id in &expected.user_ids {
-            let (node, id, semaphore) = (node.clone(), id.clone(), Arc::clone(&semaphore));
+            let node = node.clone();
+            let id = id.clone();
+            let semaphore = Arc::clone(&semaphore);
             reads.spawn(async move {
                 let _turn = semaphore.acquire().await?;
                 check_user_exists(&node, &id).await
             });
         }
         for token in &expected.revoked_tokens {
-            let (node, token, semaphore) = (node.clone(), token.clone(), Arc::clone(&semaphore));
+            let node = node.clone();
+            let token = token.clone();
+            let semaphore = Arc::clone(&semaphore);
             let client = participants.client.clone();
             reads.spawn(async move {
                 let _turn = semaphore.acquire().await?;

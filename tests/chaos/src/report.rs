@@ -146,9 +146,13 @@ pub(crate) fn print_summary(
         |field: fn(&ScenarioStats) -> usize| finished.iter().map(|finished| field(&finished.stats)).sum::<usize>();
     let count = |status| finished.iter().filter(|finished| finished.verdict.exit_status() == status).count();
     let skipped = finished.iter().filter(|finished| matches!(finished.verdict, Verdict::NotPossible(_))).count();
-    let (passed, failed, broken) = (count(0) - skipped, count(1), count(2));
-    let (acknowledged, lost) = (sum(|stats| stats.acknowledged), sum(|stats| stats.lost));
-    let (operations, histories) = (sum(|stats| stats.operations), sum(|stats| stats.histories));
+    let passed = count(0) - skipped;
+    let failed = count(1);
+    let broken = count(2);
+    let acknowledged = sum(|stats| stats.acknowledged);
+    let lost = sum(|stats| stats.lost);
+    let operations = sum(|stats| stats.operations);
+    let histories = sum(|stats| stats.histories);
     print_line("");
     print_line(&format!(
         "{} scenarios in {:.0} s: {passed} passed, {skipped} not possible here, {failed} failed or not \

@@ -105,7 +105,8 @@ impl ScenarioRunner {
             verdict = Verdict::Broken(format!("cannot heal the network: {error:#}"));
         }
         let stats = ctx.stats.clone();
-        let (fixture, has_passed) = (ctx.into_fixture().await, verdict == Verdict::Pass);
+        let fixture = ctx.into_fixture().await;
+        let has_passed = verdict == Verdict::Pass;
         if has_passed && scenario.setup.is_used_once() {
             verdict = match teardown::check_and_stop(fixture).await.or_violation("I12", "at cluster teardown") {
                 Ok(()) => verdict,

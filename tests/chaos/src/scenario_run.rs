@@ -83,7 +83,9 @@ impl ScenarioRun {
     /// Starts the workload, and waits until writes are being acknowledged.
     pub(crate) async fn begin(testbed: Arc<Testbed>, mut fixture: ClusterFixture) -> Result<Self> {
         let traffic = Traffic::start(fixture.participants()?);
-        let (stats, violations, removed_nodes) = (ScenarioStats::default(), Vec::new(), BTreeSet::new());
+        let stats = ScenarioStats::default();
+        let violations = Vec::new();
+        let removed_nodes = BTreeSet::new();
         let mut run = Self {
             testbed,
             fixture,
@@ -253,7 +255,8 @@ async fn check_write_visibility(
     node_indexes: &[usize],
     deadline: Instant,
 ) -> Result<()> {
-    let (participants, records) = (&traffic.participants, &traffic.recorder);
+    let participants = &traffic.participants;
+    let records = &traffic.recorder;
     let writer =
         participants.nodes.iter().find(|participant| participant.index == node_index).context("unknown node")?;
     let mut number = 0;

@@ -139,7 +139,8 @@ impl<'a> Mutator<'a> {
             }
             8 => {
                 let edge = BOUNDARY_VALUES[self.rng.below(BOUNDARY_VALUES.len())];
-                let (big_endian, little_endian) = (edge.to_be_bytes(), edge.to_le_bytes());
+                let big_endian = edge.to_be_bytes();
+                let little_endian = edge.to_le_bytes();
                 let width = 1 << self.rng.below(4);
                 let bytes = if self.rng.below(2) == 0 { &big_endian[8 - width..] } else { &little_endian[..width] };
                 let end = (at + width).min(input.len());

@@ -44,14 +44,15 @@ fn thread_cpu_time() -> Duration {
 }
 
 fn run_input(target: &Target, name: &str, input: &[u8]) {
-    let (memory_before, start) = (ALLOCATOR.current_usage(), thread_cpu_time());
+    let memory_before = ALLOCATOR.current_usage();
+    let start = thread_cpu_time();
     if let Some(dir) = std::env::var_os("WOAD_FUZZ_TRACE") {
         fs::write(Path::new(&dir).join(target.name), input).unwrap();
     }
     ALLOCATOR.reset_peak_usage();
     let has_passed = catch_unwind(AssertUnwindSafe(|| (target.run)(input))).is_ok();
-    let (cpu_time, memory_used) =
-        (thread_cpu_time().saturating_sub(start), ALLOCATOR.peak_usage().saturating_sub(memory_before));
+    let cpu_time = thread_cpu_time().saturating_sub(start);
+    let memory_used = ALLOCATOR.peak_usage().saturating_sub(memory_before);
     let failure = if !has_passed {
         "breaks its invariant".to_owned()
     } else if cpu_time > MAX_CPU_TIME {

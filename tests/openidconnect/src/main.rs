@@ -20,7 +20,8 @@ const DONE: &str = "done";
 
 async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpResponse, reqwest::Error> {
     let received = http.execute(request.try_into()?).await?;
-    let (status, headers) = (received.status(), received.headers().clone());
+    let status = received.status();
+let headers = received.headers().clone();
     let mut response = HttpResponse::new(received.bytes().await?.to_vec());
     *response.status_mut() = status;
     *response.headers_mut() = headers;
@@ -65,7 +66,8 @@ async fn main() -> Result<()> {
     let provider = ProviderMetadataWithLogout::discover_async(IssuerUrl::new(issuer.to_owned())?, &http).await?;
     let end_session_endpoint =
         provider.additional_metadata().end_session_endpoint.clone().context("no end_session_endpoint")?;
-    let (id, secret) = (input.text("client_id")?.to_owned(), input.text("client_secret")?.to_owned());
+    let id = input.text("client_id")?.to_owned();
+let secret = input.text("client_secret")?.to_owned();
     let client = CoreClient::from_provider_metadata(provider, ClientId::new(id), Some(ClientSecret::new(secret)))
         .set_redirect_uri(RedirectUrl::new(input.text("redirect_uri")?.to_owned())?);
 

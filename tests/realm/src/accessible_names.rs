@@ -17,7 +17,8 @@ fn attribute_value<'a>(start_tag: &'a str, name: &str) -> Option<&'a str> {
 
 /// Returns the start tag and the content of each element with this name. Such elements must not be nested.
 fn find_elements<'a>(html: &'a str, name: &str) -> Vec<(&'a str, &'a str)> {
-    let (begin, end) = (format!("<{name}"), format!("</{name}>"));
+    let begin = format!("<{name}");
+    let end = format!("</{name}>");
     let parts = html.split(begin.as_str()).skip(1).filter(|part| part.starts_with([' ', '>']));
     parts
         .filter_map(|part| {
@@ -59,8 +60,8 @@ pub fn find_ambiguous_names(html: &str) -> Vec<String> {
     for (form, form_content) in find_elements(html, "form") {
         let mut submission = attribute_value(form, "action").unwrap_or_default().to_owned();
         for input in form_content.split("<input ").skip(1).filter(|input| input.starts_with("type=\"hidden\"")) {
-            let (name, value) =
-                (attribute_value(&format!(" {input}"), "name").unwrap().to_owned(), attribute_value(input, "value"));
+            let name = attribute_value(&format!(" {input}"), "name").unwrap().to_owned();
+            let value = attribute_value(input, "value");
             if !["csrf", "by"].contains(&name.as_str()) {
                 submission += " ";
                 submission += &name;

@@ -38,7 +38,8 @@ pub fn unescape(text: &str) -> String {
 /// If the page is not well-formed, or contains markup that Woad's pages do not use.
 pub fn parse(html: &str) -> Vec<HtmlElement> {
     let mut rest = html.strip_prefix("<!DOCTYPE html>").expect("a doctype");
-    let (mut open, mut out) = (Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut out = Vec::new();
     while let Some(start) = rest.find('<') {
         let text = &rest[..start];
         assert!(!text.contains('>'), "a stray '>' in {text:?}");
@@ -68,7 +69,8 @@ pub fn parse(html: &str) -> Vec<HtmlElement> {
 fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
     let end = text.find(|c: char| c.is_ascii_whitespace() || c == '>').expect("a start tag is not closed");
     let name = text[..end].to_owned();
-    let (mut attributes, mut rest) = (Vec::<(String, String)>::new(), &text[end..]);
+    let mut attributes = Vec::<(String, String)>::new();
+    let mut rest = &text[end..];
     loop {
         rest = rest.trim_start();
         if let Some(after) = rest.strip_prefix('>') {

@@ -86,7 +86,8 @@ impl TestRealm {
 
     /// Creates a client, whose secret [`client_secret`] derives from its ID.
     pub fn insert_client(&self, realm: &str, new: &NewClient) {
-        let (realm, secret) = (RealmId::parse(realm).unwrap(), client_secret(new.id.as_str()));
+        let realm = RealmId::parse(realm).unwrap();
+        let secret = client_secret(new.id.as_str());
         self.run_operation(|tx| {
             let realm = realm::get(tx, &realm)?.unwrap();
             client::create(tx, &realm, new, &secret, &Caller::system())
@@ -170,7 +171,8 @@ impl TestRealm {
     /// Writes an event to the audit log of `vo`.
     pub fn record_audit_event(&self, event_name: &str, object: &str) {
         self.commit(|tx| {
-            let (realm, caller) = (vo(), Caller::system());
+            let realm = vo();
+            let caller = Caller::system();
             let allowed = woad_identity::unchecked::unchecked_access(&realm, &caller);
             woad_identity::unchecked::record_event(tx, &allowed, event_name, object, serde_json::Value::Null).unwrap();
         });

@@ -45,7 +45,8 @@ impl TestRealm {
                 None => (TokenSubject::Client, GrantType::ClientCredentials),
                 Some(user) => {
                     let amr = vec![Amr::Password];
-                    let (grant, auth_time_ms) = (GrantId([5; 16]), view.now().0);
+                    let grant = GrantId([5; 16]);
+                    let auth_time_ms = view.now().0;
                     let subject = UserSubject { user, grant_id: grant, auth_time_ms, amr, group_limit: None };
                     (TokenSubject::User(subject), GrantType::AuthorizationCode)
                 }

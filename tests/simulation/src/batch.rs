@@ -50,8 +50,11 @@ pub(crate) fn run(args: &BatchRunArgs) -> ExitCode {
     let program = std::env::current_exe().expect("cannot find the path of this program");
     let workers: Vec<_> = (0..args.jobs)
         .map(|_| {
-            let (queue, summary, program) = (Arc::clone(&queue), Arc::clone(&summary), program.clone());
-            let (ticks, fail_fast) = (args.ticks, args.fail_fast);
+            let queue = Arc::clone(&queue);
+            let summary = Arc::clone(&summary);
+            let program = program.clone();
+            let ticks = args.ticks;
+            let fail_fast = args.fail_fast;
             std::thread::spawn(move || {
                 loop {
                     let next = queue.lock().unwrap().pop_front();

@@ -181,7 +181,8 @@ impl FaultInjector {
             FaultFocus::Mixed => {}
         }
         let name = |at: usize| format!("n{}", at + 1);
-        let (a, b) = (name(target_host), name(other));
+        let a = name(target_host);
+        let b = name(other);
         let random_end =
             |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
         match simulation.rng.random_range(0..126) {

@@ -85,7 +85,8 @@ fn run_single(options: &SingleRunArgs) -> ExitCode {
         let filter = tracing_subscriber::EnvFilter::from_default_env();
         tracing_subscriber::fmt().with_env_filter(filter).without_time().init();
     }
-    let (seed, ticks) = (options.seed, options.ticks);
+    let seed = options.seed;
+    let ticks = options.ticks;
     // A panic is a test failure. Exit instead of unwinding through the simulator, which is not designed for that.
     std::panic::set_hook(Box::new(move |panic| {
         println!("seed {seed} FAILED: {panic}");

@@ -25,7 +25,8 @@ struct MemberHistory {
 impl MemberHistory {
     const fn total(&self) -> (u64, u64, u64, u64) {
         let (built, installed, conflicts, duplicates) = self.earlier_counts;
-        let (snapshots, entries) = (self.status.snapshot_counts, self.status.entry_counts);
+        let snapshots = self.status.snapshot_counts;
+        let entries = self.status.entry_counts;
         (built + snapshots.0, installed + snapshots.1, conflicts + entries.1, duplicates + entries.2)
     }
 }
@@ -90,7 +91,8 @@ impl RaftSafetyChecker {
         let status = node.raft_status();
         // A leader permanently rejects a member that announces too low a position, so this must also hold during a
         // snapshot installation.
-        let (announced, applied) = (node.announced_last_log(), status.applied);
+        let announced = node.announced_last_log();
+        let applied = status.applied;
         if announced < applied {
             return Err(format!("announcement: node {id} announces {announced:?} but has applied {applied:?}"));
         }

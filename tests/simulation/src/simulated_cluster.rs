@@ -80,7 +80,8 @@ async fn run_host(
     let (parts, start_mode) = {
         let state = shared.borrow();
         let host = &state.hosts[index];
-        let (machine, flush_us) = (Arc::clone(&host.env), Arc::clone(&host.flush_us));
+        let machine = Arc::clone(&host.env);
+        let flush_us = Arc::clone(&host.flush_us);
         let parts = SimulatedNodeParts {
             node: host.id,
             address: format!("{}:{PORT}", host.name),
@@ -180,8 +181,9 @@ impl SimulatedCluster {
         let name = self.shared.borrow().hosts[index].name.clone();
         let is_registered = std::mem::replace(&mut self.registered[index], true);
         self.shared.borrow_mut().hosts[index].is_up = true;
-        let (shared, connections, initial_members) =
-            (Rc::clone(&self.shared), self.connections.clone(), self.initial_members);
+        let shared = Rc::clone(&self.shared);
+        let connections = self.connections.clone();
+        let initial_members = self.initial_members;
         if is_registered {
             self.sim.bounce(name.as_str());
         } else {
@@ -389,7 +391,8 @@ impl SimulatedCluster {
     pub(crate) fn record_coverage(&self) {
         let mut state = self.shared.borrow_mut();
         let counts = state.oracle.counts;
-        let (elections, compared) = (self.safety_checker.elections, self.safety_checker.digests_compared);
+        let elections = self.safety_checker.elections;
+        let compared = self.safety_checker.digests_compared;
         let [mut built, mut installed, mut conflicts, mut duplicates] = [0; 4];
         for (node_built, node_installed, node_conflicts, node_duplicates) in self.safety_checker.totals() {
             built += node_built;

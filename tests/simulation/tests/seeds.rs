@@ -47,7 +47,8 @@ fn regression_seeds_pass() {
         for line in lines {
             scope.spawn(move || {
                 let mut fields = line.split_whitespace();
-                let (seed, ticks) = (fields.next().unwrap(), fields.next().unwrap());
+                let seed = fields.next().unwrap();
+                let ticks = fields.next().unwrap();
                 let run = simulate(&["--seed", seed, "--ticks", ticks]);
                 assert!(run.status.success(), "{line}\n{}", stdout_text(&run));
             });

@@ -45,7 +45,9 @@ pub fn extract_section(page: &str, heading: &str) -> Result<String> {
     let level = heading.chars().take_while(|character| *character == '#').count();
     let is_boundary =
         |line: &str| line.starts_with('#') && line.chars().take_while(|character| *character == '#').count() <= level;
-    let (mut inside, mut found, mut fenced) = (false, false, false);
+    let mut inside = false;
+    let mut found = false;
+    let mut fenced = false;
     let mut out = String::new();
     for line in page.lines() {
         fenced ^= line.starts_with("```") || line == "-->" || (line.starts_with("<!-- test ") && !line.contains("-->"));

@@ -103,7 +103,8 @@ impl GuideSandbox {
     /// When the script fails.
     #[expect(clippy::print_stderr, reason = "a failed test shows what happened")]
     pub fn run(&self, script: &str) -> Result<()> {
-        let (path, log) = (self.path().join("script"), self.path().join("script.log"));
+        let path = self.path().join("script");
+        let log = self.path().join("script.log");
         File::create(&path)?.write_all(script.as_bytes())?;
         let bin_dir = find_program("woad")?.parent().context("no parent directory")?.to_owned();
         let mut search_path = bin_dir.into_os_string();

@@ -120,7 +120,8 @@ impl HostNetwork {
     /// When the host does not come up.
     pub async fn boot_host(&mut self) -> Result<&SystemdHost> {
         let number = self.running.len() + 1;
-        let (name, address) = (format!("iam{number}"), Ipv4Addr::new(10, 77, 1, u8::try_from(number)?));
+        let name = format!("iam{number}");
+        let address = Ipv4Addr::new(10, 77, 1, u8::try_from(number)?);
         run_line(&format!("ip netns add {name}"))?;
         run_line(&format!("ip link add port{number} type veth peer name eth0 netns {name}"))?;
         run_line(&format!("ip link set port{number} master bridge up"))?;

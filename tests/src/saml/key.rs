@@ -90,7 +90,8 @@ impl SamlKey {
     /// # Errors
     /// When the crypto provider fails.
     pub fn generate(algorithm: &'static SignatureAlgorithm, expiry_year: i32) -> Result<Self> {
-        let (key, mut parameters) = (KeyPair::generate_for(algorithm)?, CertificateParams::default());
+        let key = KeyPair::generate_for(algorithm)?;
+        let mut parameters = CertificateParams::default();
         parameters.not_after = rcgen::date_time_ymd(expiry_year, 1, 1);
         Ok(Self { certificate: parameters.self_signed(&key)?.pem(), key: key.serialize_pem() })
     }

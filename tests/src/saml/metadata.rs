@@ -29,8 +29,10 @@ pub fn entity_descriptor(number: usize, keys: &[&SamlKey], categories: &[&str]) 
     };
     let values: Vec<String> =
         categories.iter().map(|category| format!("<saml:AttributeValue>{category}</saml:AttributeValue>")).collect();
-    let (id, keys, values, logo) =
-        (entity_id(number), keys.iter().map(key).collect::<Vec<_>>().concat(), values.concat(), "A".repeat(LOGO_BYTES));
+    let id = entity_id(number);
+    let keys = keys.iter().map(key).collect::<Vec<_>>().concat();
+    let values = values.concat();
+    let logo = "A".repeat(LOGO_BYTES);
     format!(
         r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" xmlns:ds="http://www.w3.org/2000/09/xmldsig#"
  xmlns:ui="urn:oasis:names:tc:SAML:metadata:ui" xmlns:saml="urn:oasis:names:tc:SAML:2.0:assertion" entityID="{id}">
@@ -60,8 +62,9 @@ pub fn federation_metadata(
     entities: impl IntoIterator<Item = String>,
     valid_seconds: i64,
 ) -> Result<String> {
-    let (signature, valid_until, entities) =
-        (signature_template("all"), format_instant(valid_seconds), entities.into_iter().collect::<String>());
+    let signature = signature_template("all");
+    let valid_until = format_instant(valid_seconds);
+    let entities = entities.into_iter().collect::<String>();
     signer.sign(&format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <md:EntitiesDescriptor xmlns:md="urn:oasis:names:tc:SAML:2.0:metadata" ID="all" validUntil="{valid_until}">

@@ -80,11 +80,9 @@ impl SamlResponseBuilder {
             )
         };
         let attributes = self.attributes.iter().map(attribute).collect::<Vec<_>>().concat();
-        let (now, expires, authn_instant) = (
-            format_instant(*clock_skew_seconds),
-            format_instant(clock_skew_seconds + 300),
-            format_instant(clock_skew_seconds - self.authn_age_seconds),
-        );
+        let now = format_instant(*clock_skew_seconds);
+        let expires = format_instant(clock_skew_seconds + 300);
+        let authn_instant = format_instant(clock_skew_seconds - self.authn_age_seconds);
         let signature = if is_signed { signature_template(id) } else { String::new() };
         format!(
             r#"<a:Assertion xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" xmlns:xsd="http://www.w3.org/2001/XMLSchema"
@@ -103,10 +101,8 @@ impl SamlResponseBuilder {
     #[must_use]
     pub fn render_response(&self, content: &str, is_signed: bool) -> String {
         let Self { issuer, recipient, request_id, .. } = self;
-        let (now, signature) = (
-            format_instant(self.clock_skew_seconds),
-            if is_signed { signature_template("_response") } else { String::new() },
-        );
+        let now = format_instant(self.clock_skew_seconds);
+        let signature = if is_signed { signature_template("_response") } else { String::new() };
         format!(
             r#"<p:Response xmlns:p="urn:oasis:names:tc:SAML:2.0:protocol" xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" ID="_response"
  Destination="{recipient}" InResponseTo="{request_id}" IssueInstant="{now}" Version="2.0"><a:Issuer>{issuer}</a:Issuer>{signature}

@@ -65,11 +65,13 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
         for role in roles {
             fixture.woadctl(&format!("app-role grant main todo/{role} --user {name}"))?;
         }
-        let (own_todo, other_todo, any_todo) =
-            (todo_resource(name), todo_resource("helen"), json!({ "type": "todo", "id": "1" }));
+        let own_todo = todo_resource(name);
+        let other_todo = todo_resource("helen");
+        let any_todo = json!({ "type": "todo", "id": "1" });
         let reads =
             [("can_read_user", &json!({ "type": "user", "id": "ben@example.org" })), ("can_read_todos", &any_todo)];
-        let (update, delete) = ("can_update_todo", "can_delete_todo");
+        let update = "can_update_todo";
+        let delete = "can_delete_todo";
         let changes = [
             ("can_create_todo", &any_todo),
             (update, &other_todo),
@@ -101,7 +103,8 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     ensure!(error["context"]["grants"] == json!([{ "role": "admin", "granted_by": "administrators" }]), "{error}");
     let actions = post("search/action", &deleting).await?;
     ensure!(actions["results"] == json!([{ "name": "can_create_todo" }, { "name": "can_read_todos" }]), "{actions}");
-    let (mut search, mut found) = (deleting.clone(), Vec::new());
+    let mut search = deleting.clone();
+    let mut found = Vec::new();
     search["page"] = json!({ "limit": 1, "token": null });
     while search["page"]["token"] != "" {
         let page = post("search/subject", &search).await?;
@@ -135,7 +138,8 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
 /// Checks three routes of the sample application, which requests its decisions from the third node.
 async fn assert_sample_routes_protected(fixture: &Fixture, mira: &TestUser) -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
-    let (address, third_node) = (free_address()?, &fixture.cluster.nodes[2]);
+    let address = free_address()?;
+    let third_node = &fixture.cluster.nodes[2];
     let _application = ExternalProgram::python(&python, "todo_app.py")
         .env("WOAD", format!("https://{}", fixture.load_balancer.authority()))
         .env("WOAD_AUTHORITY", fixture.write_file("woad.pem", fixture.cluster.ca.pem())?)
@@ -179,10 +183,8 @@ async fn role_revoked_on_one_node_is_denied_on_another_immediately() -> Result<(
     let (mut fixture, token) = setup_todo_list(3).await?;
     let mira = fixture.create_user("mira").await?;
     assert_sample_routes_protected(&fixture, &mira).await?;
-    let (create_request, role_assignment) = (
-        evaluation_request(&mira, "can_create_todo", &todo_resource("mira")),
-        json!({ "role": "todo/editor", "user": "mira" }),
-    );
+    let create_request = evaluation_request(&mira, "can_create_todo", &todo_resource("mira"));
+    let role_assignment = json!({ "role": "todo/editor", "user": "mira" });
     let may = async || {
         anyhow::Ok(post_authzen(&fixture, 2, (&token, "evaluation"), &create_request).await?.expect_status(200)?.json()?["decision"].take())
     };

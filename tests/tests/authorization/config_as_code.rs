@@ -29,8 +29,8 @@ impl Fixture {
 
     /// Returns the JSON output of `plan` or `drift`, regardless of the exit code.
     fn config_steps(&self, command: &str, text: &str) -> Result<Value> {
-        let (socket, file) =
-            (self.cluster.nodes[self.admin_node].data_dir().join("woad.sock"), self.write_file("realm.yaml", text)?);
+        let socket = self.cluster.nodes[self.admin_node].data_dir().join("woad.sock");
+        let file = self.write_file("realm.yaml", text)?;
         let mut woadctl = std::process::Command::new(find_program("woadctl")?);
         let output = woadctl
             .arg("--socket")
@@ -200,8 +200,8 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     for number in 0..count {
         writeln!(text, "  c{number:05}: {{client_name: Robot {number}, grant_types: [client_credentials]}}")?;
     }
-    let (file, trusted) =
-        (fixture.write_file("many.yaml", &text)?, fixture.write_file("woad.pem", fixture.cluster.ca.pem())?);
+    let file = fixture.write_file("many.yaml", &text)?;
+    let trusted = fixture.write_file("woad.pem", fixture.cluster.ca.pem())?;
     let apply = |token: &str, realm: &str| {
         let args = ["config", "apply", realm, "--url", &fixture.realm.issuer, "--delete", "--file"];
         anyhow::Ok(
@@ -217,7 +217,8 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     let token = async |scope| {
         anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access_token)
     };
-    let (read_token, write_token) = (token("iam:admin.read").await?, token("iam:admin.write").await?);
+    let read_token = token("iam:admin.read").await?;
+    let write_token = token("iam:admin.write").await?;
     for (token, realm) in
         [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")]
     {
@@ -226,7 +227,8 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     }
     fixture.admin_request("GET", "/clients/c00000", &Value::Null).await?.expect_status(404)?;
 
-    let (first, again) = (apply(&write_token, "main")?.spawn()?, apply(&write_token, "main")?);
+    let first = apply(&write_token, "main")?.spawn()?;
+    let again = apply(&write_token, "main")?;
     let without_itself = apply(&write_token, "main")?;
     let has_begun = async || {
         fixture
@@ -284,7 +286,8 @@ async fn setup_realm_with_member() -> Result<Fixture> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn failing_change_writes_nothing_and_a_file_can_rename_a_group() -> Result<()> {
     let fixture = setup_realm_with_member().await?;
-    let (before, replaced) = (fixture.woadctl("config export main")?, CMS_CONFIG.replace("cms", "lhc/exp"));
+    let before = fixture.woadctl("config export main")?;
+    let replaced = CMS_CONFIG.replace("cms", "lhc/exp");
     let renamed = replaced.replace("lhc/exp: {}", "lhc/exp: {renamed_from: cms}");
     for (text, expected_error) in [
         (replaced, "renamed_from"),

@@ -42,10 +42,8 @@ async fn create_user(fixture: &Fixture, index: usize, name: &str) -> Result<woad
 
 /// Returns the events that the example receiver accepts from the recorded requests, without duplicates.
 async fn verify_webhooks(fixture: &Fixture, hook: &WebhookServer, key: &str) -> Result<Vec<Value>> {
-    let (python, file) = (
-        find_python().context("no Python")?,
-        fixture.write_file("requests.json", &json!(hook.requests()).to_string())?,
-    );
+    let python = find_python().context("no Python")?;
+    let file = fixture.write_file("requests.json", &json!(hook.requests()).to_string())?;
     Ok(serde_json::from_str(
         &ExternalProgram::python(&python, "webhooks_verified.py").arg(key).arg(file).output(TIMEOUT).await?,
     )?)
@@ -67,7 +65,9 @@ async fn list_scim_users((client, address): &(reqwest::Client, SocketAddr)) -> O
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_killed() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
-    let (mut fixture, hook_address, scim_address) = (Fixture::new(3).await?, free_address()?, free_address()?);
+    let mut fixture = Fixture::new(3).await?;
+    let hook_address = free_address()?;
+    let scim_address = free_address()?;
     let key = create_webhook(&fixture, hook_address)?;
     fixture.admin_request("POST", "/groups", &json!({ "full_name": "cms" })).await?.expect_status(201)?;
     let token = fixture.write_file("token", "t0ken-of-the-service\n")?;
@@ -76,7 +76,8 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
         "subscription create main hr --kind scim --to https://{scim_address}/v2 --group cms --secret-file {}",
         token.display()
     ))?;
-    let (count, mut user_ids) = (quick_or_full(9, 300), Vec::new());
+    let count = quick_or_full(9, 300);
+    let mut user_ids = Vec::new();
     for number in 0..count {
         user_ids.push(
             create_user(&fixture, number % 3, &format!("p{number}")).await?.expect_status(201)?.json()?["id"].take(),
@@ -161,7 +162,8 @@ async fn concurrent_creates_of_one_user_emit_one_event_whose_signature_matches_o
     if find_python().is_none() {
         return skip_test("no Python");
     }
-    let (fixture, address) = (Fixture::new(1).await?, free_address()?);
+    let fixture = Fixture::new(1).await?;
+    let address = free_address()?;
     let hook = WebhookServer::start(address, &fixture.external_ca, fixture.dir.path(), Duration::ZERO).await?;
     let key = create_webhook(&fixture, address)?;
     let node = &fixture.cluster.nodes[0];
@@ -191,7 +193,9 @@ async fn relay(mut from: TcpStream, to: SocketAddr) -> std::io::Result<(u64, u64
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
-    let (mut fixture, address, hook_address) = (Fixture::new(3).await?, free_address()?, free_address()?);
+    let mut fixture = Fixture::new(3).await?;
+    let address = free_address()?;
+    let hook_address = free_address()?;
     let hook = WebhookServer::start(hook_address, &fixture.external_ca, fixture.dir.path(), Duration::ZERO).await?;
     let proxy = TcpListener::bind(address).await?;
     create_webhook(&fixture, address)?;

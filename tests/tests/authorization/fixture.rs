@@ -27,7 +27,8 @@ pub(crate) struct Fixture {
 
 impl Fixture {
     pub(crate) async fn new(nodes: usize) -> Result<Self> {
-        let (dir, external_ca) = (TempDir::new()?, TestCa::with_name("Other servers")?);
+        let dir = TempDir::new()?;
+        let external_ca = TestCa::with_name("Other servers")?;
         let file = dir.path().join("others.pem");
         std::fs::write(&file, external_ca.pem())?;
         let sections = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display());

@@ -15,7 +15,8 @@ async fn run_script(fixture: &Fixture, script: &str, mut input: Value) -> Result
     let python = PathBuf::from(tools::run(&install.to_string_lossy(), &["tests/sites-requirements.txt"])?.trim());
     let trusted =
         fixture.write_file("authorities.pem", &[fixture.cluster.ca.pem(), fixture.external_ca.pem()].concat())?;
-    (input["folder"], input["issuer"]) = (json!(fixture.dir.path()), json!(fixture.realm.issuer));
+    input["folder"] = json!(fixture.dir.path());
+    input["issuer"] = json!(fixture.realm.issuer);
     let script = ExternalProgram::python(&python, script).arg(input.to_string()).env("REQUESTS_CA_BUNDLE", trusted);
     Ok(serde_json::from_str(script.output(2 * TIMEOUT).await?.lines().last().context("no output")?)?)
 }
@@ -24,7 +25,8 @@ async fn run_script(fixture: &Fixture, script: &str, mut input: Value) -> Result
 #[ignore = "installs Rucio: make test-sites"]
 async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
     let fixture = Fixture::new(1).await?;
-    let (node, mira) = (&fixture.cluster.nodes[0], fixture.create_user("mira").await?);
+    let node = &fixture.cluster.nodes[0];
+    let mira = fixture.create_user("mira").await?;
     let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let mut tokens = Vec::new();
     for audience in ["rucio", "other"] {
@@ -53,7 +55,8 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "installs Keystone: make test-sites"]
 async fn keystone_admits_the_members_of_a_group() -> Result<()> {
-    let (fixture, port) = (Fixture::new(1).await?, free_address()?.port());
+    let fixture = Fixture::new(1).await?;
+    let port = free_address()?.port();
     for name in ["mira", "ben"] {
         fixture.create_user(name).await?;
     }

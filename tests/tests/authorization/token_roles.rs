@@ -18,7 +18,8 @@ fn decode_claims(token: &str) -> Result<Value> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
     let fixture = Fixture::new(1).await?;
-    let (node, mira) = (&fixture.cluster.nodes[0], fixture.create_user("mira").await?);
+    let node = &fixture.cluster.nodes[0];
+    let mira = fixture.create_user("mira").await?;
     let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     let first = portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access_token;

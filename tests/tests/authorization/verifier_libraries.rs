@@ -42,12 +42,11 @@ struct VerifierPair {
 
 impl VerifierPair {
     fn new(fixture: &Fixture, python: &Path) -> Result<Self> {
-        let (issuer, Client { id, secret }) = (&fixture.realm.issuer, &fixture.todo);
+        let issuer = &fixture.realm.issuer;
+        let Client { id, secret } = &fixture.todo;
         let trusted = [reqwest::Certificate::from_pem(fixture.cluster.ca.pem().as_bytes())?];
-        let (http, default_settings) = (
-            reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?,
-            Settings::new(issuer, AUDIENCE, id, secret),
-        );
+        let http = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
+        let default_settings = Settings::new(issuer, AUDIENCE, id, secret);
         let mut long_cache_settings = default_settings.clone();
         [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] =
             [Duration::from_secs(2 * DAY_SECONDS); 2];
@@ -71,10 +70,8 @@ impl VerifierPair {
     }
 
     async fn refresh(&mut self, should_succeed: bool) -> Result<()> {
-        let (rust_result, python_result) = (
-            self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await),
-            self.query_python(&Value::Null).await?,
-        );
+        let rust_result = self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await);
+        let python_result = self.query_python(&Value::Null).await?;
         ensure!(
             rust_result.is_ok() == should_succeed && python_result == should_succeed,
             "Rust: {rust_result:?}, Python: {python_result}"
@@ -137,8 +134,8 @@ async fn obtain_client_token(fixture: &Fixture, client: &Client) -> Result<Strin
 }
 
 async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &str) -> Result<TokenSet> {
-    let (user, mut browser) =
-        (fixture.create_user(name).await?, Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer));
+    let user = fixture.create_user(name).await?;
+    let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     fixture.woadctl(&format!("member add main cms {name}"))?;
     let page =
         browser.open(&portal.authorization_url("openid offline_access wlcg.groups", &[("audience", AUDIENCE)])).await?;
@@ -152,11 +149,11 @@ async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &st
 
 /// Checks every way of revoking a token, each performed on the first node.
 async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut VerifierPair) -> Result<()> {
-    let (first, run_woadctl) =
-        (&fixture.cluster.nodes[0], async |command_line: &str| fixture.woadctl(command_line).map(drop));
+    let first = &fixture.cluster.nodes[0];
+    let run_woadctl = async |command_line: &str| fixture.woadctl(command_line).map(drop);
     let robot = fixture.cluster.create_client(0, &fixture.realm, "robot").await?;
-    let (first_token, second_token) =
-        (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
+    let first_token = obtain_client_token(fixture, &robot).await?;
+    let second_token = obtain_client_token(fixture, &robot).await?;
     verifiers
         .assert_revoked_after(&first_token, "revoked", async {
             first.https.revoke(&robot, &first_token).await?.expect_status(200).map(drop)
@@ -176,8 +173,8 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
 
     fixture.woadctl("group create main cms")?;
     let portal = TestApplication::register(&first.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
-    let (mira, ben) =
-        (sign_in_new_user(fixture, &portal, "mira").await?, sign_in_new_user(fixture, &portal, "ben").await?);
+    let mira = sign_in_new_user(fixture, &portal, "mira").await?;
+    let ben = sign_in_new_user(fixture, &portal, "ben").await?;
     verifiers.assert_result(&mira.id_token, "invalid", json!({})).await?;
     for (group, expected) in [("/cms", true), ("cms", true), ("cm", false)] {
         verifiers.assert_result(&mira.access_token, expected, json!({ "group": group })).await?;
@@ -221,8 +218,8 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
         .expect_status(200)?;
     let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECONDS, "max_access_token_seconds": 2 * DAY_SECONDS } });
     fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
-    let (good, mut verifiers) =
-        (obtain_client_token(&fixture, &fixture.todo).await?, VerifierPair::new(&fixture, &python)?);
+    let good = obtain_client_token(&fixture, &fixture.todo).await?;
+    let mut verifiers = VerifierPair::new(&fixture, &python)?;
     verifiers.refresh(true).await?;
     let cases = ExternalProgram::python(&python, "token_cases.py")
         .arg(fixture.write_file("keystore", &keystore)?)
@@ -272,8 +269,8 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
 async fn the_examples_of_both_libraries_run() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
     let fixture = Fixture::new(1).await?;
-    let (token, http) =
-        (obtain_client_token(&fixture, &fixture.todo).await?, reqwest::Client::builder().no_proxy().build()?);
+    let token = obtain_client_token(&fixture, &fixture.todo).await?;
+    let http = reqwest::Client::builder().no_proxy().build()?;
     let example = |name: &str| {
         let script = repository_path(&format!("python/examples/{name}"));
         let program = if script.exists() {

@@ -25,7 +25,8 @@ const CLIENTS_PATH: &str = "/v1/realms/main/clients";
 
 /// Returns bodies that are not JSON, exceed the JSON limits, or have the wrong shape. Each must get status 400.
 fn malformed_bodies() -> Vec<(&'static str, Vec<u8>)> {
-    let (deep, deeper) = (format!("{}{}", "[".repeat(129), "]".repeat(129)), "[".repeat(100_000));
+    let deep = format!("{}{}", "[".repeat(129), "]".repeat(129));
+    let deeper = "[".repeat(100_000);
     vec![
         ("nothing", Vec::new()),
         ("a word", b"word".to_vec()),

@@ -31,7 +31,8 @@ fn basic_auth_header(pair: &[u8]) -> String {
 }
 
 pub(crate) async fn unauthenticated_clients_are_rejected(fixture: &mut Fixture) -> Result<()> {
-    let (id, secret) = (fixture.client.id.clone(), fixture.client.secret.clone());
+    let id = fixture.client.id.clone();
+    let secret = fixture.client.secret.clone();
     let valid_header = basic_auth_header(format!("{id}:{secret}").as_bytes());
     let none: &[(&str, &str)] = &[];
     let form_credentials = [("client_id", id.as_str()), ("client_secret", secret.as_str())];

@@ -7,8 +7,8 @@ const SCOPE: &str = "openid profile offline_access";
 
 pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(fixture: &mut Fixture) -> Result<()> {
     let user = fixture.create_user("cora").await?;
-    let (application, other) =
-        (fixture.register_application("codes").await?, fixture.register_application("codes-of-another").await?);
+    let application = fixture.register_application("codes").await?;
+    let other = fixture.register_application("codes-of-another").await?;
     let https = fixture.target().https.clone();
     let mut browser: Browser = fixture.browser();
     let redirect = application.redirect_uri.clone();

@@ -7,7 +7,8 @@ use crate::fixture::Fixture;
 const FORM_MEDIA_TYPE: &str = "application/x-www-form-urlencoded";
 
 pub(crate) async fn compressed_bodies_and_wrong_content_types_are_rejected_unread(fixture: &mut Fixture) -> Result<()> {
-    let (https, client) = (fixture.target().https.clone(), fixture.client.clone());
+    let https = fixture.target().https.clone();
+    let client = fixture.client.clone();
     let token = https.obtain_token(&client).await?;
     let form = format!("grant_type=client_credentials&token={token}");
     let types = [
@@ -66,7 +67,8 @@ pub(crate) async fn client_that_is_still_sending_receives_the_error_response(fix
 /// Sends what Apache `HttpClient` 4.5.14 sends by default for `RequestBuilder.post(…).addParameter(…)`, apart from the
 /// host, client and length.
 pub(crate) async fn java_clients_get_a_token(fixture: &mut Fixture) -> Result<()> {
-    let (host, client) = (fixture.host(), fixture.client.clone());
+    let host = fixture.host();
+    let client = fixture.client.clone();
     let form = format!("grant_type=client_credentials&client_id={}&client_secret={}", client.id, client.secret);
     let request = format!(
         "POST /token HTTP/1.1\r\nContent-Length: {}\r\n\

@@ -64,8 +64,9 @@ async fn node_does_not_start_with_data_of_another_node_or_cluster() -> Result<()
     cluster.node_mut(1)?.terminate().await?;
     cluster.node_mut(2)?.terminate().await?;
     other_cluster.node_mut(0)?.terminate().await?;
-    let (own_dir, neighbour, foreign) =
-        (cluster.node(2)?.data_dir(), cluster.node(1)?.data_dir(), other_cluster.node(0)?.data_dir());
+    let own_dir = cluster.node(2)?.data_dir();
+    let neighbour = cluster.node(1)?.data_dir();
+    let foreign = other_cluster.node(0)?.data_dir();
     let saved_dir = own_dir.with_extension("kept");
     replace_path(&own_dir, &saved_dir)?;
     for (case, source, part) in [

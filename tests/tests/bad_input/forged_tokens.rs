@@ -21,7 +21,8 @@ impl JwtParts {
         let (signing_input, signature) = token.rsplit_once('.').context("no signature")?;
         let (header, claims) = signing_input.split_once('.').context("no claims")?;
         let decode = |part: &str| -> Result<Value> { Ok(serde_json::from_slice(&B64.decode(part)?)?) };
-        let (header, claims) = (decode(header)?, decode(claims)?);
+        let header = decode(header)?;
+        let claims = decode(claims)?;
         Ok(Self { header, claims, signing_input: signing_input.to_owned(), signature: signature.to_owned() })
     }
 
@@ -53,7 +54,8 @@ fn sign_hs256(signing_input: &str, key: &[u8]) -> String {
 fn public_key_encodings(jwk: &Value) -> Result<Vec<Vec<u8>>> {
     let part =
         |name: &str| -> Result<Vec<u8>> { Ok(B64.decode(jwk.get(name).and_then(Value::as_str).unwrap_or_default())?) };
-    let (x, y) = (part("x")?, part("y")?);
+    let x = part("x")?;
+    let y = part("y")?;
     let point = [&[4][..], &x, &y].concat();
     Ok(vec![x, point, jwk.to_string().into_bytes(), Vec::new()])
 }

@@ -6,7 +6,8 @@ use crate::fixture::Fixture;
 pub(crate) async fn no_spelling_of_a_scope_exceeds_the_allowed_scopes(fixture: &mut Fixture) -> Result<()> {
     // The client may request `storage.modify:/data`, `storage.read:/` and `wlcg`.
     let many = vec!["storage.read:/a"; 10_000].join(" ");
-    let (long, longest) = ("a".repeat(2_049), "a".repeat(60 * 1024));
+    let long = "a".repeat(2_049);
+    let longest = "a".repeat(60 * 1024);
     let distinct = (0..600).map(|number| format!("storage.read:/{number}")).collect::<Vec<_>>().join(" ");
     let table = [
         "storage.modify:/",

@@ -61,7 +61,8 @@ pub(crate) async fn sign_in_replaces_a_planted_session_id(fixture: &mut Fixture)
 pub(crate) async fn forged_and_oversized_login_forms_are_rejected(fixture: &mut Fixture) -> Result<()> {
     let user = fixture.create_user("sofia").await?;
     let application = fixture.register_application("forms").await?;
-    let (mut browser, mut other) = (fixture.browser(), fixture.browser());
+    let mut browser = fixture.browser();
+    let mut other = fixture.browser();
     let page = browser.open(&application.authorization_url(SCOPE, &[])).await?;
     let form = page.form("password")?.with("username", &user.user_name).with("password", &user.password);
     let other_form = other.open(&application.authorization_url(SCOPE, &[])).await?.form("password")?;

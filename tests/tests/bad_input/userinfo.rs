@@ -11,10 +11,12 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
     let https = fixture.target().https.clone();
     let tokens = application.sign_in(&mut fixture.browser(), &https, &user, "openid profile").await?;
     let client_token = fixture.cluster.nodes[1].https.obtain_token(&fixture.client).await?;
-    let (access, path) = (tokens.access_token.as_str(), "/userinfo");
+    let access = tokens.access_token.as_str();
+    let path = "/userinfo";
     let get = |value: &str| https.request(Method::GET, path).header("authorization", value.to_owned());
     let form = |pairs: &[(&str, &str)]| https.request(Method::POST, path).form(pairs);
-    let (truncated, upper) = (&access[..access.len() - 4], access.to_uppercase());
+    let truncated = &access[..access.len() - 4];
+    let upper = access.to_uppercase();
     let rows = [
         ("nothing", https.request(Method::GET, path), 401, ""),
         ("another scheme", get(&format!("Basic {access}")), 401, ""),

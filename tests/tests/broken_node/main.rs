@@ -37,7 +37,8 @@ fn a_node_that_forgets_acknowledged_writes_fails_the_demo() -> Result<()> {
     let mut demo = Command::new(find_program("woadctl")?);
     demo.args(["demo", "--check", "--node-binary"]).arg(write_broken_node_script(dir.path())?);
     let output = demo.env("TMPDIR", dir.path()).output()?;
-    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1), "the demo exited with {}\n{stdout}\n{stderr}", output.status);
     let expected_messages = ["acknowledged writes are lost", "reports a revoked token as active"];
     ensure!(

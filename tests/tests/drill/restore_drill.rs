@@ -180,7 +180,8 @@ async fn drill_started_by_the_cluster_ignores_termination_signals() -> Result<()
         "to": dir.path(), "credentials_file": "", "mark": "", "cluster": "none",
         "folder": dir.path().join("drill"), "spared": 0, "keys": [vec![7; 32]],
     });
-    let (mut orders, mut response) = (drill.stdin.take().context("no input")?, String::new());
+    let mut orders = drill.stdin.take().context("no input")?;
+    let mut response = String::new();
     orders.write_all(format!("{order}\n").as_bytes()).await?;
     drill.stdout.take().context("no output")?.read_to_string(&mut response).await?;
     let response: Value = serde_json::from_str(&response).context("the drill's output is not JSON")?;

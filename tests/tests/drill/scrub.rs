@@ -20,7 +20,8 @@ const TEST_PASSWORD: &str = "only for tests 2026";
 
 /// Builds a `woad restore` command that restores the backup into a new data directory with this name.
 fn restore_command(fixture: &Fixture, name: &str) -> Result<Command> {
-    let (data, config) = (fixture.dir.path().join(name), fixture.dir.path().join(format!("{name}.toml")));
+    let data = fixture.dir.path().join(name);
+    let config = fixture.dir.path().join(format!("{name}.toml"));
     let NodeSpec { https, peer, .. } = NodeSpec::loopback()?;
     let listeners = format!("[https]\nlisten = ['{https}']\nplain = true\n[peer]\nlisten = '{peer}'\n");
     fs::write(&config, format!("[node]\ndata_dir = '{}'\n{listeners}", data.display()))?;

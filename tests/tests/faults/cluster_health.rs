@@ -54,7 +54,8 @@ async fn every_node_reports_the_same_cluster_health() -> Result<()> {
     // The doctor also asks about the custody of the recovery bundle, so its exit code is 1 even in a healthy cluster.
     wait_for_verdict(&cluster, &[0, 1, 2], "healthy: 3 voters", 0).await?;
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (first, second) = ((leader + 1) % 3, (leader + 2) % 3);
+    let first = (leader + 1) % 3;
+    let second = (leader + 2) % 3;
     cluster.node_mut(first)?.kill().await?;
     wait_for_verdict(&cluster, &[leader, second], &format!("degraded: node {} has been silent for ", first + 1), 0)
         .await?;

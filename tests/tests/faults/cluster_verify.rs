@@ -7,7 +7,8 @@ use crate::fixture::{Fixture, woadctl};
 
 async fn run_woadctl(node: &Node, arguments: &[&str]) -> Result<String> {
     let output = woadctl(node, arguments).await?;
-    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "woadctl {arguments:?}: {}\n{stdout}{stderr}", output.status);
     Ok(stdout.into_owned())
 }
@@ -67,10 +68,8 @@ async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed()
     .await?;
     ensure!(events.contains("refused") && events.contains("\"kind\": \"client\""), "{events}");
 
-    let (export, altered) = (
-        fixture.node(follower).data_dir().join("chain.jsonl"),
-        fixture.node(follower).data_dir().join("altered.jsonl"),
-    );
+    let export = fixture.node(follower).data_dir().join("chain.jsonl");
+    let altered = fixture.node(follower).data_dir().join("altered.jsonl");
     let path = |path: &Path| path.to_string_lossy().into_owned();
     run_woadctl(fixture.node(follower), &["audit", "export", "--realm", &realm, "--file", &path(&export)]).await?;
     run_woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&export)]).await?;

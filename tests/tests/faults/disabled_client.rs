@@ -21,7 +21,8 @@ async fn after_a_client_is_disabled_no_replica_issues_tokens_or_reports_them_act
             three.https.request_token(&client, "storage.read:/"),
         );
         for (index, response) in [one?, two?, three?].into_iter().enumerate() {
-            let (status, error) = (response.status, response.error());
+            let status = response.status;
+            let error = response.error();
             ensure!(status == 400 && error == "invalid_grant", "node {}: {status} {}", index + 1, response.body);
         }
         for index in 0..3 {

@@ -160,7 +160,8 @@ async fn node_whose_flush_hangs_during_a_restart_comes_back() -> Result<()> {
     let mut fixture = Fixture::new().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let follower = (leader + 1) % 3;
-    let (node, id) = (fixture.node(follower), fixture.node(follower).status_number("node").await?);
+    let node = fixture.node(follower);
+    let id = fixture.node(follower).status_number("node").await?;
     let flush_fault = FlushFault::inject(node, "delay_enter=600000000").await?;
     retry_create_client("the others write", fixture.node(leader), &fixture.realm, "meanwhile").await?;
     let unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
@@ -191,7 +192,8 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     let realm = cluster.create_realm(1, json!({})).await?;
     let client = cluster.create_client(2, &realm, "stream").await?;
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (follower1, follower2) = ((leader + 1) % 3, (leader + 2) % 3);
+    let follower1 = (leader + 1) % 3;
+    let follower2 = (leader + 2) % 3;
     let token = cluster.node(leader)?.https.obtain_token(&client).await?;
 
     // A follower past its hard watermark leaves service, and the cluster keeps working.

@@ -34,7 +34,9 @@ impl Fixture {
                 });
             }
             for token in &acknowledged.revoked {
-                let (https, client, token) = (node.https.clone(), self.client.clone(), token.clone());
+                let https = node.https.clone();
+                let client = self.client.clone();
+                let token = token.clone();
                 let permits = Arc::clone(&permits);
                 reads.spawn(async move {
                     let _turn = permits.acquire().await?;
@@ -51,7 +53,8 @@ impl Fixture {
         while let Some(read) = reads.join_next().await {
             read??;
         }
-        let (clients, revoked) = (acknowledged.clients.len(), acknowledged.revoked.len());
+        let clients = acknowledged.clients.len();
+        let revoked = acknowledged.revoked.len();
         println!("read back at {} nodes: {clients} clients, {revoked} revocations", self.cluster.nodes.len());
         Ok(())
     }

@@ -13,13 +13,18 @@ const BACKGROUND_READERS: usize = 16;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn read_after_a_revocation_never_shares_an_earlier_read_index() -> Result<()> {
-    let (fixture, rounds) = (Fixture::new().await?, quick_or_full(40, 300));
-    let (stop, request_count) = (CancellationToken::new(), Arc::new(AtomicUsize::new(0)));
+    let fixture = Fixture::new().await?;
+    let rounds = quick_or_full(40, 300);
+    let stop = CancellationToken::new();
+    let request_count = Arc::new(AtomicUsize::new(0));
     let background_token = fixture.node(0).https.obtain_token(&fixture.client).await?;
     let mut background = JoinSet::new();
     for number in 0..BACKGROUND_READERS {
-        let (https, client) = (fixture.node(number % 3).https.clone(), fixture.client.clone());
-        let (token, stop, request_count) = (background_token.clone(), stop.clone(), Arc::clone(&request_count));
+        let https = fixture.node(number % 3).https.clone();
+        let client = fixture.client.clone();
+        let token = background_token.clone();
+        let stop = stop.clone();
+        let request_count = Arc::clone(&request_count);
         background.spawn(async move {
             while !stop.is_cancelled() {
                 if https.introspect(&client, &token).await.is_ok_and(|response| response.active() == Some(true)) {
@@ -29,7 +34,9 @@ async fn read_after_a_revocation_never_shares_an_earlier_read_index() -> Result<
         });
     }
     for round in 0..rounds {
-        let (at, next, last) = (round % 3, (round + 1) % 3, (round + 2) % 3);
+        let at = round % 3;
+        let next = (round + 1) % 3;
+        let last = (round + 2) % 3;
         let token = fixture.node(last).https.obtain_token(&fixture.client).await?;
         fixture.node(at).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
         let (one, two) = tokio::join!(

@@ -65,8 +65,10 @@ fn count_by_id(ids: impl IntoIterator<Item = String>) -> BTreeMap<String, usize>
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Result<()> {
     let kills = quick_or_full(3, 10);
-    let (dir, ca) = (TempDir::with_prefix("woad-hook-")?, TestCa::new()?);
-    let (smtp_address, hook_address) = (free_address()?, free_address()?);
+    let dir = TempDir::with_prefix("woad-hook-")?;
+    let ca = TestCa::new()?;
+    let smtp_address = free_address()?;
+    let hook_address = free_address()?;
     let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
     let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &sections).await?;
 
@@ -116,7 +118,8 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     // The operator resolves the messages in doubt: those that did not arrive are sent again.
     let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
     for message in &in_doubt {
-        let (admin, path) = (&cluster.node(1)?.admin, format!("{MESSAGES_PATH}/{}", message_id(message)));
+        let admin = &cluster.node(1)?.admin;
+        let path = format!("{MESSAGES_PATH}/{}", message_id(message));
         if received.contains_key(&message_id(message)) {
             admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect_status(204)?;
         } else {
@@ -142,8 +145,10 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
 /// The healthy messages arrive before the first attempt of any other has timed out.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()> {
-    let (dir, ca) = (TempDir::with_prefix("woad-hook-")?, TestCa::new()?);
-    let (smtp_address, hook_address) = (free_address()?, free_address()?);
+    let dir = TempDir::with_prefix("woad-hook-")?;
+    let ca = TestCa::new()?;
+    let smtp_address = free_address()?;
+    let hook_address = free_address()?;
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let hook = WebhookServer::start(hook_address, &ca, dir.path(), Duration::ZERO).await?;
     let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
@@ -185,7 +190,8 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
 /// not sent again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_email_reaches_exim_once() -> Result<()> {
-    let (emails, kills) = (quick_or_full(30, 1_000), quick_or_full(1, 10));
+    let emails = quick_or_full(30, 1_000);
+    let kills = quick_or_full(1, 10);
     let smtp_address = free_address()?;
     let Some(exim) = Exim::start(smtp_address)? else {
         return skip_test("Debian's exim4 is not installed, or this is not root");

@@ -23,7 +23,8 @@ async fn introspect_repeatedly(
     tokens: Vec<String>,
     until: Instant,
 ) -> Result<(usize, usize)> {
-    let (mut inactive, mut failed) = (0, 0);
+    let mut inactive = 0;
+    let mut failed = 0;
     while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY_TIMEOUT) {
         for token in &tokens {
             match https.introspect(&client, token).await {
@@ -59,7 +60,8 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
     fixture.node(leader).pause()?;
     let others: Vec<usize> = fixture.other_nodes(leader).map(|node| node.index).collect();
     let after = {
-        let (node, client) = (fixture.node(survivor), &fixture.client);
+        let node = fixture.node(survivor);
+        let client = &fixture.client;
         let check = async || node.https.revoke(client, &tokens[0]).await.ok().filter(|response| response.status == 200);
         eventually("a revocation is acknowledged without the leader", Duration::from_secs(10), check).await?.1
     };
@@ -76,7 +78,8 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
     }
     tokio::time::sleep(Duration::from_millis(50)).await;
     fixture.node(leader).resume()?;
-    let (mut inactive, mut failed) = (0, 0);
+    let mut inactive = 0;
+    let mut failed = 0;
     while let Some(counts) = readers.join_next().await {
         let counts = counts??;
         inactive += counts.0;

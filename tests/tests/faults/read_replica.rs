@@ -20,7 +20,8 @@ impl Fixture {
     /// Checks that a client created on one node is visible on another, and that a token revoked on the first is
     /// inactive on the second.
     async fn assert_writes_replicate(&self, write_index: usize, read_index: usize, id: &str) -> Result<()> {
-        let (write_node, read_node) = (self.node(write_index), self.node(read_index));
+        let write_node = self.node(write_index);
+        let read_node = self.node(read_index);
         let path = format!("/v1/realms/{}/clients", self.realm.id);
         eventually("a write at the node", TIMEOUT, async || {
             let response = write_node.admin.post(&path, &Realm::client_body(id)).await.ok()?;
@@ -82,7 +83,8 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     fixture.cluster.node_mut(READ_REPLICA)?.kill().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.node_mut(leader)?.kill().await?;
-    let (follower1, follower2) = ((leader + 1) % 3, (leader + 2) % 3);
+    let follower1 = (leader + 1) % 3;
+    let follower2 = (leader + 2) % 3;
     fixture.assert_writes_replicate(follower1, follower2, "without-both").await?;
     fixture.cluster.node_mut(leader)?.start(None)?;
     fixture.cluster.node_mut(READ_REPLICA)?.start(None)?;

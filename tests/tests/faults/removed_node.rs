@@ -14,7 +14,8 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()> {
     let mut fixture = Fixture::new().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (removed_index, admin_node) = ((leader + 1) % 3, (leader + 2) % 3);
+    let removed_index = (leader + 1) % 3;
+    let admin_node = (leader + 2) % 3;
     let id = fixture.node(removed_index).status_number("node").await?;
     let cluster = fixture.node(removed_index).status().await?;
     let cluster = cluster.get("cluster_id").and_then(Value::as_str).unwrap_or_default().to_owned();

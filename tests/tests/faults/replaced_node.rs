@@ -31,7 +31,8 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     let mut fixture =
         Fixture::with_setup(ClusterSetup { spare_nodes: 1, ..ClusterSetup::default() }, json!({})).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (lost, admin_node) = (leader, (leader + 1) % 3);
+    let lost = leader;
+    let admin_node = (leader + 1) % 3;
     let old = fixture.node(lost).status_number("node").await?;
     fixture.cluster.node_mut(lost)?.kill().await?;
     let survivors: Vec<usize> = (0..3).filter(|index| *index != lost).collect();

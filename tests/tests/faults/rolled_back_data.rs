@@ -42,7 +42,8 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     let id = fixture.node(follower).status_number("node").await?;
     let token = fixture.node(leader).https.obtain_token(&fixture.client).await?;
     fixture.cluster.nodes[follower].terminate().await?;
-    let (data, older) = (fixture.node(follower).data_dir(), fixture.node(follower).data_dir().with_extension("older"));
+    let data = fixture.node(follower).data_dir();
+    let older = fixture.node(follower).data_dir().with_extension("older");
     copy_dir(&data, &older)?;
 
     fixture.cluster.nodes[follower].start(None)?;

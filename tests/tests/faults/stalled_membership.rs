@@ -23,7 +23,8 @@ const PROBE_FAILED: &str = "a promotion is postponed";
 /// waits for the change to take effect. Returns the command's output and the index of the follower that it named.
 async fn change_during_stall(fixture: &Fixture, arguments: &[&str]) -> Result<(Output, usize)> {
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (target, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
+    let target = (leader + 1) % 3;
+    let stalled = (leader + 2) % 3;
     let id = fixture.node(target).status_number("node").await?.to_string();
     // The quorum check writes to another file and passes, as if the disk failed just after it.
     let flush_fault = FlushFault::inject_into_log(fixture.node(stalled), HANG).await?;
@@ -60,7 +61,8 @@ async fn expect_log_during_probe(
     for _ in 0..3 {
         let mut fixture = Fixture::new().await?;
         let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-        let (node, learner) = (fixture.node(leader), fixture.node((leader + 1) % 3));
+        let node = fixture.node(leader);
+        let learner = fixture.node((leader + 1) % 3);
         let id = learner.status_number("node").await?.to_string();
         let demoted = run_cluster_command(node, &["demote"], &id).await?;
         ensure!(demoted.status.success(), "{}", stderr(&demoted));
@@ -139,9 +141,12 @@ async fn a_change_that_depends_on_a_hung_disk_is_rejected() -> Result<()> {
     }
     let fixture = Fixture::new().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (follower, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
+    let follower = (leader + 1) % 3;
+    let stalled = (leader + 2) % 3;
     let id = async |index| anyhow::Ok(fixture.node(index).status_number("node").await?.to_string());
-    let (leader_id, follower_id, stalled_id) = (id(leader).await?, id(follower).await?, id(stalled).await?);
+    let leader_id = id(leader).await?;
+    let follower_id = id(follower).await?;
+    let stalled_id = id(stalled).await?;
     let flush_fault = FlushFault::inject(fixture.node(stalled), HANG).await?;
     let outputs = tokio::try_join!(
         run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &follower_id),
@@ -223,7 +228,8 @@ async fn a_leader_whose_disk_hangs_is_removed_at_the_first_attempt() -> Result<(
     }
     let mut fixture = Fixture::new().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (id, follower) = (fixture.node(leader).status_number("node").await?.to_string(), (leader + 1) % 3);
+    let id = fixture.node(leader).status_number("node").await?.to_string();
+    let follower = (leader + 1) % 3;
     let flush_fault = FlushFault::inject(fixture.node(leader), HANG).await?;
     let removed = run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &id).await?;
     ensure!(removed.status.success(), "{}", stderr(&removed));

@@ -21,7 +21,8 @@ async fn wrong_credentials_are_throttled_by_client_or_ip_without_affecting_other
     ensure!(try_introspect(&endpoint, &fixture.client).await?.0 == 200);
     let token = endpoint.obtain_token(&fixture.client).await?;
 
-    let (mut wrong, mut limited) = (0, 0);
+    let mut wrong = 0;
+    let mut limited = 0;
     for number in 0..100 {
         let guess = Client { secret: format!("guess {number}"), ..fixture.client.clone() };
         match try_introspect(&endpoint, &guess).await? {

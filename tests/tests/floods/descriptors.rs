@@ -49,7 +49,8 @@ async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_sta
     set_file_limit(FILE_LIMIT)?;
     let fixture = Fixture::new().await?;
     let writers = BackgroundWriters::start(&fixture.cluster.nodes, &fixture.realm, &fixture.client, 1);
-    let (target_address, pid) = (fixture.target().https_address, find_pid_by_config(&fixture.target().config_path())?);
+    let target_address = fixture.target().https_address;
+    let pid = find_pid_by_config(&fixture.target().config_path())?;
     let cpu_before = cpu_seconds(&pid)?;
 
     // Opens more connections than the node has descriptors for. This process keeps as many open as its own limit

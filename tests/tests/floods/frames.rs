@@ -44,7 +44,8 @@ fn encode_headers(host: &str, post: bool) -> Vec<u8> {
 }
 
 fn build_floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
-    let (get, post) = (encode_headers(host, false), encode_headers(host, true));
+    let get = encode_headers(host, false);
+    let post = encode_headers(host, true);
     let repeat_frames =
         |build_frame: &dyn Fn(u32) -> Vec<u8>| (0..FRAMES_PER_FLOOD).map(build_frame).collect::<Vec<_>>().concat();
     let first = encode_frame(HEADERS, END_HEADERS, 1, &post);
@@ -85,7 +86,8 @@ fn build_floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn frame_floods_close_their_connection_and_leak_no_memory() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (target_address, ca_pem) = (fixture.target().https_address, fixture.cluster.ca.pem());
+    let target_address = fixture.target().https_address;
+    let ca_pem = fixture.cluster.ca.pem();
     let mut open = Vec::new();
     let mut before = 0.0;
     let floods = build_floods(&format!("{HOST}:{}", target_address.port()));

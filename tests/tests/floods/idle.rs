@@ -106,7 +106,9 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     let opened_count = Arc::new(AtomicUsize::new(0));
     let mut floods = Vec::new();
     for node in &fixture.cluster.nodes {
-        let (target_address, stop, opened_count) = (node.peer_address, Arc::clone(&stop), Arc::clone(&opened_count));
+        let target_address = node.peer_address;
+        let stop = Arc::clone(&stop);
+        let opened_count = Arc::clone(&opened_count);
         floods.push(tokio::spawn(async move {
             let mut open_connections = std::collections::VecDeque::new();
             for number in 0..u64::MAX {

@@ -68,7 +68,8 @@ async fn node_limited_to_256_mib_sheds_load_and_survives() -> Result<()> {
     ensure!(limit <= 268_435_456.0, "the node did not detect its memory limit: {limit}");
 
     // Sends all of the form except its last byte, so that the node keeps what it has read in memory.
-    let (target_address, ca_pem) = (fixture.target().https_address, fixture.cluster.ca.pem().to_owned());
+    let target_address = fixture.target().https_address;
+    let ca_pem = fixture.cluster.ca.pem().to_owned();
     let mut requests = JoinSet::new();
     for _ in 0..REQUESTS {
         let ca_pem = ca_pem.clone();
@@ -83,7 +84,8 @@ async fn node_limited_to_256_mib_sheds_load_and_survives() -> Result<()> {
             anyhow::Ok((connection.read_response().await?.status, connection))
         });
     }
-    let (mut shed, mut others) = (0, 0);
+    let mut shed = 0;
+    let mut others = 0;
     while let Some(result) = requests.join_next().await {
         match result? {
             Ok((503, _)) => shed += 1,

@@ -30,7 +30,8 @@ async fn measure_introspection_p99(
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (admin, node) = (&fixture.cluster.nodes[0].admin, fixture.target().https.clone());
+    let admin = &fixture.cluster.nodes[0].admin;
+    let node = fixture.target().https.clone();
     let portal = TestApplication::register(admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     fixture.cluster.register_secret(&portal.client.secret);
     fixture.cluster.register_secret(PASSWORD);

@@ -14,7 +14,8 @@ const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(20);
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn client_requests_on_one_node_count_towards_the_limit_on_all_nodes() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (nodes, realm) = (&fixture.cluster.nodes, &fixture.realm);
+    let nodes = &fixture.cluster.nodes;
+    let realm = &fixture.realm;
     let limited = json!({ "settings": { "client_requests_per_minute": 40 } }).to_string();
     nodes[0].admin.send("PATCH", &format!("/v1/realms/{}", realm.id), "application/json", limited.into()).await?;
     let busy = fixture.cluster.create_client(0, realm, "busy").await?;

@@ -15,11 +15,13 @@ const SLOW_CLIENTS: usize = 100;
 async fn slow_clients_are_disconnected_without_delaying_others() -> Result<()> {
     raise_file_limit()?;
     let fixture = Fixture::new().await?;
-    let (target_address, ca_pem) = (fixture.target().https_address, fixture.cluster.ca.pem());
+    let target_address = fixture.target().https_address;
+    let ca_pem = fixture.cluster.ca.pem();
     let baseline_p99 = fixture.measure_token_p99().await?;
 
     let silent = open_idle_connections(SLOW_CLIENTS, |_| source_ip(1), target_address).await?;
-    let (mut heads, mut bodies) = (Vec::new(), Vec::new());
+    let mut heads = Vec::new();
+    let mut bodies = Vec::new();
     for _ in 0..SLOW_CLIENTS {
         let mut head = RawConnection::connect(target_address, ca_pem, b"http/1.1").await?;
         head.send(b"GET /jwk HTTP/1.1\r\nhost: iam.test\r\n").await?;

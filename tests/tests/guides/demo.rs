@@ -75,7 +75,8 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
     if !has_required_tools(&[])? {
         return Ok(());
     }
-    let (dir, stage) = (tempfile::tempdir()?, GuideSandbox::new()?);
+    let dir = tempfile::tempdir()?;
+    let stage = GuideSandbox::new()?;
     let file = stage.path().join("demo.env");
     let mut demo = Command::new(find_program("woadctl")?);
     // With an empty `PATH` the demo finds no grid client and uses its built-in one.

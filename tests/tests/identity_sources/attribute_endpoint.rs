@@ -157,7 +157,8 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
             secret: created["client_secret"].as_str().unwrap_or_default().to_owned(),
         })
     };
-    let (job, admin) = (create("job", "compute.read compute.create").await?, create("admin", "iam:admin.write").await?);
+    let job = create("job", "compute.read compute.create").await?;
+    let admin = create("admin", "iam:admin.write").await?;
     let admin = fixture.endpoint().request_token(&admin, "iam:admin.write").await?.expect_status(200)?.json()?;
     let path =
         format!("/iam/api/clients/job/owners/{}", fixture.get_user("ben").await?["id"].as_str().unwrap_or_default());
@@ -230,7 +231,8 @@ async fn session_is_valid_again_when_its_user_returns_unless_they_signed_out() -
         set_listed(is_listed);
         ensure!(browser.open("/account").await?.has_input("username") != is_listed);
     }
-    let (cookie, lookups) = (browser.cookie("__Host-woad").to_owned(), provider.requests_to("/people").len());
+    let cookie = browser.cookie("__Host-woad").to_owned();
+    let lookups = provider.requests_to("/people").len();
     let logout = browser.open("/logout").await?.form("csrf")?;
     browser.submit(&logout).await?;
     ensure!(provider.requests_to("/people").len() == lookups, "the logout waits for the endpoint");

@@ -134,7 +134,9 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
             notebook.redeem_code(fixture.endpoint(), as_text(output["codes"].get(name).context("no code")?)).await?,
         )
     };
-    let (alice, jo, mira) = (redeem("alice").await?, redeem("jo").await?, redeem("mira").await?);
+    let alice = redeem("alice").await?;
+    let jo = redeem("jo").await?;
+    let mira = redeem("mira").await?;
     let groups_by_user = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
     ensure!(
         groups_by_user == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"],

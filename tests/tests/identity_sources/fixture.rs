@@ -170,8 +170,8 @@ impl Fixture {
 
     /// Runs `woadctl` with the given space-separated arguments.
     pub(crate) fn woadctl(&self, input: &str) -> Result<String> {
-        let (program, socket) =
-            (find_program("woadctl")?, self.cluster.nodes[self.node_index].data_dir().join("woad.sock"));
+        let program = find_program("woadctl")?;
+        let socket = self.cluster.nodes[self.node_index].data_dir().join("woad.sock");
         let socket = socket.to_string_lossy();
         tools::run(
             &program.to_string_lossy(),

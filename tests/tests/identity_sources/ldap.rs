@@ -159,7 +159,8 @@ async fn user_renamed_in_the_directory_keeps_their_account() -> Result<()> {
     let before = fixture.sign_in("alice").await?;
     fixture.woadctl("group create local")?;
     fixture.woadctl("member add local alice")?;
-    let (old, new) = (Slapd::user_dn("alice"), Slapd::user_dn("alicia"));
+    let old = Slapd::user_dn("alice");
+    let new = Slapd::user_dn("alicia");
     slapd.modify(&format!(
         "dn: {old}\nchangetype: modrdn\nnewrdn: uid=alicia\ndeleteoldrdn: 1\n\n\
          dn: {new}\nchangetype: modify\nreplace: mail\nmail: alicia@lab.example\n\n\
@@ -259,7 +260,8 @@ async fn open_session_follows_the_directory_and_can_sign_out_while_it_is_down() 
     let (fixture, mut slapd) = Fixture::with_directory(1, &lab_ldif(), &json!({ "max_age": "0" })).await?;
     let is_signed_in =
         async |browser: &mut woad_tests::Browser| anyhow::Ok(!browser.open("/account").await?.has_input("username"));
-    let (mut alice, mut mueller) = (fixture.browser(), fixture.browser());
+    let mut alice = fixture.browser();
+    let mut mueller = fixture.browser();
     fixture.log_in(&mut alice, "alice", PASSWORD).await?;
     fixture.log_in(&mut mueller, "mueller", PASSWORD).await?;
     alice.open("/scim/Me").await?.response()?.clone().expect_status(200)?;

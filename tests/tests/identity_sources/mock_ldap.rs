@@ -87,15 +87,17 @@ async fn serve(
 
 impl MockDirectory {
     pub(crate) async fn start(fixture: &Fixture, count: usize, range: usize) -> Result<Self> {
-        let (listener, tls, malformed) =
-            (TcpListener::bind("127.0.0.1:0").await?, fixture.ca.acceptor()?, Arc::<AtomicBool>::default());
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let tls = fixture.ca.acceptor()?;
+        let malformed = Arc::<AtomicBool>::default();
         let servers = format!("ldaps://{}", listener.local_addr()?);
         let settings =
             json!({ "servers": servers, "base": "dc=lab", "certificate": fixture.ca.pem(), "sync_every": "0" });
         let mock = Self { settings, malformed: Arc::clone(&malformed) };
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (tls, malformed) = (tls.clone(), Arc::clone(&malformed));
+                let tls = tls.clone();
+                let malformed = Arc::clone(&malformed);
                 tokio::spawn(async move { serve(tls.accept(stream).await?, (count, range), &malformed).await });
             }
         });

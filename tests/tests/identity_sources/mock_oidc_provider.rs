@@ -97,13 +97,16 @@ async fn serve(request: Request<Incoming>, state: Arc<Mutex<MockState>>) -> Resu
 
 impl MockProvider {
     pub(crate) async fn start(fixture: &Fixture) -> Result<Self> {
-        let (listener, tls, state) =
-            (TcpListener::bind("127.0.0.1:0").await?, fixture.ca.acceptor()?, Arc::<Mutex<MockState>>::default());
-        let (origin, certificate) = (format!("https://{}", listener.local_addr()?), fixture.ca.pem().to_owned());
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let tls = fixture.ca.acceptor()?;
+        let state = Arc::<Mutex<MockState>>::default();
+        let origin = format!("https://{}", listener.local_addr()?);
+        let certificate = fixture.ca.pem().to_owned();
         let mock = Self { origin, certificate, key: generate_key()?, state: Arc::clone(&state) };
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (tls, state) = (tls.clone(), Arc::clone(&state));
+                let tls = tls.clone();
+                let state = Arc::clone(&state);
                 tokio::spawn(async move {
                     let service = hyper::service::service_fn(|request| serve(request, Arc::clone(&state)));
                     let stream = TokioIo::new(tls.accept(stream).await?);
@@ -166,7 +169,8 @@ impl MockProvider {
 
     /// Issues a code for this ID token and returns the callback URL for the browser.
     pub(crate) fn callback_url_with_token(&self, redirect: &BrowserPage, id_token: &str) -> Result<String> {
-        let (state, tokens) = (redirect.parameter("state"), json!({ "id_token": id_token, "access_token": "opaque" }));
+        let state = redirect.parameter("state");
+        let tokens = json!({ "id_token": id_token, "access_token": "opaque" });
         let code = format!("code-{}", redirect.parameter("code_challenge"));
         self.state().codes.insert(code.clone(), (redirect.parameter("code_challenge"), tokens));
         let callback =

@@ -32,8 +32,8 @@ pub(crate) fn text_between<'a>(text: &'a str, before: &str, after: &str) -> Resu
 /// Builds the IdP's response to the request with which the browser was redirected to it.
 pub(crate) fn response_for(idp: usize, page: &BrowserPage) -> Result<SamlResponseBuilder> {
     let request = decode_message(page, "SAMLRequest")?;
-    let (audience, acs_url) =
-        (text_between(&request, "<saml:Issuer>", "<")?, text_between(&request, "ServiceURL=\"", "\"")?);
+    let audience = text_between(&request, "<saml:Issuer>", "<")?;
+    let acs_url = text_between(&request, "ServiceURL=\"", "\"")?;
     Ok(SamlResponseBuilder::new(idp, audience, acs_url, text_between(&request, " ID=\"", "\"")?))
 }
 

@@ -128,7 +128,8 @@ async fn id_token_needs_valid_issuer_audience_expiry_nonce_and_signature() -> Re
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn form_post_response_is_accepted_only_in_the_requesting_browser() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({ "form_post": "true" })).await?;
-    let (mut own, mut other) = (fixture.browser(), fixture.browser());
+    let mut own = fixture.browser();
+    let mut other = fixture.browser();
     let redirect = start_login(&fixture, &mut own, "op").await?;
     start_login(&fixture, &mut other, "op").await?;
     let callback =

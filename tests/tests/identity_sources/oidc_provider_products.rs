@@ -109,7 +109,8 @@ async fn github_has_no_id_token_and_identifies_users_by_number() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn apple_and_private_key_jwt_providers_receive_a_signed_client_credential() -> Result<()> {
-    let (fixture, key) = (Fixture::new(1).await?, rcgen::KeyPair::generate()?);
+    let fixture = Fixture::new(1).await?;
+    let key = rcgen::KeyPair::generate()?;
     let settings =
         json!({ "private_key": key.serialize_pem(), "key_id": "KEY", "team_id": "TEAM", "newcomers": "create" });
     let provider = MockProvider::start_as_source(&fixture, "apple", "apple", &settings).await?;

@@ -36,7 +36,8 @@ impl FederationFixture {
     /// Starts a cluster whose realm trusts only the anchor `strict`. For HTTPS, the nodes trust the given CAs in
     /// addition to the CA of the statement server.
     async fn new(nodes: usize, extra_cas: &str) -> Result<Self> {
-        let (ca, ca_file) = (TestCa::with_name("Federation")?, NamedTempFile::new()?);
+        let ca = TestCa::with_name("Federation")?;
+        let ca_file = NamedTempFile::new()?;
         std::fs::write(&ca_file, [ca.pem(), extra_cas].concat())?;
         let fixture = Fixture::with_outgoing(nodes, &format!("authorities = '{}'\n", ca_file.path().display())).await?;
         let server = Arc::new(DocumentServer::start(&ca).await?);
@@ -358,7 +359,8 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
     }
     fixture.create_source("lab", "openid-federation", &settings).await?;
 
-    let (mut rp_browser, mut op_browser) = (fixture.browser(), federation.fixture.browser());
+    let mut rp_browser = fixture.browser();
+    let mut op_browser = federation.fixture.browser();
     let login = rp_browser.open(&fixture.portal.authorization_url(SCOPE, &[])).await?;
     let BrowserPage::Rendered { path, .. } = login else { anyhow::bail!("no sign-in page") };
     let redirect = rp_browser.open(&path.replace("/login?", "/login/with/lab?")).await?;

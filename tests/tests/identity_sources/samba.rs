@@ -39,7 +39,8 @@ impl Samba {
     /// Returns the LDIF of a user who signs in with [`PASSWORD`].
     pub(crate) fn user_ldif(cn: &str, name: &str) -> String {
         let password: Vec<u8> = format!("\"{PASSWORD}\"").encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let (dn, password) = (BASE64_STANDARD.encode(format!("CN={cn},{USERS_DN}")), BASE64_STANDARD.encode(password));
+        let dn = BASE64_STANDARD.encode(format!("CN={cn},{USERS_DN}"));
+        let password = BASE64_STANDARD.encode(password);
         format!(
             "dn:: {dn}\nobjectClass: user\nsAMAccountName: {name}\nuserPrincipalName: {name}@ad.example.org\ngivenName: Test\n\
              sn: {name}\nmail: {name}@ad.example.org\nunicodePwd:: {password}\nuserAccountControl: 512\n\n"

@@ -96,8 +96,11 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     if !saml::is_installed() {
         return skip_test("this needs xmlsec1");
     }
-    let (federation, half) = (FederationFixture::new(1).await?, quick_or_full(250, 5000));
-    let (fixture, node, national) = (&federation.fixture, federation.fixture.cluster.node(0)?, SamlKey::new()?);
+    let federation = FederationFixture::new(1).await?;
+    let half = quick_or_full(250, 5000);
+    let fixture = &federation.fixture;
+    let node = federation.fixture.cluster.node(0)?;
+    let national = SamlKey::new()?;
     let first = federation.build_metadata(&federation.signer, 0..half, DAY)?;
     let urls = [
         federation.server.put("/all", first.clone()),

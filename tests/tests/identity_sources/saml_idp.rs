@@ -15,7 +15,8 @@ const MIRA: (&str, &str) = (EPPN, "mira@u0.example");
 
 /// Starts a cluster with IdP 0 as the identity source `uni`.
 async fn start_with_idp(nodes: usize, settings: &Value) -> Result<(Fixture, SamlKey)> {
-    let (fixture, key) = (Fixture::new(nodes).await?, SamlKey::new()?);
+    let fixture = Fixture::new(nodes).await?;
+    let key = SamlKey::new()?;
     let defaults = json!({ "metadata": entity_descriptor(0, &[&key], &[]), "newcomers": "create", "saml_key": SamlKey::new()?.combined_pem() });
     fixture.create_source("uni", "saml", &merge(&defaults, settings)).await?;
     Ok((fixture, key))
@@ -87,7 +88,8 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
         return skip_test("this needs xmlsec1");
     }
     let (fixture, key) = start_with_idp(1, &json!({})).await?;
-    let (uni, persistent) = ((0, &key), (SUBJECT_ID, "4711@u0.example"));
+    let uni = (0, &key);
+    let persistent = (SUBJECT_ID, "4711@u0.example");
     // Link the identity as an import from INDIGO IAM, or an administrator of release 0.1, would have.
     let mira = TestUser::create(fixture.admin(), &fixture.realm, "mira").await?;
     fixture.woadctl(&format!(
@@ -193,8 +195,10 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
 }
 
 fn build_logout_request(fixture: &Fixture, id: &str, session: &str) -> String {
-    let (issuer, to, now, signature) =
-        (entity_id(0), &fixture.realm.issuer, saml::format_instant(0), saml::signature_template(id));
+    let issuer = entity_id(0);
+    let to = &fixture.realm.issuer;
+    let now = saml::format_instant(0);
+    let signature = saml::signature_template(id);
     format!(
         r#"<LogoutRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" ID="{id}"
  Destination="{to}/saml/SingleLogout" IssueInstant="{now}" Version="2.0"><a:Issuer>{issuer}</a:Issuer>{signature}

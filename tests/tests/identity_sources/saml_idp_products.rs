@@ -44,7 +44,8 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
         return skip_test("this needs SimpleSAMLphp, LemonLDAP::NG, xmlsec1, Chromium and the packages of tests/web");
     };
     let fixture = Fixture::new(3).await?;
-    let (server, signer) = (DocumentServer::start(&fixture.ca).await?, SamlKey::new()?);
+    let server = DocumentServer::start(&fixture.ca).await?;
+    let signer = SamlKey::new()?;
     let mut simple = IdpServer::new(IdpProduct::SimpleSamlPhp, &fixture.ca).await?;
     let mut lemon = IdpServer::new(IdpProduct::LemonLdap, &fixture.ca).await?;
     let settings = json!({

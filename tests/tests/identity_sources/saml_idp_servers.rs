@@ -42,8 +42,9 @@ pub(crate) fn are_installed() -> bool {
 impl IdpServer {
     /// Prepares an IdP without starting it.
     pub(crate) async fn new(product: IdpProduct, ca: &TestCa) -> Result<Self> {
-        let (listener, tls, backend_address) =
-            (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?, free_address()?);
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let tls = ca.acceptor()?;
+        let backend_address = free_address()?;
         let origin = format!("https://{}", listener.local_addr()?);
         let relaying = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -76,7 +77,8 @@ impl IdpServer {
         if let Some(mut child) = self.child.take() {
             child.kill().await?;
         }
-        let (key, dir) = (SamlKey::new()?, self.dir.path());
+        let key = SamlKey::new()?;
+        let dir = self.dir.path();
         fs::write(dir.join("key.pem"), key.key)?;
         fs::write(dir.join("certificate.pem"), key.certificate)?;
         let (program, args) = match self.product {

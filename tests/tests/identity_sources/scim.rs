@@ -30,7 +30,8 @@ async fn scim2_test_passes_at_a_source_endpoint_and_sees_no_other_users() -> Res
     TestUser::create(fixture.admin(), &fixture.realm, "local-alice").await?;
     fixture.woadctl("group create local-atlas")?;
     fixture.woadctl("source create hr --preset scim")?;
-    let (key, ca_file) = (create_key(&fixture)?, NamedTempFile::new()?);
+    let key = create_key(&fixture)?;
+    let ca_file = NamedTempFile::new()?;
     std::fs::write(&ca_file, fixture.cluster.ca.pem())?;
     let scim2 = ExternalProgram::new(&python.with_file_name("scim2"))
         .env("SSL_CERT_FILE", ca_file.path())
@@ -49,7 +50,8 @@ async fn scim2_test_passes_at_a_source_endpoint_and_sees_no_other_users() -> Res
 async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node() -> Result<()> {
     let fixture = Fixture::new(3).await?;
     let provider = MockProvider::start_as_source(&fixture, "hr", "okta", &json!({ "scim": "true" })).await?;
-    let (key, grace) = (create_key(&fixture)?, json!({ "sub": "00u1", "preferred_username": "chosen" }));
+    let key = create_key(&fixture)?;
+    let grace = json!({ "sub": "00u1", "preferred_username": "chosen" });
     ensure!(
         !has_session(&provider.log_in(&fixture, "hr", &grace).await?.0),
         "a user who was not provisioned by SCIM signed in"

@@ -125,7 +125,8 @@ async fn incremental_sync_reads_only_changed_users() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ranged_members_are_all_imported_and_the_second_sync_writes_nothing() -> Result<()> {
-    let (fixture, (count, range)) = (Fixture::new(1).await?, quick_or_full((64, 30), (3200, 1500)));
+    let fixture = Fixture::new(1).await?;
+    let (count, range) = quick_or_full((64, 30), (3200, 1500));
     let directory = MockDirectory::start(&fixture, count, range).await?;
     fixture.create_source("lab", "openldap", &directory.settings).await?;
     ensure!(fixture.sync("lab").await?["created"] == count && count_members(&fixture)? == count);

@@ -16,7 +16,8 @@ async fn comparison_finds_exactly_the_planted_differences() -> Result<()> {
         new.write_file(file, std::fs::read(old.dir.path().join(file))?)?;
     }
     new.import(IMPORT_ARGS).await?;
-    let (mira, twin) = (format!("/scim/Users/{MIRA}"), "/iam/account/aaaaaaaa-0000-4000-8000-000000000012/labels");
+    let mira = format!("/scim/Users/{MIRA}");
+    let twin = "/iam/account/aaaaaaaa-0000-4000-8000-000000000012/labels";
     let log_line = |request: &str| {
         format!("192.0.2.1 - - [25/Dec/2026:10:00:00 +0100] \"{request} HTTP/1.1\" 200 5 \"-\" \"curl\"\n")
     };

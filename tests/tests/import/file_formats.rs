@@ -143,8 +143,8 @@ async fn exported_file_can_be_imported() -> Result<()> {
     assert!(fixture.woadctl("export --realm main --out all.jsonl").await?.succeeded);
     let report = fixture.woadctl("import file all.jsonl --realm other").await?;
     assert!(report.succeeded && report.count("", "carried") == 3, "{report:?}");
-    let (original, imported) =
-        (fixture.get_user("zoe").await?, fixture.admin().get_json("/v1/realms/other/users/name:zoe").await?);
+    let original = fixture.get_user("zoe").await?;
+    let imported = fixture.admin().get_json("/v1/realms/other/users/name:zoe").await?;
     for field in ["id", "name", "end_time_ms"] {
         assert_eq!(original[field], imported[field], "{field}");
     }

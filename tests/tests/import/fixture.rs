@@ -120,7 +120,8 @@ impl Fixture {
         let names = |node: &Node| [format!("{HOST}:{}", node.https_address.port()), node.https_address.to_string()];
         let hosts = [HOST.to_owned()].into_iter().chain(cluster.nodes.iter().flat_map(names));
         let realm = Realm { id: "main".to_owned(), issuer: format!("https://{HOST}{path}") };
-        let (hosts, settings) = (hosts.collect::<Vec<_>>(), json!({ "access_token_alg": "RS256" }));
+        let hosts = hosts.collect::<Vec<_>>();
+        let settings = json!({ "access_token_alg": "RS256" });
         let body = json!({ "id": realm.id, "issuer": realm.issuer, "hosts": hosts, "settings": settings });
         let admin = &cluster.node(node_index)?.admin;
         admin.post("/v1/realms", &body).await?.expect_status(201)?;
@@ -162,7 +163,8 @@ impl Fixture {
     /// Runs `woadctl` to completion and asserts that its output contains none of the test's secrets.
     pub(crate) async fn woadctl(&self, parts: &str) -> Result<ImportReport> {
         let output = tokio::process::Command::from(self.woadctl_command(parts)?).output().await?;
-        let (stdout, stderr) = (String::from_utf8(output.stdout)?, String::from_utf8(output.stderr)?);
+        let stdout = String::from_utf8(output.stdout)?;
+        let stderr = String::from_utf8(output.stderr)?;
         ensure!(
             !self.cluster.secrets().iter().any(|item| stdout.contains(item) || stderr.contains(item)),
             "{parts} shows a secret"

@@ -61,7 +61,8 @@ async fn default_indigo_secrets_are_not_imported() -> Result<()> {
 #[tokio::test]
 async fn second_run_adds_new_records_and_reverts_nothing() -> Result<()> {
     let Some((site, _)) = IndigoFixture::imported().await? else { return Ok(()) };
-    let (fixture, new_password) = (&site.fixture, "quite another 93 phrase");
+    let fixture = &site.fixture;
+    let new_password = "quite another 93 phrase";
     fixture.call("PUT", &format!("/users/{MIRA}/password"), &json!({ "password": new_password })).await?;
     fixture
         .call("DELETE", &format!("/groups/bbbbbbbb-0000-4000-8000-000000000002/members/{MIRA}"), &Value::Null)
@@ -112,7 +113,9 @@ async fn ids_are_preserved_and_conflicts_are_reported() -> Result<()> {
 #[tokio::test]
 async fn old_refresh_token_is_valid_only_by_exact_match() -> Result<()> {
     let Some((site, _)) = IndigoFixture::imported().await? else { return Ok(()) };
-    let (endpoint, portal, token) = (site.fixture.endpoint(), portal_client(), old_refresh_token("mira"));
+    let endpoint = site.fixture.endpoint();
+    let portal = portal_client();
+    let token = old_refresh_token("mira");
     site.refresh("mira").await?.expect_status(200)?;
     let longer = build_unsigned_jwt(&json!({ "jti": "mira", "exp": 4_000_000_000_u64 }));
     assert_eq!(portal.refresh(endpoint, &longer).await?.error(), "invalid_grant");
@@ -133,7 +136,8 @@ async fn old_refresh_token_is_valid_only_by_exact_match() -> Result<()> {
 #[tokio::test]
 async fn client_can_be_updated_with_its_old_registration_token() -> Result<()> {
     let Some((site, _)) = IndigoFixture::imported().await? else { return Ok(()) };
-    let (endpoint, path) = (site.fixture.endpoint(), "/iam/api/client-registration/agent");
+    let endpoint = site.fixture.endpoint();
+    let path = "/iam/api/client-registration/agent";
     let mut agent = endpoint.get_with_bearer(path, REGISTRATION_TOKEN).await?.expect_status(200)?.json()?;
     agent["client_name"] = "Mira's agent".into();
     endpoint

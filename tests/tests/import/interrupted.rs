@@ -25,7 +25,8 @@ async fn run_until(fixture: &Fixture, importer: Pid, number: u64) -> Result<()> 
 
 #[tokio::test]
 async fn import_continues_after_the_leader_and_woadctl_are_killed() -> Result<()> {
-    let (mut fixture, count) = (Fixture::new(3).await?, quick_or_full(800, 100_000));
+    let mut fixture = Fixture::new(3).await?;
+    let count = quick_or_full(800, 100_000);
     let rows = (0..count).map(|number| format!("p{number}\n"));
     fixture.write_file("many.csv", ["user_name\n".to_owned()].into_iter().chain(rows).collect::<String>())?;
     let mut command =
@@ -40,7 +41,8 @@ async fn import_continues_after_the_leader_and_woadctl_are_killed() -> Result<()
     run_until(&fixture, importer, count / 2).await?;
     first.kill().await?;
     let report = fixture.import("file many.csv").await?;
-    let (imported, existing) = (report.count("people", "carried"), report.count("people", "there"));
+    let imported = report.count("people", "carried");
+    let existing = report.count("people", "there");
     assert!(report.succeeded && imported > 0 && existing > count / 2 && imported + existing == count, "{report:?}");
     assert_eq!(fixture.import("file many.csv").await?.count("people", "there"), count);
     fixture.cluster.finish().await

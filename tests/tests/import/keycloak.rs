@@ -36,10 +36,8 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     report.assert_only_lines("not carried", &["clients, wiki"])?;
     report.assert_line("altered", &["clients, app", "https://app.example.org/any/*"])?;
     assert!(report.stderr.contains("users 7"), "the import must report counts before it writes: {}", report.stderr);
-    let (endpoint, app) = (
-        fixture.endpoint(),
-        TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential),
-    );
+    let endpoint = fixture.endpoint();
+    let app = TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential);
     let discovery = endpoint.get("/realms/x/.well-known/openid-configuration").await?.expect_status(200)?.json()?;
     assert_eq!(discovery["issuer"], "https://iam.test/realms/x");
     let discovered = |name: &str| as_text(&discovery[name]).trim_start_matches("https://iam.test").to_owned();
@@ -106,7 +104,8 @@ async fn export_with_missing_user_files_aborts_before_any_write() -> Result<()> 
 
 #[tokio::test]
 async fn masked_client_secret_is_not_imported() -> Result<()> {
-    let (fixture, stars) = (start_with_export(1).await?, "**********");
+    let fixture = start_with_export(1).await?;
+    let stars = "**********";
     fixture.write_file("console.json", export::realm()?.to_string().replace(SECRET, stars))?;
     fixture
         .import("keycloak --export console.json --incomplete")
@@ -134,7 +133,8 @@ async fn keycloak_totp_secrets_in_both_encodings_and_passkeys_keep_working() -> 
         fixture.sign_in_with_totp(name, "KRUGS4ZANFZSAYJAONSWKZBAMZXXEIDU").await?;
     }
     // Passkeys are offered only on the issuer's own port.
-    let (node, origin) = (&fixture.cluster.nodes[0], "https://iam.test");
+    let node = &fixture.cluster.nodes[0];
+    let origin = "https://iam.test";
     let mut browser =
         Browser::for_node(&HttpsEndpoint::behind_proxy(node.https_address, fixture.cluster.ca.pem(), origin)?, origin);
     let page = browser.open(&fixture.probe_client.authorization_url("openid", &[])).await?;

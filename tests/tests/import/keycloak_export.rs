@@ -56,7 +56,8 @@ fn users() -> Result<[Vec<Value>; 3]> {
         ARGON2_HASH,
         &json!({ "algorithm": "argon2", "hashIterations": 5, "additionalParameters": parameters }),
     );
-    let (cheap, mut mira) = (pbkdf2_credential("pbkdf2-sha256", 27_500)?, user(1, "mira", &[argon2]));
+    let cheap = pbkdf2_credential("pbkdf2-sha256", 27_500)?;
+    let mut mira = user(1, "mira", &[argon2]);
     mira["groups"] = json!(["/staff/ops"]);
     mira["attributes"] = json!({ "room": ["12"] });
     mira["federatedIdentities"] = json!([{ "identityProvider": "google", "userId": "1044" }]);

@@ -32,7 +32,8 @@ async fn running_server_is_read_page_by_page() -> Result<()> {
     let report = fixture.import(&import).await?;
     assert!(report.succeeded, "{report:?}");
     for name in ["a", "e"] {
-        let (original, imported) = (old.get_user(name).await?, fixture.get_user(name).await?);
+        let original = old.get_user(name).await?;
+        let imported = fixture.get_user(name).await?;
         assert_eq!(["id", "active"].map(|field| &original[field]), ["id", "active"].map(|field| &imported[field]));
     }
     assert_eq!(

@@ -29,13 +29,15 @@ struct VoFixture {
 }
 
 fn certificate_params(common_name: &str) -> CertificateParams {
-    let (mut params, mut name) = (CertificateParams::default(), DistinguishedName::new());
+    let mut params = CertificateParams::default();
+    let mut name = DistinguishedName::new();
     name.push(DnType::CountryName, "IT");
     name.push(DnType::OrganizationName, "Test Grid");
     name.push(DnType::CommonName, common_name);
     params.distinguished_name = name;
     params.use_authority_key_identifier_extension = true;
-    (params.is_ca, params.key_usages) = (IsCa::ExplicitNoCa, vec![KeyUsagePurpose::DigitalSignature]);
+    params.is_ca = IsCa::ExplicitNoCa;
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.not_after = rcgen::date_time_ymd(2049, 1, 1);
     params
 }
@@ -51,10 +53,13 @@ impl VoFixture {
             return skip_test("voms-clients or openssl is not installed").map(|()| None);
         }
         let Some(old_database) = start_database(&SQL_FILES).await? else { return Ok(None) };
-        let (pki, port, mut params) = (TestVo::new()?, free_address()?.port(), certificate_params("New CA"));
-        (params.is_ca, params.key_usages) =
-            (IsCa::Ca(BasicConstraints::Unconstrained), vec![KeyUsagePurpose::KeyCertSign]);
-        let (second_ca, file) = (CertifiedIssuer::self_signed(params, KeyPair::generate()?)?, pki.ca_dir().join("new"));
+        let pki = TestVo::new()?;
+        let port = free_address()?.port();
+        let mut params = certificate_params("New CA");
+        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
+        let second_ca = CertifiedIssuer::self_signed(params, KeyPair::generate()?)?;
+        let file = pki.ca_dir().join("new");
         fs::write(&file, second_ca.pem())?;
         let hash = tools::run_line(&format!("openssl x509 -noout -hash -in {}", file.display()))?;
         fs::rename(file, pki.ca_dir().join(format!("{}.0", hash.trim())))?;
@@ -75,7 +80,8 @@ impl VoFixture {
     /// output on failure. With a name, the user certificate is issued by the second CA; without one, Alice's
     /// certificate from the first CA is used.
     async fn create_proxy(&self, name: Option<&str>, request: &str) -> Result<Result<String, String>> {
-        let (vectors, dir) = (TestVo::test_data_dir(), self.fixture.dir.path());
+        let vectors = TestVo::test_data_dir();
+        let dir = self.fixture.dir.path();
         let key = fs::read_to_string(vectors.join("pki/user.key.pem"))?;
         let certificate = match name {
             Some(name) => certificate_params(name).signed_by(&KeyPair::from_pem(&key)?, &self.second_ca)?.pem(),

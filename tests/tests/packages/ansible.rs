@@ -44,7 +44,8 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     /// The prefix of join tokens.
     const TOKEN_PREFIX: &str = "woad1.";
     let share = hosts.share_dir();
-    let (mut inventory, ssh) = (vec!["[woad]\n".to_owned()], share.join("ssh"));
+    let mut inventory = vec!["[woad]\n".to_owned()];
+    let ssh = share.join("ssh");
     fs::write(&ssh, FAKE_SSH)?;
     fs::set_permissions(&ssh, fs::Permissions::from_mode(0o755))?;
     for _ in 0..HOSTS {

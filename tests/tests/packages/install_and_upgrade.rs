@@ -47,7 +47,8 @@ async fn sign_in(hosts: &HostNetwork, setup: &Value) -> Result<()> {
     let page = browser.open(url.strip_prefix(&issuer).context("the link is not under the issuer")?).await?;
     let form = page.form("password")?.with("password", PASSWORD).with("again", PASSWORD);
     browser.submit(&form).await?;
-    let (admin, realm) = (hosts.host(1)?.admin(), Realm { id: "example".to_owned(), issuer: issuer.clone() });
+    let admin = hosts.host(1)?.admin();
+    let realm = Realm { id: "example".to_owned(), issuer: issuer.clone() };
     let application = TestApplication::register(&admin, &realm, "webapp", ClientType::Confidential).await?;
     let user = TestUser { id: String::new(), user_name: "admin".to_owned(), password: PASSWORD.to_owned() };
     application.sign_in(&mut Browser::for_node(&endpoint, &issuer), &endpoint, &user, "openid profile").await?;
@@ -60,7 +61,8 @@ fn assert_hosts_distinct(hosts: &HostNetwork) -> Result<()> {
     let read_ids = |host| -> Result<String> {
         hosts.host(host)?.run("cat /etc/machine-id /sys/class/net/eth0/{addr_assign_type,address}")
     };
-    let (first, second) = (read_ids(1)?, read_ids(2)?);
+    let first = read_ids(1)?;
+    let second = read_ids(2)?;
     let differ = first.lines().zip(second.lines()).map(|(first, second)| first != second);
     ensure!(differ.eq([true, false, true]) && first.lines().nth(1) == Some("3"), "{first}{second}");
     Ok(())
@@ -99,7 +101,8 @@ async fn replace_host(hosts: &mut HostNetwork) -> Result<()> {
     let replaced = replacing.wait_with_output()?;
     ensure!(replaced.status.success(), "{}", String::from_utf8_lossy(&replaced.stderr));
     hosts.host(3)?.run("systemctl disable --now woad")?;
-    let (host, mut status) = (hosts.host(4)?, String::new());
+    let host = hosts.host(4)?;
+    let mut status = String::new();
     let waiting = eventually("three voters are healthy", Duration::from_secs(60), async || {
         status = host.run("woadctl cluster status").ok()?;
         status.starts_with("healthy: 3 voters").then_some(())

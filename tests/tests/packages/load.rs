@@ -44,13 +44,17 @@ async fn create_client(node: &NodeEndpoints, realm: &Realm, id: &str) -> Result<
 impl LoadGenerator {
     /// Starts `tasks_per_node` tasks for every node.
     pub(crate) fn start(nodes: &[NodeEndpoints], realm: &Realm, client: &Client, tasks_per_node: usize) -> Self {
-        let (mut tasks, stop, results) =
-            (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<LoadResults>>::default());
+        let mut tasks = JoinSet::new();
+        let stop = CancellationToken::new();
+        let results = Arc::<Mutex<LoadResults>>::default();
         for task in 0..nodes.len() * tasks_per_node {
             let mut nodes = nodes.to_vec();
             let first = task % nodes.len();
             nodes.rotate_left(first);
-            let (realm, client, stop, results) = (realm.clone(), client.clone(), stop.clone(), Arc::clone(&results));
+            let realm = realm.clone();
+            let client = client.clone();
+            let stop = stop.clone();
+            let results = Arc::clone(&results);
             tasks.spawn(async move {
                 for number in 0.. {
                     if stop.is_cancelled() {

@@ -47,9 +47,11 @@ impl Fixture {
         fs::copy(pki_dir().join("certificates/4cfec168.0"), dir.path().join("clients.pem"))?;
 
         let proxy = (free_address()?, free_address()?);
-        let (mut sites, mut nodes) = (Vec::new(), Vec::new());
+        let mut sites = Vec::new();
+        let mut nodes = Vec::new();
         for _ in 0..3 {
-            let (mut site, certificates) = (NodeSpec::loopback()?, free_address()?);
+            let mut site = NodeSpec::loopback()?;
+            let certificates = free_address()?;
             let certificate_setting = if example.passthrough {
                 format!("listen = ['{certificates}']")
             } else {

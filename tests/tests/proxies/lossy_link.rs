@@ -27,7 +27,8 @@ pub(crate) struct LossyLink {
 impl LossyLink {
     pub(crate) async fn open(node: SocketAddr) -> Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let (address, state) = (listener.local_addr()?, Arc::<LinkState>::default());
+        let address = listener.local_addr()?;
+        let state = Arc::<LinkState>::default();
         let shared = Arc::clone(&state);
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
@@ -62,7 +63,8 @@ async fn forward(mut proxy: TcpStream, node: SocketAddr, state: &LinkState) -> i
     if !state.is_dropping.load(Ordering::Relaxed) {
         return copy_bidirectional(&mut proxy, &mut node).await.map(drop);
     }
-    let (mut request_buf, mut response_buf) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
+    let mut request_buf = vec![0; 64 * 1024];
+    let mut response_buf = vec![0; 64 * 1024];
     // The handshake is complete once the proxy has sent, then the node, then the proxy again.
     let mut turns = 0;
     loop {

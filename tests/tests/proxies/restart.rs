@@ -97,7 +97,9 @@ async fn create_clients(
     let application = fixture.register_application(id, kind).await?;
     let tokens = fixture.collect_refresh_tokens(&application, count).await?;
     let client = |token| {
-        let (application, endpoint, refreshes) = (application.clone(), fixture.https.clone(), AtomicU64::new(0));
+        let application = application.clone();
+        let endpoint = fixture.https.clone();
+        let refreshes = AtomicU64::new(0);
         Arc::new(RefreshingClient { application, endpoint, token, refreshes })
     };
     Ok(tokens.into_iter().map(client).collect())
@@ -105,7 +107,8 @@ async fn create_clients(
 
 /// Starts the refresh loop of each client.
 fn spawn_clients(clients: &[Arc<RefreshingClient>]) -> (CancellationToken, JoinSet<Result<()>>) {
-    let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
+    let stop = CancellationToken::new();
+    let mut tasks = JoinSet::new();
     for client in clients {
         tasks.spawn(Arc::clone(client).run(stop.clone()));
     }

@@ -77,13 +77,15 @@ mod tests {
         assert_eq!(error_for(json!({"a": [{"id": 1, "x": "z"}, {"id": 2}], "b": 1})), r#"/a/0/x was "y" and is "z""#);
         assert_eq!(error_for(json!({"a": [{"id": 1, "x": "y"}], "b": 1})), r#"/a/1 is gone: {"id":2}"#);
         assert_eq!(error_for(json!({"a": [{"id": 1, "x": "y"}, {"id": 2}]})), "/b is gone");
-        let (no, yes) = (json!({"claims_parameter_supported": false}), json!({"claims_parameter_supported": true}));
+        let no = json!({"claims_parameter_supported": false});
+        let yes = json!({"claims_parameter_supported": true});
         assert!(check_compatible(&yes, &no, "").is_ok() && check_compatible(&no, &yes, "").is_err());
     }
 
     #[test]
     fn last_used_dates_may_advance_but_not_go_back() {
-        let (previous, current) = (json!({"last_used": "2026-12-22"}), json!({"last_used": "2027-01-03"}));
+        let previous = json!({"last_used": "2026-12-22"});
+        let current = json!({"last_used": "2027-01-03"});
         assert!(
             check_compatible(&current, &previous, "").is_ok() && check_compatible(&previous, &current, "").is_err()
         );
@@ -93,7 +95,8 @@ mod tests {
     fn request_schemas_may_be_relaxed_but_not_tightened() {
         let previous = json!({"items": {"type": "string", "enum": ["a"]}, "required": ["items"]});
         let current = json!({"items": {"type": "string"}});
-        let (request_path, response_path) = ("/paths/~/post/requestBody/schema", "/paths/~/post/responses/schema");
+        let request_path = "/paths/~/post/requestBody/schema";
+        let response_path = "/paths/~/post/responses/schema";
         check_compatible(&current, &previous, request_path).unwrap();
         let error_for = |current, previous, path| check_compatible(current, previous, path).unwrap_err().to_string();
         assert_eq!(error_for(&current, &previous, response_path), format!("{response_path}/items/enum is gone"));

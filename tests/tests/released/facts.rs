@@ -108,7 +108,8 @@ impl ReleaseFacts {
         target: &HttpsEndpoint,
         is_recording_day: bool,
     ) -> Result<()> {
-        let (release, realm) = (self.release, self.get_string("/realm")?);
+        let release = self.release;
+        let realm = self.get_string("/realm")?;
         let lines =
             |text: &str| -> Result<Vec<Value>> { text.lines().map(|line| Ok(serde_json::from_str(line)?)).collect() };
         let exported = lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;

@@ -81,7 +81,9 @@ impl ReleaseFacts {
     }
 
     async fn check_second_factors(&self, endpoint: &HttpsEndpoint, clock_offset: i64) -> Result<()> {
-        let (application, erin, issuer) = (self.application()?, self.user("erin")?, self.get_string("/issuer")?);
+        let application = self.application()?;
+        let erin = self.user("erin")?;
+        let issuer = self.get_string("/issuer")?;
         for field in ["code", "recovery"] {
             let mut browser = Browser::for_node(endpoint, issuer.trim_end_matches('/'));
             let page = application.run_authorization_flow(&mut browser, &erin, "openid").await?;

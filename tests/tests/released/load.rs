@@ -84,7 +84,8 @@ impl LoadCaller {
     async fn create_user(&self, number: usize, name: &str) -> Result<()> {
         let body = user_body(name);
         let send = |endpoint: HttpsEndpoint| {
-            let (scim, body) = (self.scim.with_endpoint(&endpoint), &body);
+            let scim = self.scim.with_endpoint(&endpoint);
+            let body = &body;
             async move { scim.send(Method::POST, "/Users", Some(body)).await }
         };
         let created = self.send_with_retry(number, send).await?;
@@ -92,7 +93,8 @@ impl LoadCaller {
             // The first attempt created the user, but its response was lost.
             let path = format!("/Users?filter=userName%20eq%20%22{name}%22");
             let find = |endpoint: HttpsEndpoint| {
-                let (scim, path) = (self.scim.with_endpoint(&endpoint), &path);
+                let scim = self.scim.with_endpoint(&endpoint);
+                let path = &path;
                 async move { scim.send(Method::GET, path, None).await }
             };
             self.send_with_retry(number, find).await?.expect_status(200)?.json()?.pointer("/Resources/0/id").cloned()
@@ -153,7 +155,8 @@ impl LoadCaller {
             if !self.wait_for_next_turn().await {
                 return;
             }
-            let (application, presented) = (&portal, token.as_str());
+            let application = &portal;
+            let presented = token.as_str();
             let refresh = |endpoint: HttpsEndpoint| async move { application.refresh(&endpoint, presented).await };
             let response = self.send_with_retry(number, refresh).await;
             match response.and_then(TokenSet::from_response).context("refreshing a token") {
@@ -179,7 +182,8 @@ impl LoadGenerator {
         let mut browser = Browser::new(&endpoints, &realm.issuer);
         let endpoint = endpoints.first().context("no node")?.clone();
         let tokens = portal.sign_in(&mut browser, &endpoint, &alice, "openid offline_access").await?;
-        let (results, stop) = (Arc::default(), CancellationToken::new());
+        let results = Arc::default();
+        let stop = CancellationToken::new();
         let caller = LoadCaller { endpoints: endpoints.into(), scim, client: client.clone(), results, stop };
         let mut tasks = JoinSet::new();
         for number in 0..CALLERS {
@@ -214,7 +218,8 @@ impl LoadGenerator {
             let response = self.caller.endpoint(number)?.introspect(&self.caller.client, token).await?;
             ensure!(response.active() == Some(false), "a revocation is lost: {response:?}");
         }
-        let (users, revoked) = (results.users.len(), results.revoked.len());
+        let users = results.users.len();
+        let revoked = results.revoked.len();
         ensure!(users > 50 && revoked > 50 && results.refreshed > 20, "there was no load: {users}, {revoked}");
         Ok(json!({ "people": users, "revoked": revoked, "refreshed": results.refreshed }))
     }

@@ -100,7 +100,9 @@ async fn released_backup_restores_intact() -> Result<()> {
         }
         let mut cluster = Cluster::prepare_single_node(site).await?;
         let path_to = |name: &str| copy.path().join(name).display().to_string();
-        let (from, bundle, new) = (path_to("backups"), path_to("bundle"), path_to("new-bundle"));
+        let from = path_to("backups");
+        let bundle = path_to("bundle");
+        let new = path_to("new-bundle");
         let args = ["restore", "--yes", "--from", &from, "--bundle", &bundle, "--new-bundle", &new];
         let restored = cluster.node(0)?.run_command(&args)?;
         ensure!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
@@ -108,7 +110,8 @@ async fn released_backup_restores_intact() -> Result<()> {
         cluster.node_mut(0)?.start(None)?;
         cluster.node_mut(0)?.wait_until_ready().await?;
 
-        let (node, realm) = (cluster.node(0)?, facts.get_string("/realm")?);
+        let node = cluster.node(0)?;
+        let realm = facts.get_string("/realm")?;
         // Only bob has end dates. He also has a role, so they stay in force and must be in the export.
         let held: Value = serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?;
         ensure!(held["held"].as_array().is_some_and(Vec::is_empty), "end dates of a user with a role are held: {held}");

@@ -35,7 +35,8 @@ fn released_commands_and_options_still_exist() -> Result<()> {
     let mut helps: BTreeMap<String, String> = BTreeMap::new();
     for release in RELEASES {
         let listed = read_text(release, "surface/woadctl.txt")?;
-        let (mut help, mut words) = (String::new(), Vec::new());
+        let mut help = String::new();
+        let mut words = Vec::new();
         for line in listed.lines().filter(|line| !line.trim().is_empty()) {
             if let Some(command) = line.strip_prefix("woadctl") {
                 words =
@@ -66,7 +67,8 @@ fn released_commands_and_options_still_exist() -> Result<()> {
 
 /// Returns the rows of a page's tables, with trimmed cells. The first cell of each row is the section's title.
 fn parse_rows(page: &str) -> Vec<Vec<String>> {
-    let (mut section, mut rows) = (String::new(), Vec::new());
+    let mut section = String::new();
+    let mut rows = Vec::new();
     for line in page.lines() {
         if let Some(title) = line.strip_prefix("## ") {
             title.clone_into(&mut section);

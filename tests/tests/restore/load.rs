@@ -41,12 +41,15 @@ async fn create_user(scim: &ScimClient, user_name: String) -> Result<CreatedUser
 impl LoadGenerator {
     /// Starts creating `rate` users per second, spread over these nodes.
     pub(crate) fn start(scim: &ScimClient, nodes: &[HttpsEndpoint], rate: u32) -> Self {
-        let (mut tasks, stop, created) =
-            (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<CreatedUser>>>::default());
+        let mut tasks = JoinSet::new();
+        let stop = CancellationToken::new();
+        let created = Arc::<Mutex<Vec<CreatedUser>>>::default();
         let count = TASKS_PER_NODE * u32::try_from(nodes.len()).unwrap_or(1);
         for (index, node) in nodes.iter().enumerate() {
             for task in 0..TASKS_PER_NODE {
-                let (scim, stop, created) = (scim.with_endpoint(node), stop.clone(), Arc::clone(&created));
+                let scim = scim.with_endpoint(node);
+                let stop = stop.clone();
+                let created = Arc::clone(&created);
                 let mut ticks = tokio::time::interval(Duration::from_secs(1) * count / rate);
                 ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
                 tasks.spawn(async move {

@@ -64,7 +64,8 @@ async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_for_long() -> Result<()> {
     let dir = tempfile::TempDir::with_prefix("woad-bucket-")?;
-    let (store, keys) = (FakeS3::start().await, dir.path().join("keys"));
+    let store = FakeS3::start().await;
+    let keys = dir.path().join("keys");
     write_keys(&keys, &store, "first")?;
     store.objects.lock().unwrap().insert(format!("iam/{}", MARKER_FILE.0), MARKER_FILE.1.into());
     let path = keys.to_str().context("the path is not UTF-8")?;

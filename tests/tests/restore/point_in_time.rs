@@ -103,7 +103,8 @@ fn format_timestamp(seconds: u64) -> Result<String> {
 /// Returns both counts.
 fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
-    let (mut kept, mut gone) = (0, 0);
+    let mut kept = 0;
+    let mut gone = 0;
     for user in created {
         let exists = existing.contains(&user.user_name);
         if user.acknowledged_at + TOLERANCE < end {

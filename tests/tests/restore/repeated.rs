@@ -12,7 +12,8 @@ use crate::operator::{self, combined_output, restore, woadctl_ok};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> Result<()> {
     let dir = tempfile::tempdir()?;
-    let (path, bundle) = (dir.path().join("backups"), dir.path().join("bundle.json"));
+    let path = dir.path().join("backups");
+    let bundle = dir.path().join("bundle.json");
     let target = operator::create_target(&path)?;
     let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
     fs::write(&bundle, &cluster.recovery_bundle)?;

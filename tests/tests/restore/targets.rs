@@ -49,7 +49,8 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     woadctl_ok(node, &create).await?;
     woadctl_ok(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", target]).await?;
     let remaining = list_backups(node, &[target]).await.context("a list")?;
-    let (remaining_set, good): (BTreeSet<_>, BTreeSet<_>) = (remaining.iter().collect(), good.iter().collect());
+    let remaining_set: BTreeSet<_> = remaining.iter().collect();
+    let good: BTreeSet<_> = good.iter().collect();
     ensure!(
         remaining.len() == KEEP && remaining_set.intersection(&good).count() == KEEP - 1,
         "{remaining:?}, before {good:?}"

@@ -29,7 +29,8 @@ fn with_fixture(test: impl FnOnce(&mut Fixture) -> Result<()>) -> Result<()> {
     if !saml::is_installed() {
         return woad_tests::skip_test("this needs xmlsec1");
     }
-    let (idp_key, sp_key) = (SamlKey::new()?, SamlKey::new()?);
+    let idp_key = SamlKey::new()?;
+    let sp_key = SamlKey::new()?;
     test(&mut Fixture {
         idp: build_idp(&[&idp_key])?,
         idp_key,
@@ -77,7 +78,8 @@ impl Fixture {
             logout_url: String::new(),
             keys: &self.decryption_keys,
         };
-        let (posted, mut result) = (BASE64_STANDARD.encode(response), Err(SamlError::Unsigned));
+        let posted = BASE64_STANDARD.encode(response);
+        let mut result = Err(SamlError::Unsigned);
         let used = allocation_counter::measure(|| {
             result = ReceivedMessage::from_post(&posted, "")
                 .and_then(|received| sp.verify_response(&received, &self.idp, saml::unix_now()));

@@ -17,7 +17,8 @@ const OAEP: &str = "rsa-oaep-mgf1p";
 fn response_or_assertion_must_be_signed() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let (plain, signed) = (mira.render_assertion(false), fixture.idp_key.sign(&mira.render_assertion(true))?);
+        let plain = mira.render_assertion(false);
+        let signed = fixture.idp_key.sign(&mira.render_assertion(true))?;
         for response in [
             fixture.signed_response(&mira)?,
             fixture.idp_key.sign(&mira.render_response(&plain, true))?,
@@ -126,10 +127,8 @@ fn assertion_for_another_audience_or_recipient_is_rejected() -> Result<()> {
 #[test]
 fn exactly_the_metadata_keys_are_trusted_regardless_of_certificate_dates() -> Result<()> {
     with_fixture(|fixture| {
-        let (expired, curve) = (
-            SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2001)?,
-            SamlKey::generate(&rcgen::PKCS_ECDSA_P256_SHA256, 2100)?,
-        );
+        let expired = SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2001)?;
+        let curve = SamlKey::generate(&rcgen::PKCS_ECDSA_P256_SHA256, 2100)?;
         let mira = response_about("mira");
         let by_curve = curve.sign(&replace_once(&mira.render_assertion(true), "rsa-sha256", "ecdsa-sha256")?)?;
         let cases = [
@@ -184,12 +183,11 @@ fn encrypted_response(fixture: &Fixture, assertion: &str, algorithms: (&str, &st
 #[test]
 fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
     with_fixture(|fixture| {
-        let (plain, signed) = (
-            response_about("mira").render_assertion(false),
-            fixture.idp_key.sign(&response_about("mira").render_assertion(true))?,
-        );
+        let plain = response_about("mira").render_assertion(false);
+        let signed = fixture.idp_key.sign(&response_about("mira").render_assertion(true))?;
         for bits in [128, 256] {
-            let (gcm, cbc) = (format!("aes{bits}-gcm"), format!("aes{bits}-cbc"));
+            let gcm = format!("aes{bits}-gcm");
+            let cbc = format!("aes{bits}-cbc");
             ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, (&gcm, OAEP), false)?)? == "mira");
             ensure!(fixture.assert_accepted(&encrypted_response(fixture, &plain, (&cbc, OAEP), true)?)? == "mira");
             fixture.assert_rejected(
@@ -200,8 +198,8 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
         fixture.assert_rejected(encrypted_response(fixture, &plain, ("aes128-gcm", OAEP), false)?, "not signed")?;
         fixture.assert_rejected(encrypted_response(fixture, &signed, ("aes128-gcm", "rsa-1_5"), true)?, "rsa-1_5")?;
-        let (response, next) =
-            (encrypted_response(fixture, &signed, ("aes128-gcm", OAEP), false)?, SamlKey::new()?.combined_pem());
+        let response = encrypted_response(fixture, &signed, ("aes128-gcm", OAEP), false)?;
+        let next = SamlKey::new()?.combined_pem();
         fixture.decryption_keys = SamlKeyPairs::parse(&next)?;
         fixture.assert_rejected(&response, "one of our keys")?;
         fixture.decryption_keys =

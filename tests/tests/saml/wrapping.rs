@@ -10,10 +10,8 @@ const SIGNATURE_END: &str = "</ds:Signature>";
 
 /// Returns the first signature of a document, and the document without it.
 fn split_signature(signed: &str) -> Result<(String, String)> {
-    let (start, end) = (
-        signed.find("<ds:Signature").context("no signature")?,
-        signed.find(SIGNATURE_END).context("no end")? + SIGNATURE_END.len(),
-    );
+    let start = signed.find("<ds:Signature").context("no signature")?;
+    let end = signed.find(SIGNATURE_END).context("no end")? + SIGNATURE_END.len();
     Ok((signed[start..end].to_owned(), format!("{}{}", &signed[..start], &signed[end..])))
 }
 
@@ -45,10 +43,8 @@ fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
 fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let (assertion, response) = (
-            fixture.idp_key.sign(&mira.render_assertion(true))?,
-            fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?,
-        );
+        let assertion = fixture.idp_key.sign(&mira.render_assertion(true))?;
+        let response = fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?;
         ensure!(
             fixture.assert_accepted(&mira.render_response(&assertion, false))? == "mira"
                 && fixture.assert_accepted(&response)? == "mira"

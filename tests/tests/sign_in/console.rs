@@ -29,7 +29,8 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let gate = cluster.start_load_balancer().await?;
     let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
-    let (admin, realm_path) = (cluster.node(0)?.admin.clone(), format!("/v1/realms/{}", realm.id));
+    let admin = cluster.node(0)?.admin.clone();
+    let realm_path = format!("/v1/realms/{}", realm.id);
     call_admin(&admin, "PATCH", &realm_path, &realm_branding()).await?;
     call_admin(&admin, "PATCH", &realm_path, &json!({"settings": {"mail_language": "en"}})).await?;
     let administrator = Organisation::new(&cluster, &realm, &sink).await?.administrator;

@@ -78,7 +78,8 @@ struct PlainTransport {
 }
 
 async fn read_response(response: reqwest::Response) -> Result<HttpResponse> {
-    let (status, headers) = (response.status().as_u16(), response.headers().clone());
+    let status = response.status().as_u16();
+    let headers = response.headers().clone();
     Ok(HttpResponse { status, headers, body: response.text().await? })
 }
 
@@ -153,7 +154,8 @@ async fn first_application_works_with_chromium_and_woad_dev() -> Result<()> {
     let Some(chromium) = chromium::find_chromium() else { return skip_test("Chromium is not installed") };
     let dev = DevServer::start(&[]).await?;
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("web/dev.mjs");
-    let (modules, script) = (modules.display(), script.display());
+    let modules = modules.display();
+    let script = script.display();
     let run = format!("CHROMIUM={chromium} WOAD_NODE_MODULES='{modules}' exec node '{script}'");
     let userinfo: Value = serde_json::from_str(&dev.run_shell(&run).await?)?;
     ensure!(userinfo["preferred_username"] == "alice", "{userinfo}");

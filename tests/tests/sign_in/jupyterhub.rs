@@ -17,7 +17,8 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("WOAD_PYTHON names no Python with JupyterHub") };
     let fixture = Fixture::new().await?;
-    let (address, unused) = (free_address()?, free_address()?);
+    let address = free_address()?;
+    let unused = free_address()?;
     let hub = format!("http://{address}");
     let redirect_uri = format!("{hub}/hub/oauth_callback");
     let client = fixture.register_client("jupyterhub", &redirect_uri, &hub).await?;

@@ -132,7 +132,8 @@ async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_na
     let realm = cluster.create_realm(0, json!({})).await?;
     let organisation = Organisation::new(&cluster, &realm, &sink).await?;
     let crawl_as = |user| crawl(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, user);
-    let (administrator, member) = (crawl_as(&organisation.administrator).await?, crawl_as(&organisation.member).await?);
+    let administrator = crawl_as(&organisation.administrator).await?;
+    let member = crawl_as(&organisation.member).await?;
     for (visited, pages) in [
         (&administrator, ADMINISTRATOR_PAGES),
         (&crawl_as(&organisation.reader).await?, READER_PAGES),

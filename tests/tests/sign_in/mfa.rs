@@ -21,7 +21,8 @@ fn decode_claims(token: &str) -> Result<Value> {
 }
 
 pub(crate) fn woadctl(node: &Node, args: &[&str]) -> Result<String> {
-    let (program, socket) = (find_program("woadctl")?, node.data_dir().join("woad.sock"));
+    let program = find_program("woadctl")?;
+    let socket = node.data_dir().join("woad.sock");
     tools::run(&program.to_string_lossy(), &[&["--socket", &socket.to_string_lossy()], args].concat())
 }
 

@@ -43,14 +43,16 @@ async fn start_apache(
     ca: &TestCa,
     (module, metadata): (&str, &str),
 ) -> Result<(Child, String, String)> {
-    let (dir, address) = (fixture.dir.path(), free_address()?);
+    let dir = fixture.dir.path();
+    let address = free_address()?;
     let path = dir.display();
     let args = format!("-X -f {CONFIGURATIONS}/apache.conf -D {module} -d {path} -C Include\t{path}/{module}.conf");
     fs::write(
         dir.join(format!("{module}.conf")),
         format!("Define FOLDER {path}\nDefine ADDRESS {address}\nDefine MODULE {module}\n"),
     )?;
-    let (child, origin) = (spawn_logged(dir, "/usr/sbin/apache2", &args)?, format!("https://{address}"));
+    let child = spawn_logged(dir, "/usr/sbin/apache2", &args)?;
+    let origin = format!("https://{address}");
     let trusted = [reqwest::Certificate::from_pem(ca.pem().as_bytes())?];
     let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
     let fetch_metadata = async || {
@@ -67,7 +69,8 @@ fn woadctl(fixture: &Fixture, args: &[&str]) -> Result<String> {
 
 /// Writes the files that both modules read: keys, Woad's metadata, and the page that shows the signed-in user.
 async fn write_files(fixture: &Fixture, ca: &TestCa) -> Result<()> {
-    let (dir, key) = (fixture.dir.path(), SamlKey::new()?);
+    let dir = fixture.dir.path();
+    let key = SamlKey::new()?;
     ca.issue(&["127.0.0.1"], dir)?;
     fs::write(dir.join("saml.key"), key.key)?;
     fs::write(dir.join("saml.pem"), key.certificate)?;
@@ -133,7 +136,8 @@ async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() ->
             "this needs Apache with mod_auth_mellon and mod_shib, Chromium and the packages of tests/web",
         );
     };
-    let (ca, trusted) = (TestCa::with_name("Authority of Apache")?, NamedTempFile::new()?);
+    let ca = TestCa::with_name("Authority of Apache")?;
+    let trusted = NamedTempFile::new()?;
     fs::write(&trusted, ca.pem())?;
     let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());
     let fixture = Fixture::with_config(&outgoing).await?;

@@ -176,7 +176,8 @@ async fn only_a_session_participant_can_terminate_the_session() -> Result<()> {
     if !saml::is_installed() {
         return skip_test("xmlsec1 is not installed");
     }
-    let (wiki, shop) = (SamlKey::new()?, SamlKey::new()?);
+    let wiki = SamlKey::new()?;
+    let shop = SamlKey::new()?;
     let (fixture, mut browser, first) = start_signed_in([&wiki, &shop]).await?;
     let index = first.split("SessionIndex=\"").nth(1).and_then(|rest| rest.split('"').next()).context("no index")?;
     let destination = format!("Destination=\"{}/saml/idp/logout\"", fixture.realm.issuer);

@@ -69,7 +69,8 @@ async fn submit_registration(mut browser: Browser, given_name: &str, sink: &Smtp
 impl Organisation {
     /// Populates a realm of a cluster whose emails go to this sink.
     pub(crate) async fn new(cluster: &Cluster, realm: &Realm, sink: &SmtpSink) -> Result<Self> {
-        let (admin, realm_path) = (&cluster.node(0)?.admin, format!("/v1/realms/{}", realm.id));
+        let admin = &cluster.node(0)?.admin;
+        let realm_path = format!("/v1/realms/{}", realm.id);
         let create =
             async |path: &str, body: Value| call_admin(admin, "POST", &format!("{realm_path}/{path}"), &body).await;
         let settings = json!({"registration": "approval", "client_registration": "people"});

@@ -41,7 +41,8 @@ impl Fixture {
 
     /// Sends an admin API request to the node with this index. The path is relative to the realm.
     async fn call_admin(&self, index: usize, method: &str, path: &str, body: &Value) -> Result<Value> {
-        let (admin, path) = (&self.cluster.node(index)?.admin, format!("/v1/realms/{}{path}", self.realm.id));
+        let admin = &self.cluster.node(index)?.admin;
+        let path = format!("/v1/realms/{}{path}", self.realm.id);
         let body = if body.is_null() { String::new() } else { body.to_string() };
         let response = admin.send(method, &path, "application/json", body.into()).await?;
         ensure!((200..300).contains(&response.status), "{method} {path}: {response:?}");

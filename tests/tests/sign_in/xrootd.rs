@@ -60,7 +60,8 @@ impl StorageServer {
 
     async fn start(fixture: &Fixture, files: &[&str]) -> Result<Self> {
         let dir = fixture.dir.path().join("storage");
-        let (xroot_address, https) = (free_address()?, free_address()?);
+        let xroot_address = free_address()?;
+        let https = free_address()?;
         for name in files {
             let path = dir.join("files/grid").join(name);
             fs::create_dir_all(path.parent().context("no directory")?)?;
@@ -73,7 +74,8 @@ impl StorageServer {
         for name in ["", "admin", "server.pem", "server.key"] {
             chown(dir.join(name), Some(UNPRIVILEGED_UID), Some(UNPRIVILEGED_UID))?;
         }
-        let (log, output) = (dir.join("log"), File::create(dir.join("said"))?);
+        let log = dir.join("log");
+        let output = File::create(dir.join("said"))?;
         let mut command = Command::new("unshare");
         command.args(["--mount", "sh", "-c", "mount --bind \"$0\" \"$(readlink -f \"$1\")\" && shift && exec \"$@\""]);
         command.arg(fixture.ca_file()).arg(SYSTEM_CA_BUNDLE);

@@ -31,7 +31,8 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     let cluster = Cluster::start_three_nodes().await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-    let (follower, other) = (cluster.node((leader + 1) % 3)?, cluster.node((leader + 2) % 3)?);
+    let follower = cluster.node((leader + 1) % 3)?;
+    let other = cluster.node((leader + 2) % 3)?;
     let client = ScimClient::register_client(&follower.admin, &realm).await?;
     let scim = ScimClient::connect(&follower.https, &client).await?;
     let user: TestUser = scim.create_user("alice").await?;

@@ -49,7 +49,8 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     ensure!(nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"].is_null());
 
     let shared = tempfile::tempdir()?;
-    let (target, unmounted) = (shared.path().join("backups"), shared.path().join("away"));
+    let target = shared.path().join("backups");
+    let unmounted = shared.path().join("away");
     fs::create_dir(&target)?;
     let (status, updated) =
         set_schedule(nodes[1], json!({ "to": target, "every_seconds": 3600, "ship_log_seconds": 1 })).await?;

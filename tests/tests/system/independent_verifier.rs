@@ -63,7 +63,8 @@ async fn independent_library_verifies_tokens_of_each_algorithm_against_another_n
         let discovery = endpoint(2).get("/.well-known/openid-configuration").await?.expect_status(200)?.json()?;
         ensure!(discovery.get("issuer") == Some(&json!(issuer)), "{discovery}");
         for decoded in verify_with_pyjwt(&python, &json!({"jwks": jwks, "issuer": issuer, "tokens": tokens})).await? {
-            let (header, claims) = (&decoded["header"], &decoded["claims"]);
+            let header = &decoded["header"];
+            let claims = &decoded["claims"];
             ensure!(header["alg"] == alg, "{header}");
             ensure!(claims["wlcg.ver"] == WLCG_VERSION, "{claims}");
             ensure!(claims["sub"] == "caller" && claims["client_id"] == "caller", "{claims}");

@@ -37,7 +37,8 @@ fn read_keystore() -> Result<String> {
 /// Runs a program, which must succeed, and returns its standard output.
 async fn run(command: &mut Command) -> Result<String> {
     let Output { status, stdout, stderr } = command.stdin(Stdio::null()).output().await?;
-    let (output, errors) = (String::from_utf8(stdout)?, String::from_utf8_lossy(&stderr).into_owned());
+    let output = String::from_utf8(stdout)?;
+    let errors = String::from_utf8_lossy(&stderr).into_owned();
     ensure!(status.success(), "{status}: {output}{errors}");
     Ok(output)
 }
@@ -60,14 +61,16 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
     let keystore_path = root.join("iam-keystore.jks");
     fs::write(&keystore_path, read_keystore()?)?;
     fs::write(root.join("iam.env"), ENVIRONMENT.replace("KEYSTORE", &keystore_path.display().to_string()))?;
-    let (woad, woadctl): (PathBuf, PathBuf) = (find_program("woad")?, find_program("woadctl")?);
+    let woad: PathBuf = find_program("woad")?;
+    let woadctl: PathBuf = find_program("woadctl")?;
     let script =
         run(isolated_command(&woadctl, root).args(["config", "from-indigo", "iam.env", "--out", "woad.toml"])).await?;
 
     // Machine-specific settings: addresses, and the paths of the certificate and key.
     let ca = TestCa::new()?;
     ca.issue(&["iam.test", "iam.local.io"], root)?;
-    let (https, peer) = (free_address()?, free_address()?);
+    let https = free_address()?;
+    let peer = free_address()?;
     let local_settings = [
         ("WOAD_NODE_DATA_DIR", root.join("data").display().to_string()),
         ("WOAD_HTTPS_LISTEN", https.to_string()),

@@ -22,7 +22,8 @@ const TRIGGERED_ALERTS: [&str; 6] =
 
 /// Starts three nodes that Prometheus can scrape, and returns their scrape targets.
 async fn start_monitored_cluster(dir: &Path) -> Result<(Cluster, Vec<String>)> {
-    let (mut sites, mut targets) = (Vec::new(), Vec::new());
+    let mut sites = Vec::new();
+    let mut targets = Vec::new();
     for _ in 0..3 {
         let listen = free_address()?.to_string();
         let sections = format!("[operations]\nlisten = \"{listen}\"\n");
@@ -54,7 +55,8 @@ async fn schedule_drills(cluster: &Cluster, seconds: u64) -> Result<()> {
 /// Asserts that every alert is in the runbook, is triggered by a test, and uses only metrics that exist.
 async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
     let runbook = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("docs").join("operate/runbook.md");
-    let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deploy_file("alerts.yml"))?);
+    let runbook = fs::read_to_string(runbook)?;
+    let rules = fs::read_to_string(deploy_file("alerts.yml"))?;
     for alert in rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")) {
         ensure!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in the runbook");
         ensure!(
@@ -115,7 +117,8 @@ async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -
         return cluster.finish().await;
     };
     prometheus.wait_for_alerts(&["WoadNoBackup"], TIMEOUT).await?;
-    let (backup_dir, unmounted) = (dir.path().join("backups"), dir.path().join("away"));
+    let backup_dir = dir.path().join("backups");
+    let unmounted = dir.path().join("away");
     schedule_backups(&cluster, &backup_dir).await?;
     // The first drill runs immediately, so its panel has data.
     schedule_drills(&cluster, 3600).await?;

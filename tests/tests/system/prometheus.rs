@@ -50,7 +50,8 @@ pub(crate) struct Prometheus {
 impl Prometheus {
     /// Starts Prometheus, scraping the targets every second. Returns `None` if it is not installed.
     pub(crate) async fn start(targets: &[String], timing: RuleTiming) -> Result<Option<Self>> {
-        let (dir, address) = (tempfile::tempdir()?, free_address()?);
+        let dir = tempfile::tempdir()?;
+        let address = free_address()?;
         let rules = dir.path().join("alerts.yml");
         fs::write(&rules, timing.apply(&fs::read_to_string(deploy_file("alerts.yml"))?)?)?;
         let configuration = json!({

@@ -111,7 +111,8 @@ async fn data_directory_holds_no_plaintext_secret_password_token_session_or_sign
     let encodings: Vec<Vec<u8>> = cluster.secrets().iter().flat_map(|secret| secret_encodings(secret)).collect();
     let secret = build_matcher(encodings.iter().map(Vec::as_slice))?;
     let signature = build_matcher(issued.iter().filter_map(|token| token.rsplit('.').next()).map(str::as_bytes))?;
-    let (private_key, id_matcher) = (build_matcher(PRIVATE_KEY_MARKERS)?, build_matcher([id.as_bytes()])?);
+    let private_key = build_matcher(PRIVATE_KEY_MARKERS)?;
+    let id_matcher = build_matcher([id.as_bytes()])?;
     for node in &cluster.nodes {
         // The node is running: a snapshot or a compaction may remove a file between listing and reading.
         let read = async || {

@@ -63,7 +63,9 @@ impl Fixture {
     async fn new() -> Result<Option<Self>> {
         let dir = TempDir::with_prefix("woad-alerts-")?;
         let Some(disk) = SmallDisk::mount(&dir.path().join("disk"), "512M")? else { return Ok(None) };
-        let (mut sites, mut targets, mut clocks) = (Vec::new(), Vec::new(), Vec::new());
+        let mut sites = Vec::new();
+        let mut targets = Vec::new();
+        let mut clocks = Vec::new();
         for target in 0..3 {
             let listen = free_address()?.to_string();
             let sections = format!("[operations]\nlisten = \"{listen}\"\n[limits]\nrequests = {MAX_REQUESTS}\n");
@@ -98,7 +100,8 @@ impl Fixture {
 
     /// Creates more users than may be suspended without confirmation, each with one day left.
     async fn expire_many_users(&self) -> Result<()> {
-        let (admin, realm) = (&self.cluster.node(0)?.admin, &self.realm.id);
+        let admin = &self.cluster.node(0)?.admin;
+        let realm = &self.realm.id;
         let roles = format!("/v1/realms/{realm}/application-roles");
         admin
             .send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into())
@@ -159,7 +162,8 @@ impl Fixture {
 
     /// Sends more requests than a node handles concurrently, each without its last byte.
     async fn flood(&self) -> Result<()> {
-        let (to, ca) = (self.cluster.node(0)?.https_address, self.cluster.ca.pem());
+        let to = self.cluster.node(0)?.https_address;
+        let ca = self.cluster.ca.pem();
         let mut held = Vec::new();
         for _ in 0..2 * MAX_REQUESTS {
             let mut raw = RawConnection::connect(to, ca, b"http/1.1").await?;
@@ -174,10 +178,11 @@ impl Fixture {
     /// server certificate valid for two weeks; wrong clocks; old backups; too many requests; and a disk that fills up.
     async fn simulate_neglect(&mut self) -> Result<()> {
         self.expire_many_users().await?;
-        let (sources_path, keyless) =
-            (format!("/v1/realms/{}/identity-managers", self.realm.id), json!({ "id": "hr", "preset": "scim" }));
+        let sources_path = format!("/v1/realms/{}/identity-managers", self.realm.id);
+        let keyless = json!({ "id": "hr", "preset": "scim" });
         self.cluster.node(0)?.admin.post(&sources_path, &keyless).await?.expect_status(201)?;
-        let (target, unmounted) = (self.dir.path().join("backups"), self.dir.path().join("away"));
+        let target = self.dir.path().join("backups");
+        let unmounted = self.dir.path().join("away");
         schedule_backups(&self.cluster, &target).await?;
         let saved = async || {
             let saved = self.prometheus.query("woad_backup_verified_timestamp_seconds > 0").await.ok()?;

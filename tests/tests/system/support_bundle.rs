@@ -19,7 +19,8 @@ async fn unpack_bundle(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>
     fs::create_dir(to)?;
     let unpacked = Command::new("tar").arg("-xzf").arg(bundle).arg("-C").arg(to).status().await?;
     ensure!(unpacked.success(), "the bundle is not an archive");
-    let (mut dirs, mut all) = (vec![to.to_owned()], Vec::new());
+    let mut dirs = vec![to.to_owned()];
+    let mut all = Vec::new();
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(dir)? {
             let path = entry?.path();
@@ -78,7 +79,8 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     cluster.node_mut(2)?.kill().await?;
 
     let work_dir = tempfile::tempdir()?;
-    let (out, log) = (work_dir.path().join("bundle.tar.gz"), work_dir.path().join("log"));
+    let out = work_dir.path().join("bundle.tar.gz");
+    let log = work_dir.path().join("log");
     fs::write(&log, cluster.node(0)?.log())?;
     let socket = cluster.node(0)?.data_dir().join("woad.sock");
     let output = create_bundle(&socket, &out, &log).await?;

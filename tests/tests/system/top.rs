@@ -50,9 +50,10 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
             .stdout(Stdio::piped())
             .kill_on_drop(true)
             .spawn()?;
-        let (mut keys, mut screen) =
-            (terminal.stdin.take().context("no keys")?, terminal.stdout.take().context("no screen")?);
-        let (mut output, mut buffer) = (String::new(), [0; 4096]);
+        let mut keys = terminal.stdin.take().context("no keys")?;
+        let mut screen = terminal.stdout.take().context("no screen")?;
+        let mut output = String::new();
+        let mut buffer = [0; 4096];
         while !output.contains("client_credentials") {
             let read = screen.read(&mut buffer).await?;
             ensure!(read > 0, "woadctl top exited: {output:?}");

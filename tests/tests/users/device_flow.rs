@@ -27,7 +27,8 @@ async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
         let mut browser = Browser::for_node(fixture.https(1), &fixture.realm.issuer);
         application.approve_device(&mut browser, &user, &codes).await?;
         let responses = fixture.send_concurrently(CONCURRENCY, |endpoint| {
-            let (application, codes) = (application.clone(), codes.clone());
+            let application = application.clone();
+            let codes = codes.clone();
             async move { application.poll_device_token(&endpoint, &codes).await }
         });
         let tokens = responses.await?.into_iter().map(TokenSet::from_response).collect::<Result<Vec<_>>>()?;
@@ -40,7 +41,8 @@ async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
     let codes = fixture.public.request_device_codes(fixture.https(0), SCOPE).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.cluster.nodes[leader].pause()?;
-    let (mut browser, mut polls) = (Browser::for_node(fixture.https(leader + 1), &fixture.realm.issuer), 0);
+    let mut browser = Browser::for_node(fixture.https(leader + 1), &fixture.realm.issuer);
+    let mut polls = 0;
     let poll = async || {
         // The response may be lost; all that matters is that the device gets its tokens.
         let _ = fixture.public.approve_device(&mut browser, &user, &codes).await;

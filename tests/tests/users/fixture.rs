@@ -105,7 +105,9 @@ impl Fixture {
             endpoint.get_with_bearer("/userinfo", &tokens.access_token),
             self.introspect(index, &tokens.refresh_token),
         );
-        let (refresh, userinfo, node) = (refresh?, userinfo?, index + 1);
+        let refresh = refresh?;
+        let userinfo = userinfo?;
+        let node = index + 1;
         let is_rejected = refresh.status == 400 && refresh.error() == "invalid_grant";
         ensure!(is_rejected, "refresh at node {node}: {} {}", refresh.status, refresh.body);
         for (kind, introspection) in [("access", access?), ("refresh", family?)] {

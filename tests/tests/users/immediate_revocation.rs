@@ -36,8 +36,8 @@ async fn password_change_revokes_existing_tokens_and_sessions() -> Result<()> {
 async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_tokens() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(0, "alice").await?;
-    let (kept_group, removed_group) =
-        (fixture.scim_at(1).create_group("atlas").await?, fixture.scim_at(2).create_group("cms").await?);
+    let kept_group = fixture.scim_at(1).create_group("atlas").await?;
+    let removed_group = fixture.scim_at(2).create_group("cms").await?;
     fixture.scim_at(0).set_member(&kept_group, &user, true).await?;
     let application = &fixture.confidential;
     for round in 0..rounds() {

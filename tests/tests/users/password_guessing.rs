@@ -134,7 +134,8 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn login_page_does_not_reveal_which_users_exist() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (active_user, suspended) = (fixture.create_user(0, "alice").await?, fixture.create_user(1, "bobby").await?);
+    let active_user = fixture.create_user(0, "alice").await?;
+    let suspended = fixture.create_user(1, "bobby").await?;
     fixture.scim_at(0).set_active(&suspended, false).await?;
     let mut fingerprints = Vec::new();
     for (name, password) in [

@@ -120,7 +120,8 @@ impl Fixture {
         let sections = format!("[operations]\nlisten = '{operations}'\ntoken_file = '{}'\n", token.display());
         let site = NodeSpec { config_sections: sections, ..NodeSpec::loopback()? };
         let cluster = Cluster::start_from_specs(vec![site], 1, dir.path()).await?;
-        let (realm, other) = (cluster.create_realm(0, json!({})).await?, cluster.create_other_realm(0).await?);
+        let realm = cluster.create_realm(0, json!({})).await?;
+        let other = cluster.create_other_realm(0).await?;
         let admin = &cluster.node(0)?.admin;
         let mut body =
             TestApplication::registration_body("portal", ClientType::Confidential, "https://portal.test/callback");
@@ -162,7 +163,8 @@ impl Fixture {
     /// Creates a user with the role `people-administrator`, and a group of auditors. The group is not empty, so a
     /// caller who may delete it gets a conflict instead.
     async fn create_role_holders(&self) -> Result<(TestUser, String)> {
-        let (user_admin, staff) = (self.create_user("staffer").await?, self.scim.create_group("staff").await?);
+        let user_admin = self.create_user("staffer").await?;
+        let staff = self.scim.create_group("staff").await?;
         self.create_subgroup("staff/trainees").await?;
         for role in
             [json!({"role": "people-administrator", "user": "staffer"}), json!({"role": "auditor", "group": "staff"})]
@@ -212,19 +214,22 @@ fn patch_body(field: &str) -> Value {
 #[tokio::test(flavor = "multi_thread")]
 async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (user, other_user) = (fixture.create_user("member").await?, fixture.create_user("colleague").await?);
-    let (manager, reader) = (fixture.create_user("manager").await?, fixture.create_user("reader").await?);
+    let user = fixture.create_user("member").await?;
+    let other_user = fixture.create_user("colleague").await?;
+    let manager = fixture.create_user("manager").await?;
+    let reader = fixture.create_user("reader").await?;
     let administrator = fixture.create_user("administrator").await?;
     for (holder, authority) in [(&reader, "reader"), (&administrator, "administrator")] {
         fixture.call_admin("PUT", &format!("/users/{}/authorities/{authority}", holder.id)).await?;
     }
-    let (our_group, their_group) =
-        (fixture.scim.create_group("ours").await?, fixture.scim.create_group("theirs").await?);
+    let our_group = fixture.scim.create_group("ours").await?;
+    let their_group = fixture.scim.create_group("theirs").await?;
     let below = fixture.create_subgroup("ours/below").await?;
     fixture.call_admin("PUT", &format!("/groups/{our_group}/managers/{}", manager.id)).await?;
     let (user_admin, staff) = fixture.create_role_holders().await?;
 
-    let (own_realm, foreign_realm) = (fixture.https().clone(), fixture.https().with_other_host());
+    let own_realm = fixture.https().clone();
+    let foreign_realm = fixture.https().with_other_host();
     let everything = "scim:read scim:write iam:admin.read iam:admin.write";
     let provisioner_token = fixture.issue_client_token(&own_realm, &fixture.realm, "provisions", "scim:write").await?;
     let admin_token = fixture.issue_user_token(&administrator, "openid scim:read scim:write").await?;

@@ -24,7 +24,8 @@ fn collect_winners(responses: Vec<HttpResponse>) -> Result<Vec<TokenSet>> {
 
 async fn refresh_concurrently(fixture: &Fixture, application: &TestApplication, token: &str) -> Result<Vec<TokenSet>> {
     let responses = fixture.send_concurrently(CONCURRENCY, |endpoint| {
-        let (application, token) = (application.clone(), token.to_owned());
+        let application = application.clone();
+        let token = token.to_owned();
         async move { application.refresh(&endpoint, &token).await }
     });
     collect_winners(responses.await?)
@@ -37,7 +38,8 @@ async fn code_presented_50_times_on_three_nodes_is_redeemed_once_and_its_tokens_
     for application in [&fixture.confidential, &fixture.public] {
         let code = application.obtain_code(&mut fixture.browser(), &user, SCOPE).await?;
         let responses = fixture.send_concurrently(CONCURRENCY, |endpoint| {
-            let (application, code) = (application.clone(), code.clone());
+            let application = application.clone();
+            let code = code.clone();
             async move { application.redeem_code(&endpoint, &code).await }
         });
         let won = collect_winners(responses.await?)?;
@@ -53,7 +55,8 @@ async fn assertion_presented_on_three_nodes_yields_one_token(fixture: &Fixture) 
     let service = PrivateKeyJwtClient::create(&fixture.cluster.nodes[1].admin, &fixture.realm, "transfers").await?;
     let assertion = service.sign_assertion("one")?;
     let responses = fixture.send_concurrently(CONCURRENCY, |endpoint| {
-        let (service, assertion) = (service.clone(), assertion.clone());
+        let service = service.clone();
+        let assertion = assertion.clone();
         async move { service.request_token(&endpoint, &assertion).await }
     });
     let (won, lost): (Vec<_>, Vec<_>) = responses.await?.into_iter().partition(|response| response.status == 200);

@@ -15,7 +15,8 @@ const REQUESTS_PER_NODE: usize = 3;
 async fn race(fixture: &Fixture, kind: &str, bodies: Vec<Value>) -> Result<BTreeMap<u16, Vec<Value>>> {
     let mut tasks = JoinSet::new();
     for (number, body) in bodies.into_iter().enumerate() {
-        let (scim, path) = (fixture.scim_at(number), format!("/{kind}"));
+        let scim = fixture.scim_at(number);
+        let path = format!("/{kind}");
         tasks.spawn(async move { scim.send(Method::POST, &path, Some(&body)).await });
     }
     let mut responses: BTreeMap<u16, Vec<Value>> = BTreeMap::new();
@@ -30,7 +31,8 @@ async fn race(fixture: &Fixture, kind: &str, bodies: Vec<Value>) -> Result<BTree
 /// resource.
 fn assert_one_created(label: &str, attempts: usize, responses: &BTreeMap<u16, Vec<Value>>) -> Result<String> {
     let with_status = |status: u16| responses.get(&status).map_or(&[][..], Vec::as_slice);
-    let (created, conflicts) = (with_status(201), with_status(409));
+    let created = with_status(201);
+    let conflicts = with_status(409);
     ensure!(created.len() == 1 && conflicts.len() == attempts - 1, "{label}: {responses:?}");
     for body in conflicts {
         ensure!(body["scimType"] == "uniqueness" && body["status"] == "409", "{label}: {body}");
@@ -94,7 +96,9 @@ async fn only_one_concurrent_update_of_a_version_succeeds() -> Result<()> {
     let token = fixture.scim_at(0).token().to_owned();
     let version = fixture.https(1).get_with_bearer(&path, &token).await?.expect_status(200)?.header("etag").to_owned();
     let responses = fixture.send_concurrently(9, |endpoint| {
-        let (path, token, version) = (path.clone(), token.clone(), version.clone());
+        let path = path.clone();
+        let token = token.clone();
+        let version = version.clone();
         let body = json!({
             "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"],
             "Operations": [{"op": "replace", "path": "title", "value": format!("title of {}", endpoint.base_url())}],

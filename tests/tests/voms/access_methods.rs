@@ -61,7 +61,8 @@ async fn submit_passkey(browser: &mut Browser, page: &BrowserPage, passkey: &mut
 impl AccessFixture {
     async fn new() -> Result<Self> {
         let fixture = Fixture::new().await?;
-        let (admin, realm) = (&fixture.cluster.nodes[0].admin, &fixture.realm);
+        let admin = &fixture.cluster.nodes[0].admin;
+        let realm = &fixture.realm;
         // The ports that request client certificates must be hosts of the realm too.
         let path = format!("/v1/realms/{}", realm.id);
         let mut hosts = admin.get_json(&path).await?["hosts"].as_array().context("no hosts")?.clone();
@@ -100,7 +101,8 @@ impl AccessFixture {
 
     /// Returns the endpoint of node 3 that requests client certificates, presenting Alice's.
     fn certificate_endpoint(&self) -> Result<HttpsEndpoint> {
-        let (localhost, ca) = (IpAddr::V4(Ipv4Addr::LOCALHOST), self.fixture.cluster.ca.pem());
+        let localhost = IpAddr::V4(Ipv4Addr::LOCALHOST);
+        let ca = self.fixture.cluster.ca.pem();
         HttpsEndpoint::with_source_ip(localhost, self.fixture.certificate_addresses[2], ca, Some(&self.identity_pem))
     }
 
@@ -118,7 +120,8 @@ impl AccessFixture {
 
     /// Returns a browser that reaches node 3 under the issuer's host name, the only one at which passkeys work.
     fn browser_at_issuer(&self) -> Result<Browser> {
-        let (cluster, issuer) = (&self.fixture.cluster, &self.fixture.realm.issuer);
+        let cluster = &self.fixture.cluster;
+        let issuer = &self.fixture.realm.issuer;
         Ok(Browser::for_node(
             &HttpsEndpoint::behind_proxy(cluster.nodes[2].https_address, cluster.ca.pem(), issuer)?,
             issuer,
@@ -331,13 +334,15 @@ async fn user_suspended_on_one_node_has_no_access_on_another() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
     let access = AccessFixture::new().await?;
-    let (alice, first_node) =
-        (TestUser { password: PASSWORD.to_owned(), ..access.fixture.alice.clone() }, &access.fixture.cluster.nodes[0]);
+    let alice = TestUser { password: PASSWORD.to_owned(), ..access.fixture.alice.clone() };
+    let first_node = &access.fixture.cluster.nodes[0];
     let is_loaded = async || {
         access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|granted| *granted)
     };
     eventually("the authorities are read", CA_LOAD_TIMEOUT, is_loaded).await?;
-    let (dir, ca, address) = (tempfile::tempdir()?, TestCa::new()?, free_address()?);
+    let dir = tempfile::tempdir()?;
+    let ca = TestCa::new()?;
+    let address = free_address()?;
     let endpoint = WebhookServer::start(address, &ca, dir.path(), std::time::Duration::ZERO).await?;
     let record = json!({ "id": "17", "userid": alice.user_name, "groups": [], "authorizations": {} });
     endpoint.respond_with(200, &record);
@@ -401,7 +406,8 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn under_an_mfa_rule_a_certificate_alone_gives_an_administrator_no_permissions() -> Result<()> {
     let access = AccessFixture::new().await?;
-    let (admin, realm) = (&access.fixture.cluster.nodes[2].admin, &access.fixture.realm);
+    let admin = &access.fixture.cluster.nodes[2].admin;
+    let realm = &access.fixture.realm;
     let alice = TestUser { password: PASSWORD.to_owned(), ..access.fixture.alice.clone() };
     let is_loaded =
         async || access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|in_| *in_);

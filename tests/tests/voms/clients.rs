@@ -54,8 +54,10 @@ async fn run_acceptance_script(port: u16, checks: CheckSet, variables: &[(&str, 
 
 /// Runs `voms-proxy-init2` with this user's certificate and returns its output.
 async fn run_proxy_init(port: u16, user: &str) -> Result<String> {
-    let (dir, vectors) = (TempDir::with_prefix("woad-proxy-")?, TestVo::test_data_dir());
-    let (pki, key) = (vectors.join("pki"), dir.path().join("key"));
+    let dir = TempDir::with_prefix("woad-proxy-")?;
+    let vectors = TestVo::test_data_dir();
+    let pki = vectors.join("pki");
+    let key = dir.path().join("key");
     fs::copy(pki.join(format!("{user}.key.pem")), &key)?;
     fs::set_permissions(&key, fs::Permissions::from_mode(0o400))?;
     let line = format!("\"test.vo\" \"localhost\" \"{port}\" \"/C=IT/O=Test Grid/CN=voms.test.example\" \"test.vo\"\n");

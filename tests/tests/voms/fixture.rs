@@ -27,7 +27,8 @@ pub(crate) struct Fixture {
 
 impl Fixture {
     pub(crate) async fn new() -> Result<Self> {
-        let (dir, vo) = (TempDir::with_prefix("woad-voms-")?, TestVo::new()?);
+        let dir = TempDir::with_prefix("woad-voms-")?;
+        let vo = TestVo::new()?;
         let ports: Vec<u16> = (0..3).map(|_| Ok(free_address()?.port())).collect::<Result<_>>()?;
         let certificate_addresses: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_, _>>()?;
         let site = |(port, listen): (&u16, &SocketAddr)| {

@@ -94,7 +94,8 @@ pub fn set(
     if old.as_ref() == Some(&row) {
         return Ok(());
     }
-    let (changes, source) = (json!({ "domains": row.domains, "identity_manager": row.source }), row.source.clone());
+    let changes = json!({ "domains": row.domains, "identity_manager": row.source });
+    let source = row.source.clone();
     // The domains were checked above, so only the identity source can conflict.
     tx.put::<Organisations>((realm.clone(), group), row)?
         .map_err(|_| AuthorizationError::TakenByOtherOrganisation(format!("the identity source {source}")))?;
@@ -149,8 +150,8 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Authorization
     let mut organisations = Vec::new();
     for stored in read.all::<OrganisationsOfRealm>(realm)? {
         let Organisation { name, domains, source, logo } = stored.row;
-        let (id, group) =
-            (stored.key.1.to_string(), unchecked::group::full_name(read, realm, stored.key.1)?.unwrap_or_default());
+        let id = stored.key.1.to_string();
+        let group = unchecked::group::full_name(read, realm, stored.key.1)?.unwrap_or_default();
         let identity_manager = Some(source).filter(|source| !source.is_empty());
         organisations.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
     }

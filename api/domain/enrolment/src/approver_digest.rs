@@ -134,7 +134,8 @@ pub fn send_digest(
     random: [u8; 10],
 ) -> Result<TxDecision<bool>, AbortError> {
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
-    let (cursor_key, newest_ms) = (cursor_name(&digest.recipient.address), digest.newest_request_at_ms);
+    let cursor_key = cursor_name(&digest.recipient.address);
+    let newest_ms = digest.newest_request_at_ms;
     if email_cursor::get(tx, &realm.key, &cursor_key)?.is_some_and(|cursor| cursor.position >= newest_ms) {
         return Ok(TxDecision::NoWrite(true));
     }

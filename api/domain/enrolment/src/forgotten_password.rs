@@ -112,7 +112,8 @@ fn send_reset_link(
         let _ = send(tx, realm, &email_request, randomness.message_id_bytes)?;
         return Ok(false);
     }
-    let (kind, token_and_lifetime) = (LinkKind::ForgottenPassword, (randomness.token.hash(), LINK_LIFETIME));
+    let kind = LinkKind::ForgottenPassword;
+    let token_and_lifetime = (randomness.token.hash(), LINK_LIFETIME);
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
     let created = one_time_link::create(
         tx,
@@ -201,7 +202,8 @@ mod tests {
         request_reset_for(&fixture, " ANNA\u{200b}");
         let [email] = queued_emails(&fixture).try_into().unwrap();
         assert_eq!((email.to.as_str(), email.subject.as_str()), ("anna@example.org", "A new password at vo"));
-        let (hash, anonymous) = (extract_link_token(&email), Caller::anonymous(None, "r2"));
+        let hash = extract_link_token(&email);
+        let anonymous = Caller::anonymous(None, "r2");
         let redeem = || {
             fixture
                 .memory
@@ -218,7 +220,8 @@ mod tests {
     #[test]
     fn a_providers_user_gets_a_first_password_only_where_it_is_allowed() {
         const UNA: UserId = UserId([2; 16]);
-        let (fixture, system) = (new_fixture("en"), Caller::system());
+        let fixture = new_fixture("en");
+        let system = Caller::system();
         fixture.insert_user(UNA, "una", "", None);
         let allow =
             |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
@@ -276,7 +279,8 @@ mod tests {
         fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
         fixture.set_user_active(UserId([7; 16]), false);
         let written = |login: &str| {
-            let (revision, before) = (fixture.revision(), count_audit_events(&fixture));
+            let revision = fixture.revision();
+            let before = count_audit_events(&fixture);
             request_reset_for(&fixture, login);
             (fixture.revision() > revision, count_audit_events(&fixture) - before)
         };

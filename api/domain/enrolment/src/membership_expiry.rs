@@ -88,7 +88,8 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
         return Ok(None);
     }
     let mut after = <[u8; 16]>::try_from(previous_notice.last_member.as_slice()).ok().map(UserId);
-    let (mut members, mut scanned) = (Vec::new(), 0);
+    let mut members = Vec::new();
+    let mut scanned = 0;
     while scanned < MAX_SCANNED && members.len() < MAX_NOTIFIED {
         let page = group::list_members(view, realm, group, after, PAGE_SIZE)?;
         if page.is_empty() {
@@ -96,7 +97,8 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             break;
         }
         for member in page {
-            let (user, ends_ms) = (member.key.1, member.row.ends_ms);
+            let user = member.key.1;
+            let ends_ms = member.row.ends_ms;
             after = Some(user);
             scanned += 1;
             let is_due = ends_ms > previous_notice.notified_until_ms.max(now) && ends_ms <= next_ms;

@@ -70,7 +70,8 @@ pub fn send_link(
         Ok(created) => created,
         Err(error) => return reject(error.into()),
     };
-    let (name, url) = (&user.row.user_name, absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal())));
+    let name = &user.row.user_name;
+    let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
     let (email_kind, values) = if is_first {
         (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / 86_400 }))
     } else {

@@ -53,8 +53,8 @@ pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<Subscrip
     let mut targets = Vec::new();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for subscription in view.all::<SubscriptionsOfRealm>(&realm.key)? {
-            let (kind, last) =
-                (SubscriptionKind::from_row(&subscription.row)?, view.audit_head(realm.key.as_str())?.count);
+            let kind = SubscriptionKind::from_row(&subscription.row)?;
+            let last = view.audit_head(realm.key.as_str())?.count;
             let cursor = find_ready_cursor(view, &subscription.key)?;
             let has_pending = cursor.as_ref().is_some_and(|cursor| {
                 cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
@@ -162,7 +162,8 @@ pub fn record_attempt(
     random: [u8; 10],
     caller: &Caller,
 ) -> Result<TxDecision<bool>, AbortError> {
-    let (key, now) = (&target.subscription.key, tx.now().0);
+    let key = &target.subscription.key;
+    let now = tx.now().0;
     if tx.get::<DeliveryCursors>(key)?.map(|cursor| cursor.revision) != Some(target.revision) {
         return Ok(TxDecision::NoWrite(false));
     }
@@ -216,7 +217,8 @@ fn notify_administrators(
     response: &str,
     mut random: [u8; 10],
 ) -> Result<(), AbortError> {
-    let (realm, id) = (&target.realm, &target.subscription.key.1);
+    let realm = &target.realm;
+    let id = &target.subscription.key.1;
     let values =
         json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
     for (index, recipient) in (0..=u8::MAX)

@@ -19,11 +19,13 @@ pub const EVENT_BATCH_SIZE: usize = 100;
 impl DeliveryTarget {
     /// Reads the next events after the subscription's cursor.
     pub fn read_events(&self, view: &View<'_>) -> Result<Vec<PublishedEvent>, AbortError> {
-        let (chain, position) = (self.realm.key.as_str(), self.cursor.position);
+        let chain = self.realm.key.as_str();
+        let position = self.cursor.position;
         let pruned = view.audit_base(chain)?.head.count;
         if position < pruned {
             let details = Map::from_iter([("from".to_owned(), json!(position + 1))]);
-            let (id, name) = (format!("evt_lost_{position}_{pruned}"), LOST_EVENT.to_owned());
+            let id = format!("evt_lost_{position}_{pruned}");
+            let name = LOST_EVENT.to_owned();
             return Ok(vec![PublishedEvent {
                 position: pruned,
                 resume_after: pruned,

@@ -58,8 +58,9 @@ pub struct DeliveryMessage {
 
 impl PublishedEvent {
     pub(super) fn from_stored(event: &StoredEvent) -> Self {
-        let (position, timestamp, id) =
-            (event.number, event.timestamp, format!("evt_{}_{}", event.index.0, event.number));
+        let position = event.number;
+        let timestamp = event.timestamp;
+        let id = format!("evt_{}_{}", event.index.0, event.number);
         let empty = Self {
             position,
             resume_after: position,

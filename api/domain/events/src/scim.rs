@@ -120,7 +120,9 @@ impl DeliveryTarget {
         user: &StoredRecord<Users>,
         external_id: &str,
     ) -> Result<Option<Value>, AbortError> {
-        let ((realm, id), row, subscription) = (&user.key, &user.row, &self.subscription.row);
+        let (realm, id) = &user.key;
+        let row = &user.row;
+        let subscription = &self.subscription.row;
         let is_own = |application: &str| !application.is_empty() && application == subscription.application;
         let mut roles: Vec<String> = CatalogueCache::new(read, realm)
             .effective_roles(*id, &is_own)?
@@ -203,10 +205,8 @@ impl DeliveryTarget {
     ) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
         let realm = &self.realm.key;
         let mut users: Vec<UserId> = if cursor.in_provisioned_users {
-            let (prefix, after) = (
-                (realm.clone(), provisioning_key(&self.subscription)),
-                cursor.after.map(|user| self.provisioned_user_key(user)),
-            );
+            let prefix = (realm.clone(), provisioning_key(&self.subscription));
+            let after = cursor.after.map(|user| self.provisioned_user_key(user));
             view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
                 .into_iter()
                 .map(|sent| sent.key.2)
@@ -248,7 +248,8 @@ impl DeliveryTarget {
                 Some(ProvisionedUser { active: previous.active || !digest.is_empty(), digest: Vec::new(), ..previous })
             }
             ProvisioningOutcome::Accepted(id) => {
-                let (active, rejection) = (!digest.is_empty(), String::new());
+                let active = !digest.is_empty();
+                let rejection = String::new();
                 let lost_in_restore = previous.lost_in_restore && !active;
                 Some(ProvisionedUser { remote_id: id.clone(), active, digest, rejection, lost_in_restore })
             }

@@ -45,7 +45,8 @@ pub(super) fn build_message(
     let (Some((kind, mut claims)), Ok(user_id)) = (to_caep_event(event), UserId::parse(&event.object)) else {
         return Ok(Ok(None));
     };
-    let (realm, application) = (&target.realm, &target.subscription.row.application);
+    let realm = &target.realm;
+    let application = &target.subscription.row.application;
     let client =
         ClientId::parse(application).ok().map(|id| unchecked::client::get(read, &realm.key, &id)).transpose()?;
     let Some(client) = client.flatten() else { return Ok(Err("the subscription's application has been deleted")) };

@@ -214,8 +214,9 @@ pub fn set(
         )
         .into_result();
     }
-    let (subscription_key, mut row, new_secret) =
-        ((realm.clone(), id.to_owned()), fields.validate(tx, realm)?, fields.parse_secret()?);
+    let subscription_key = (realm.clone(), id.to_owned());
+    let mut row = fields.validate(tx, realm)?;
+    let new_secret = fields.parse_secret()?;
     let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
     match &old {
         None if tx.all::<SubscriptionsOfRealm>(realm)?.len() >= MAX_SUBSCRIPTIONS => {
@@ -320,7 +321,8 @@ pub fn enable(
     caller: &Caller,
 ) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let (StoredRecord { key, row, revision, .. }, last) = (load_cursor(tx, realm, id)?, head_position(tx, realm)?);
+    let StoredRecord { key, row, revision, .. } = load_cursor(tx, realm, id)?;
+    let last = head_position(tx, realm)?;
     let position = options.after.unwrap_or(row.position);
     if position > last {
         return AuthorizationError::invalid_field("after", format!("the last event is at position {last}"))
@@ -380,8 +382,8 @@ pub struct SubscriptionView {
 /// Lists a realm's subscriptions, ordered by ID.
 pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<SubscriptionView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let (is_administrator, last) =
-        (find::has_permission(view, realm, caller, Permission::Administer)?, view.audit_head(realm.as_str())?.count);
+    let is_administrator = find::has_permission(view, realm, caller, Permission::Administer)?;
+    let last = view.audit_head(realm.as_str())?.count;
     let mut subscriptions = Vec::new();
     for StoredRecord { key, row, .. } in view.all::<SubscriptionsOfRealm>(realm)? {
         let StoredRecord { row: cursor, revision, .. } =

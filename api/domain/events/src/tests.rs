@@ -51,7 +51,8 @@ impl Fixture {
     /// Delivers all pending events and returns their bodies.
     fn deliver(&self) -> Vec<String> {
         let target = self.target().unwrap();
-        let (mut attempt, mut bodies) = (DeliveryAttempt::start(&target), Vec::new());
+        let mut attempt = DeliveryAttempt::start(&target);
+        let mut bodies = Vec::new();
         for event in self.memory.with_view(|view| target.read_events(view)).unwrap() {
             let message =
                 self.memory.with_view(|view| target.build_message(view, &KeyCache::new(), &event)).unwrap().unwrap();
@@ -64,7 +65,9 @@ impl Fixture {
 
     /// Runs a full reconciliation and returns what it sends to the SCIM target.
     fn provision(&self) -> Vec<(UserId, &'static str)> {
-        let (target, mut cursor, mut sent) = (self.target().unwrap(), Some(ReconcileCursor::default()), Vec::new());
+        let target = self.target().unwrap();
+        let mut cursor = Some(ReconcileCursor::default());
+        let mut sent = Vec::new();
         while let Some(at) = cursor {
             let (users, next) = self.memory.with_view(|view| target.next_users(view, at)).unwrap();
             for user in users {
@@ -95,7 +98,8 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
     assert_eq!(fixture.set_subscription(&json!({ "url": URL, "events": ["user."] })), Ok(true));
     let start = fixture.subscription_view().position;
     fixture.set_user_active(MIRA, false);
-    let (mut attempts, mut waited) = (0, 0);
+    let mut attempts = 0;
+    let mut waited = 0;
     while let Some(target) = fixture.target() {
         fixture.record_attempt(
             &target,
@@ -104,7 +108,8 @@ fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events(
         assert!(fixture.target().is_none(), "delivery pauses after a failure");
         let pause = fixture.subscription_view().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
         fixture.advance_time(Duration::from_millis(pause));
-        (attempts, waited) = (attempts + 1, waited + pause);
+        attempts = attempts + 1;
+        waited = waited + pause;
     }
     assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
     assert_eq!(
@@ -229,8 +234,8 @@ fn target_is_stale_once_its_position_or_subscription_has_changed() {
 #[test]
 fn subscriptions_require_an_administrator_and_https() {
     let fixture = Fixture::new();
-    let (fields, helen) =
-        (SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() }, fixture.caller("helen"));
+    let fields = SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() };
+    let helen = fixture.caller("helen");
     assert_rejected(fixture.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
     assert_rejected(fixture.set_subscription(&json!({ "url": "http://crm.example/" })), "https");
     assert_rejected(fixture.set_subscription(&json!({ "url": URL, "events": ["user.craete"] })), "events");
@@ -271,7 +276,8 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
     for fields in
         [json!({ "url": URL, "events": ["user."] }), json!({ "kind": "ssf", "url": URL, "application": "wiki" })]
     {
-        let (fixture, pseudonym) = (Fixture::new(), UserId([77; 16]));
+        let fixture = Fixture::new();
+        let pseudonym = UserId([77; 16]);
         fixture.set_subscription(&fields).unwrap();
         fixture.run_operation(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
         let events = fixture
@@ -299,13 +305,12 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
 #[test]
 fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     let fixture = Fixture::new();
-    let (lab, sub, ends_ms) = (
-        fixture.create_group(1, "lab", None),
-        fixture.create_group(2, "sub", Some(1)),
-        woad_test_realm::NOW_MS + 60_000,
-    );
+    let lab = fixture.create_group(1, "lab", None);
+    let sub = fixture.create_group(2, "sub", Some(1));
+    let ends_ms = woad_test_realm::NOW_MS + 60_000;
     let join = |user, group, ends_ms| {
-        let (period, by) = (Some(group::MembershipPeriod { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
+        let period = Some(group::MembershipPeriod { starts_ms: 0, ends_ms });
+        let by = user::Provenance::Administrator;
         fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &root()));
     };
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
@@ -342,8 +347,8 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
     for is_new_leader in [false, true] {
         let fixture = Fixture::new();
         fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-        let (lab, period) =
-            (fixture.create_group(1, "lab", None), group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) });
+        let lab = fixture.create_group(1, "lab", None);
+        let period = group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
         let cursor = fixture.run_schedule(ScheduleCursor::default());
         fixture.run_operation(|tx| {
             group::add_member(tx, &vo(), MIRA, lab, Some(period), user::Provenance::Administrator, &root())

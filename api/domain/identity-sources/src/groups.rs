@@ -57,7 +57,9 @@ pub(crate) fn list_retained(
     paths: &[GroupPath],
     source_groups: &[Vec<u8>],
 ) -> Result<Vec<ResolvedGroup>, AbortError> {
-    let (view, realm, mut has_unresolved) = (tx.unguarded(), &source.realm, false);
+    let view = tx.unguarded();
+    let realm = &source.realm;
+    let mut has_unresolved = false;
     for path in paths {
         has_unresolved |= matches!(path, GroupPath::Existing(name) if resolve_group(view, realm, name)?.is_none());
     }
@@ -101,8 +103,8 @@ pub fn find_or_create(
     let bound = GroupId::parse(parent).map_or(Ok(None), |id| lookup::full_name(tx, &source.realm, id))?;
     let parents =
         bound.as_deref().unwrap_or(parent).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
-    let (mut resolved, mut full_name) =
-        (ResolvedGroup { id: ROOT, ancestors: Vec::new(), is_new: false }, String::new());
+    let mut resolved = ResolvedGroup { id: ROOT, ancestors: Vec::new(), is_new: false };
+    let mut full_name = String::new();
     for (leaf, is_own) in parents.chain(owned_leaves.iter().map(|leaf| (leaf.as_str(), true))) {
         let parent = Some(resolved.id).filter(|id| *id != ROOT);
         resolved.ancestors.extend(parent);
@@ -117,7 +119,8 @@ pub fn find_or_create(
             }
             Some(existing) => (existing.key.1, false),
             None => {
-                let (id, source_id) = (derive_group_id(seed, &full_name), is_own.then(|| source.id.clone()));
+                let id = derive_group_id(seed, &full_name);
+                let source_id = is_own.then(|| source.id.clone());
                 let new = NewGroup { id, name: leaf.to_owned(), parent, source: source_id, ..NewGroup::default() };
                 if let Err(error) = group::create(tx, &source.realm, &new, &source.as_caller(caller))?.into_inner() {
                     return Ok(Err(format!("the group {full_name} cannot be created: {error}")));

@@ -263,7 +263,8 @@ impl UserMapping {
     /// # Errors
     /// See [`MappingError`].
     pub fn map_user(&self, source_attributes: &SourceAttributes) -> Result<MappedUser, MappingError> {
-        let (source, claims) = (&self.source, &source_attributes.claims);
+        let source = &self.source;
+        let claims = &source_attributes.claims;
         let id_from = source.text(identity_source::ID_FROM);
         let id = source_attributes
             .id

@@ -29,7 +29,8 @@ pub fn set_missing(
     };
     let managed = SourceLink { missing, read_ms, ..managed.clone() };
     let event = if missing { "idm.user_missing" } else { "idm.user_found" };
-    let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string() }));
+    let actor = source.as_caller(caller);
+    let changes = json!({ "user": user.key.1.to_string() });
     unchecked::record_event(
         tx,
         &unchecked::unchecked_access(&source.realm, &actor),

@@ -84,7 +84,8 @@ pub(crate) fn reassign_user(
     to: Option<(&SourceConfig, &str)>,
     actor: &Caller,
 ) -> Result<Option<StoredRecord<Users>>, AbortError> {
-    let ((realm, id), old) = (&user.key, user.row.managed.as_deref());
+    let (realm, id) = &user.key;
+    let old = user.row.managed.as_deref();
     let managed = to.map(|(source, external_id)| SourceLink {
         manager: source.id.to_string(),
         external_id: external_id.to_owned(),

@@ -84,7 +84,9 @@ pub fn preview_mapping(
 ) -> Result<TxDecision<MappingPreview>, AbortError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     // The IDs derived from this seed are never stored.
-    let (seed, mut notes, mut resolved) = ([0xff; 16], mapped_user.notes.clone(), Vec::new());
+    let seed = [0xff; 16];
+    let mut notes = mapped_user.notes.clone();
+    let mut resolved = Vec::new();
     for path in mapped_user.groups.iter().flatten() {
         match groups::find_or_create(tx, source, path, &seed, caller)? {
             Ok(group) => resolved.push(group),
@@ -92,7 +94,8 @@ pub fn preview_mapping(
         }
     }
     let groups = mapped_user.groups.as_ref().map(|_| resolved.as_slice());
-    let (new_user_id, read_ms) = (Some(UserId::from_random(seed)), tx.now().0);
+    let new_user_id = Some(UserId::from_random(seed));
+    let read_ms = tx.now().0;
     let update =
         UpsertRequest { user: mapped_user, groups, account, new_user_id, fetched_at_ms: read_ms, allow_suspend: true };
     let upserted = upsert_user(tx, realm, source, &update, caller)?;

@@ -110,9 +110,10 @@ impl ScimSource {
         fields: &UserPatch,
         old: Option<&StoredRecord<Users>>,
     ) -> Result<Option<UserPatch>, AbortError> {
-        let (source, own_id) = (&self.source, old.map(|old| old.key.1));
-        let (login, id) =
-            (fields.user_name.as_deref().unwrap_or_default(), fields.external_id.as_deref().unwrap_or_default());
+        let source = &self.source;
+        let own_id = old.map(|old| old.key.1);
+        let login = fields.user_name.as_deref().unwrap_or_default();
+        let id = fields.external_id.as_deref().unwrap_or_default();
         for identity in [SourceLink::login_key(&source.id, login), SourceLink::external_id_key(&source.id, id)] {
             if domain_user::find_by_identity(read, &source.realm, identity)?
                 .is_some_and(|other| Some(other.key.1) != own_id)
@@ -150,7 +151,8 @@ impl ScimSource {
         let is_managed = |field: &&str| changed.contains(field) || before.fields.iter().any(|owned| owned == field);
         let fields =
             changed_fields(&User::default(), &new.row).into_iter().filter(is_managed).map(str::to_owned).collect();
-        let (login, external_id) = (login.unwrap_or_default().to_owned(), new.row.external_id.clone());
+        let login = login.unwrap_or_default().to_owned();
+        let external_id = new.row.external_id.clone();
         let managed = SourceLink { login, external_id, fields, provisioned: true, ..before };
         domain_user::set_source_link(tx, new, Some(managed))?
             .map_err(|_| AbortError::corrupt("user name at an identity source"))
@@ -170,8 +172,8 @@ impl ScimSource {
         let Some(fields) = self.resolve_user_name(tx, &new.fields, None)? else {
             return Ok(TxDecision::NoWrite(Err(ProvisionUserError::NameTaken)));
         };
-        let (local, password) =
-            (NewUser { id: new.id, fields, provenance: UPSTREAM }, password.filter(|_| self.can_set_passwords()));
+        let local = NewUser { id: new.id, fields, provenance: UPSTREAM };
+        let password = password.filter(|_| self.can_set_passwords());
         let created = match user::create(tx, realm, &local, password, &self.actor)?.into_inner() {
             Ok(created) => {
                 self.record_managed_fields(tx, &User::default(), &created, new.fields.user_name.as_deref())?
@@ -265,7 +267,8 @@ impl ScimSource {
         user: UserId,
         is_member: bool,
     ) -> TxResult<(), MembershipError> {
-        let (realm, actor) = (&self.source.realm, self.authorize_group(tx, id)?);
+        let realm = &self.source.realm;
+        let actor = self.authorize_group(tx, id)?;
         if self.source.find_user(tx, user)?.is_none() {
             return Ok(TxDecision::NoWrite(Err(MembershipError::UserNotFound)));
         }

@@ -140,7 +140,8 @@ fn validate_change(
     if read.level() < woad_identity::users::identity_source::SINCE {
         return Ok(Err(SourceChangeError::UpgradeNotFinalised));
     }
-    let (old, sources) = (SourceConfig::load(read, realm, id)?, SourceConfig::list(read, realm)?);
+    let old = SourceConfig::load(read, realm, id)?;
+    let sources = SourceConfig::list(read, realm)?;
     let old = old.map(|old| old.with_group_names(read)).transpose()?;
     let base = match (&old, &change.preset) {
         (None, None) => Err(SourceChangeError::NotFound),
@@ -264,7 +265,8 @@ pub fn save(
         Ok(new) => new,
         Err(rejection) => return Ok(TxDecision::NoWrite(Err(rejection))),
     };
-    let (key, now) = ((realm.clone(), id.clone()), tx.now().0);
+    let key = (realm.clone(), id.clone());
+    let now = tx.now().0;
     let old = SourceConfig::load(tx, realm, id)?.map(|old| old.with_group_names(tx)).transpose()?;
     let mut new = new.with_group_names(tx)?;
     let changes = diff_settings(old.as_ref(), &new);

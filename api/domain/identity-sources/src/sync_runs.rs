@@ -79,13 +79,14 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
     if source.kind != SourceKind::Ldap {
         return Ok(None);
     }
-    let (state, now) = (load_state(read, source)?, read.now().0);
+    let state = load_state(read, source)?;
+    let now = read.now().0;
     if let Some(requested) = SyncPlan::requested(source, &state) {
         return Ok(Some(requested));
     }
     let plan = SyncPlan::scheduled(&state);
-    let (full, changes) =
-        (source.duration_ms(identity_source::SYNC_EVERY), source.duration_ms(identity_source::CHANGES_EVERY));
+    let full = source.duration_ms(identity_source::SYNC_EVERY);
+    let changes = source.duration_ms(identity_source::CHANGES_EVERY);
     if !source.is_on(identity_source::ENABLED) || full == 0 {
         return Ok(None);
     }
@@ -207,7 +208,8 @@ pub fn finish(
         new.settings_revision = source.revision.0;
     }
     if !report.dry_run && !has_failed(&report) {
-        (new.succeeded_ms, new.certificate_ends_ms) = (report.began_ms, certificate_ends_ms);
+        new.succeeded_ms = report.began_ms;
+        new.certificate_ends_ms = certificate_ends_ms;
         server.clone_into(&mut new.server);
         new.waiting = if report.full { report.waiting } else { old.waiting.max(report.waiting) };
         new.full_ms = if report.full { report.began_ms } else { old.full_ms };

@@ -69,21 +69,23 @@ impl Fixture {
 
     /// Upserts a user from the attributes that a source returned at `read_ms`.
     pub(crate) fn upsert_at(&self, source_name: &str, attributes: &Value, read_ms: u64) -> UpsertOutcome {
-        let (source, caller) = (self.source(source_name), Caller::system());
+        let source = self.source(source_name);
+        let caller = Caller::system();
         let claims = Claims::from_json(attributes.as_object().unwrap());
         let source_attributes =
             SourceAttributes { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
         let user = UserMapping::from_source(&source).unwrap().map_user(&source_attributes).unwrap();
         let seed: [u8; 16] = [self.revision().0.to_be_bytes(); 2].concat().try_into().unwrap();
-        let (mut notes, mut resolved) = (user.notes.clone(), Vec::new());
+        let mut notes = user.notes.clone();
+        let mut resolved = Vec::new();
         for path in user.groups.iter().flatten() {
             match self.commit_if_written(|tx| groups::find_or_create(tx, &source, path, &seed, &caller)) {
                 Ok(group) => resolved.push(group),
                 Err(reason) => notes.push(reason),
             }
         }
-        let (groups, new_user_id) =
-            (user.groups.as_ref().map(|_| resolved.as_slice()), Some(UserId::from_random(seed)));
+        let groups = user.groups.as_ref().map(|_| resolved.as_slice());
+        let new_user_id = Some(UserId::from_random(seed));
         let update = UpsertRequest {
             user: &user,
             groups,

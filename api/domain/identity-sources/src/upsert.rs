@@ -116,7 +116,8 @@ pub fn upsert_user(
     } else {
         user
     };
-    let (id, managed) = (user.key.1, user.row.managed.as_deref().cloned().unwrap_or_default());
+    let id = user.key.1;
+    let managed = user.row.managed.as_deref().cloned().unwrap_or_default();
     if update.fetched_at_ms < managed.read_ms {
         return Ok(UpsertOutcome::new(outcome, Some(id)));
     }
@@ -172,7 +173,8 @@ fn create_user(
             Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::EmailTaken)),
             Err(_) => return Ok(Err(NoAccountReason::Invalid)),
         };
-    (managed.manager, managed.external_id) = (source.id.to_string(), update.user.external_id.clone());
+    managed.manager = source.id.to_string();
+    managed.external_id = update.user.external_id.clone();
     // No user has this external ID; otherwise account matching would have found them.
     let created = domain_user::set_source_link(tx, &created, Some(managed))?
         .map_err(|_| AbortError::corrupt("external id at an identity source"))?;
@@ -220,7 +222,8 @@ fn build_patch(
     let before = std::mem::replace(&mut managed.fields, vec!["userName".to_owned(), "externalId".to_owned()]);
     patch.external_id = Some(user.external_id.clone());
     for (field, value) in &profile.values {
-        let (attribute, mut value) = (field.scim_attribute().to_owned(), value.as_str());
+        let attribute = field.scim_attribute().to_owned();
+        let mut value = value.as_str();
         if *field == MappableField::Email {
             value = user.verified_email().unwrap_or_default();
             let has_email = row.emails.iter().any(|email| fold::email(&email.value) == fold::email(value));
@@ -257,7 +260,8 @@ fn sync_user(
     notes: &mut Vec<String>,
     actor: &Caller,
 ) -> Result<(bool, bool), AbortError> {
-    let (id, mapped) = (user.key.1, update.user);
+    let id = user.key.1;
+    let mapped = update.user;
     if source.is_on(identity_source::SCIM) {
         return Ok((false, false));
     }
@@ -278,7 +282,8 @@ fn sync_user(
         }
         if managed.suspended {
             let _ = user::set_status(tx, &realm.key, id, true, actor)?;
-            (managed.suspended, managed.suspended_locally) = (false, false);
+            managed.suspended = false;
+            managed.suspended_locally = false;
         }
     }
     if let Err(error) = user::update(tx, realm, id, &fields, None, UPSTREAM, actor)?.into_inner() {

@@ -123,8 +123,8 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let fixture = Fixture::new();
     let user = fixture.upsert(&mira_attributes(&json!({}))).user.unwrap();
     let is_active = || fixture.row(user).status().unwrap() == UserStatus::Active;
-    let (gone, back) =
-        (|| fixture.upsert(&mira_attributes(&json!({"disabled": 1}))), || fixture.upsert(&mira_attributes(&json!({}))));
+    let gone = || fixture.upsert(&mira_attributes(&json!({"disabled": 1})));
+    let back = || fixture.upsert(&mira_attributes(&json!({})));
     assert_eq!((gone().change, is_active()), (AccountChange::Suspended, false));
     let restored = fixture.memory.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
     assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));

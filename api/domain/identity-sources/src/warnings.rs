@@ -55,7 +55,8 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     if !source.is_on(identity_source::ENABLED) {
         return Ok(Vec::new());
     }
-    let (state, keys) = (sync_runs::load_state(read, source)?, scim_keys::list(read, source)?);
+    let state = sync_runs::load_state(read, source)?;
+    let keys = scim_keys::list(read, source)?;
     let expires_soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + EXPIRY_WARNING_MS;
     let pinned = idps::parse_pinned(source).and_then(|idp| woad_saml::certificate::latest_expiry(&idp.certificates));
     let certificates = [

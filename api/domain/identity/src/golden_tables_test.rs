@@ -40,7 +40,8 @@ fn text(text: &str) -> String {
 
 #[test]
 fn tables_of_login_and_lifecycle() {
-    let (mut lines, hash) = (String::new(), TokenHash::digest(b"token"));
+    let mut lines = String::new();
+    let hash = TokenHash::digest(b"token");
     record!(lines, admin_role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
     record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], retain_until_ms: 2 });
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
@@ -77,7 +78,8 @@ fn tables_of_login_and_lifecycle() {
 
 #[test]
 fn tables_of_authorization() {
-    let (mut lines, editor) = (String::new(), RoleName::parse("wiki/editor").unwrap());
+    let mut lines = String::new();
+    let editor = RoleName::parse("wiki/editor").unwrap();
     let single_entry = |number: u64| [(text("n"), number)].into();
     let definition =
         RoleDefinition { created_revision: 1, description: text("d"), includes: single_entry(3), needs_approval: true };
@@ -153,7 +155,8 @@ fn bindings_and_pending_events() {
     let file = cedar_policies::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
     record!(lines, cedar_policies::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
     record!(lines, crate::lifecycle::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
-    let (group, role) = (crate::GroupId([2; 16]), RoleName::from_stored("wiki", "editor"));
+    let group = crate::GroupId([2; 16]);
+    let role = RoleName::from_stored("wiki", "editor");
     for transition in [
         Transition::AccountEnd,
         Transition::MembershipStart(group),

@@ -177,7 +177,8 @@ impl TestRealm {
     }
 
     pub(crate) fn introspect(&self, caller: &str, token: &str) -> Value {
-        let (realm, caller) = (self.realm(), self.login(caller).unwrap());
+        let realm = self.realm();
+        let caller = self.login(caller).unwrap();
         let response =
             self.store.with_view(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
         response.unwrap().into_json()
@@ -193,7 +194,8 @@ impl TestRealm {
     }
 
     pub(crate) fn revoke(&self, caller: &str, token: &str) -> RevocationOutcome {
-        let (realm, caller) = (self.realm(), self.login(caller).unwrap());
+        let realm = self.realm();
+        let caller = self.login(caller).unwrap();
         let result: Result<_, StoreError> =
             self.store.run(|tx| token::revoke(tx, &realm, &self.keys, &caller, token, &root()));
         result.unwrap()
@@ -239,13 +241,15 @@ impl TestRealm {
         let now = self.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         let kv = self.store.kv().snapshot();
         let view = || View::open(&kv, &PlainSealer, now).unwrap();
-        let (mut first, mut second) = (Tx::new(view()), Tx::new(view()));
+        let mut first = Tx::new(view());
+        let mut second = Tx::new(view());
         assert!(matches!(first_write(&mut first).unwrap(), TxDecision::Commit(_)), "the first transaction must write");
         assert!(
             matches!(second_write(&mut second).unwrap(), TxDecision::Commit(_)),
             "the second transaction must write"
         );
-        let (mut overlay, mut outcomes) = (Overlay::new(&kv), Outcomes::default());
+        let mut overlay = Overlay::new(&kv);
+        let mut outcomes = Outcomes::default();
         let mut position = view().position();
         let verdicts = [first, second].map(|tx| {
             let index = Revision(position.applied.0 + 1);

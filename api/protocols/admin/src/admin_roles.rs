@@ -168,7 +168,8 @@ fn resolve_role(
 
 /// Handles `GET /v1/realms/{realm}/roles`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
-    let (user, group) = (call.query_param("user"), call.query_param("group"));
+    let user = call.query_param("user");
+    let group = call.query_param("group");
     if user.is_none() && group.is_none() {
         return list_all(&call).await.map(Json);
     }
@@ -182,7 +183,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResp
 
 async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?.key;
-    let (services, authorization) = (&call.node.services, (&realm, &call.caller, Permission::ReadRealm));
+    let services = &call.node.services;
+    let authorization = (&realm, &call.caller, Permission::ReadRealm);
     let realm_roles = services.listings.view_complete_at(
         &services.store,
         &call.request,

@@ -90,9 +90,11 @@ pub(crate) async fn list_cluster_events(call: AdminCall) -> Result<Json<AuditEve
 }
 
 async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditEventPage>, Problem> {
-    let (from, limit) = (call.number_query_param("from", 1)?, call.page_size(MAX_PAGE)?);
+    let from = call.number_query_param("from", 1)?;
+    let limit = call.page_size(MAX_PAGE)?;
     let page = call.read(|view| {
-        let (head, base) = (view.audit_head(chain.name())?, view.audit_base(chain.name())?);
+        let head = view.audit_head(chain.name())?;
+        let base = view.audit_base(chain.name())?;
         let events = view.audit_events(chain.name(), from, limit)?;
         let signed = audit::load_verification_info(view, chain)?;
         Ok(AuditEventPage {

@@ -55,7 +55,8 @@ fn parse_network(call: &ClusterCall) -> Result<Option<IpNetwork>, Problem> {
 
 /// Handles `GET /v1/cluster/audit/search`.
 pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
-    let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
+    let criteria = parse_search(&call)?;
+    let network = parse_network(&call)?;
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
     let page = call.read(|view| Ok(audit::search_cluster(view, &search, &call.caller)?)).await?;
@@ -64,7 +65,8 @@ pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEv
 
 /// Handles `GET /v1/realms/{realm}/audit/search`.
 pub(crate) async fn search_realm(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
-    let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
+    let criteria = parse_search(&call)?;
+    let network = parse_network(&call)?;
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let mut search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
     let page = call.read(|view| {

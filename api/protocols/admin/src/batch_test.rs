@@ -41,7 +41,8 @@ async fn batch_reports_an_outcome_for_each_user() {
 #[tokio::test]
 async fn replayed_batch_has_the_same_outcomes() {
     let node = TestNode::with_realm().await;
-    let (headers, body) = ([("idempotency-key", "one")], batch_body(&[full_user("a"), full_user("a"), json!({})]));
+    let headers = [("idempotency-key", "one")];
+    let body = batch_body(&[full_user("a"), full_user("a"), json!({})]);
     let first = node.call("POST", BATCH, &headers, &body).await.json();
     assert_eq!(first["outcomes"], json!(["created", "exists", "refused"]));
     assert_eq!(node.call("POST", BATCH, &headers, &body).await.json(), first);

@@ -113,7 +113,8 @@ fn choose_client_id(call: &AdminCall<CreateClientRequest<ClientPatch>>) -> Resul
 pub(crate) async fn create(
     call: AdminCall<CreateClientRequest<ClientPatch>>,
 ) -> Result<CreatedResponse<CreateClientResponse>, Problem> {
-    let (realm, id) = (call.realm_id()?, choose_client_id(&call)?);
+    let realm = call.realm_id()?;
+    let id = choose_client_id(&call)?;
     let new = NewClient { id: id.clone(), fields: merge_template(&call.body)?, dynamically_registered: false };
     validate_redirect_uris(&new.fields)?;
     let key = call.idempotency_key(realm.as_str())?;
@@ -225,7 +226,8 @@ async fn set_active(call: &ClusterCall, path: &ClientPath, active: bool) -> Resu
 
 /// Handles `DELETE /v1/realms/{realm}/clients/{client}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, ClientPath>) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, parse_client_id(&call.path)?);
+    let realm = call.realm_id()?;
+    let id = parse_client_id(&call.path)?;
     call.transact(|tx| Ok(client::delete(tx, &realm, &id, &call.caller).into_result()?)).await?;
     Ok(())
 }
@@ -242,7 +244,8 @@ pub(crate) struct RotateClientSecretResponse {
 pub(crate) async fn rotate_secret(
     call: AdminCall<RotateSecretRequest, ClientPath>,
 ) -> Result<Json<RotateClientSecretResponse>, Problem> {
-    let (realm, id) = (call.realm_id()?, parse_client_id(&call.path)?);
+    let realm = call.realm_id()?;
+    let id = parse_client_id(&call.path)?;
     let ends = match call.body.end_tokens {
         Some(true) => RevocationScope::IncludingTokens,
         _ => RevocationScope::SecretOnly,

@@ -37,7 +37,8 @@ impl ExchangePolicyView {
             ClientSelector::ById(client) => (Some(client.to_string()), None),
             ClientSelector::ByScope(scope) => (None, Some(scope.as_str().to_owned())),
         };
-        let ((from, from_scope), (to, to_scope)) = (parts(fields.origin), parts(fields.destination));
+        let (from, from_scope) = parts(fields.origin);
+        let (to, to_scope) = parts(fields.destination);
         let rule = |rule: ScopeRule| ScopeRuleWire {
             rule: rule.rule.name().to_owned(),
             matching: rule.matching.name().to_owned(),
@@ -101,7 +102,8 @@ pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFiel
 
 /// Handles `POST /v1/realms/{realm}/exchange-policies`.
 pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedResponse<ExchangePolicyView>, Problem> {
-    let (realm, fields) = (call.realm_id()?, parse_fields(&call.body)?);
+    let realm = call.realm_id()?;
+    let fields = parse_fields(&call.body)?;
     let key = call.idempotency_key(realm.as_str())?;
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), ExchangePolicyId::to_string, |tx| {

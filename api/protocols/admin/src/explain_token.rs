@@ -210,7 +210,8 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
     let mut response = to_explanation_view(explained, &audience);
     if let Some(token::TokenSizeEstimate { roles, bytes }) = estimate {
         let warning = format!("the access token has about {bytes} bytes, and many proxies reject a header of 8 KiB");
-        (response.roles, response.warning) = (roles, (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning));
+        response.roles = roles;
+        response.warning = (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning);
     }
     if let Some(exchanged) = exchanged {
         response.add_exchange_result(exchanged);

@@ -70,7 +70,9 @@ pub(crate) struct ListGroupRequestsResponse {
 
 /// Lists group requests. Without a user, group or state filter, lists the pending requests.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsResponse>, Problem> {
-    let (user, group, state) = (call.query_param("user"), call.query_param("group"), call.query_param("state"));
+    let user = call.query_param("user");
+    let group = call.query_param("group");
+    let state = call.query_param("state");
     let parse_state = |state: &str| GroupRequestState::ALL.into_iter().find(|candidate| candidate.name() == state);
     let state = match state {
         Some(state) => {

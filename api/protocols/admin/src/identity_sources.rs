@@ -86,7 +86,8 @@ pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<Creat
     let invalid_id = |_| {
         bad_request("id must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new")
     };
-    let (id, body) = (SourceId::parse(&call.body.id).map_err(invalid_id)?, &call.body);
+    let id = SourceId::parse(&call.body.id).map_err(invalid_id)?;
+    let body = &call.body;
     let change = with_generated_key(
         &build_request_context(&call).await?,
         &call.realm_id()?,
@@ -128,7 +129,8 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<
 
 /// Handles `DELETE /v1/realms/{realm}/identity-managers/{manager}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, SourcePath>) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
     call.transact(|tx| Ok(woad_identity_sources::delete(tx, (&realm, &id), &call.caller).into_result()?))
         .await
         .map(drop)
@@ -139,14 +141,16 @@ pub(crate) async fn test(
     call: AdminCall<TestSourceRequest, SourcePath>,
 ) -> Result<Json<ConnectionTestResponse>, Problem> {
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
-    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
     flatten_result(connection_test::run(&build_request_context(&call).await?, (&realm, &id), &change).await).map(Json)
 }
 
 /// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/preview`.
 pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> Result<Json<MappingPreview>, Problem> {
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
-    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
     flatten_result(
         connection_test::preview(&build_request_context(&call).await?, (&realm, &id), &change, &call.body.person).await,
     )
@@ -165,8 +169,9 @@ pub(crate) struct SyncIdentitySourceResponse {
 pub(crate) async fn synchronise(
     call: AdminCall<SyncSourceRequest, SourcePath>,
 ) -> Result<Json<SyncIdentitySourceResponse>, Problem> {
-    let (realm, id, options) =
-        (call.realm_id()?, parse_source_id(&call.path.source)?, (call.body.dry_run, call.body.suspend_up_to));
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
+    let options = (call.body.dry_run, call.body.suspend_up_to);
     let requested = call
         .transact(|tx| Ok(sync_runs::request_sync(tx, (&realm, &id), options, &call.caller).into_result()?))
         .await?;
@@ -185,7 +190,8 @@ pub(crate) struct SourceUserPage {
 
 /// Handles `GET /v1/realms/{realm}/identity-managers/{manager}/people`.
 pub(crate) async fn list_users(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<SourceUserPage>, Problem> {
-    let (id, count) = (parse_source_id(&call.path.source)?, call.page_size(MAX_PAGE)?);
+    let id = parse_source_id(&call.path.source)?;
+    let count = call.page_size(MAX_PAGE)?;
     let after =
         call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user ID"))?;
     let page = call.read(|view| {
@@ -213,9 +219,11 @@ pub(crate) struct CreateScimKeyResponse {
 pub(crate) async fn create_key(
     call: AdminCall<CreateScimKeyRequest, SourcePath>,
 ) -> Result<CreatedResponse<CreateScimKeyResponse>, Problem> {
-    let (realm, id, key) =
-        (call.realm_id()?, parse_source_id(&call.path.source)?, OpaqueToken::from_random(&call.random_bytes()?));
-    let (scim_url, lifetime_ms) = (load_status(&call, &id).await?.scim_url, u64::from(call.body.valid_seconds) * 1000);
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
+    let key = OpaqueToken::from_random(&call.random_bytes()?);
+    let scim_url = load_status(&call, &id).await?.scim_url;
+    let lifetime_ms = u64::from(call.body.valid_seconds) * 1000;
     call.transact(|tx| Ok(scim_keys::add(tx, (&realm, &id), (&key, lifetime_ms), &call.caller).into_result()?)).await?;
     let body = CreateScimKeyResponse { id: scim_keys::format_id(&key.hash()), key: key.reveal().to_owned(), scim_url };
     Ok(CreatedResponse { location: None, replayed: false, body })
@@ -223,7 +231,8 @@ pub(crate) async fn create_key(
 
 /// Handles `DELETE /v1/realms/{realm}/identity-managers/{manager}/scim-keys/{key}`.
 pub(crate) async fn delete_key(call: AdminCall<EmptyBody, ScimKeyPath>) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
+    let realm = call.realm_id()?;
+    let id = parse_source_id(&call.path.source)?;
     call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), &call.path.key, &call.caller).into_result()?))
         .await
         .map(drop)
@@ -231,12 +240,13 @@ pub(crate) async fn delete_key(call: AdminCall<EmptyBody, ScimKeyPath>) -> Resul
 
 /// Handles `PUT /v1/realms/{realm}/users/{user}/identity-manager`.
 pub(crate) async fn move_user(call: AdminCall<MoveUserRequest, UserPath>) -> Result<(), Problem> {
-    let (user, MoveUserRequest { to, external_id }) = (UserRef::parse(&call.path.user)?, &call.body);
+    let user = UserRef::parse(&call.path.user)?;
+    let MoveUserRequest { to, external_id } = &call.body;
     let to = (!to.eq_ignore_ascii_case(LOCAL)).then(|| parse_source_id(to)).transpose()?;
     let moved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        let (id, to) =
-            (user.load(call.authorize_read(tx, &realm)?)?.key.1, to.as_ref().map(|to| (to, external_id.as_str())));
+        let id = user.load(call.authorize_read(tx, &realm)?)?.key.1;
+        let to = to.as_ref().map(|to| (to, external_id.as_str()));
         Ok(woad_identity_sources::move_user(tx, &realm, id, to, &call.caller).into_result()?)
     });
     moved.await.map(drop)

@@ -102,10 +102,8 @@ pub(crate) async fn invite(
     call: AdminCall<CreateInvitationRequest>,
 ) -> Result<CreatedResponse<InvitationView>, Problem> {
     let CreateInvitationRequest { email, name, language, groups } = &call.body;
-    let (id, fresh) = (
-        InvitationId::from_random(call.random_bytes()?),
-        LinkRandomness::new(call.random_bytes()?, call.random_bytes()?),
-    );
+    let id = InvitationId::from_random(call.random_bytes()?);
+    let fresh = LinkRandomness::new(call.random_bytes()?, call.random_bytes()?);
     let key = call.idempotency_key(call.realm_id()?.as_str())?;
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), InvitationId::to_string, |tx| {
@@ -129,7 +127,8 @@ pub(crate) async fn invite(
 
 /// Handles `POST /v1/realms/{realm}/invitations/{invitation}/resend`.
 pub(crate) async fn resend(call: AdminCall<EmptyBody, InvitationPath>) -> Result<Json<InvitationView>, Problem> {
-    let (id, fresh) = (parse_id(&call.path)?, LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
+    let id = parse_id(&call.path)?;
+    let fresh = LinkRandomness::new(call.random_bytes()?, call.random_bytes()?);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(invitation::resend(tx, &realm, id, &fresh, &call.caller).into_result()?)
@@ -140,7 +139,8 @@ pub(crate) async fn resend(call: AdminCall<EmptyBody, InvitationPath>) -> Result
 
 /// Handles `POST /v1/realms/{realm}/invitations/{invitation}/approve`.
 pub(crate) async fn approve(call: AdminCall<EmptyBody, InvitationPath>) -> Result<(), Problem> {
-    let (id, random) = (parse_id(&call.path)?, call.random_bytes()?);
+    let id = parse_id(&call.path)?;
+    let random = call.random_bytes()?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(invitation::approve_claim(tx, &realm, id, random, &call.caller).into_result()?)

@@ -80,7 +80,8 @@ async fn load_keys(call: &ClusterCall) -> Result<ListSigningKeysResponse, Proble
 pub(crate) async fn rotate_key(call: AdminCall<RotateKeyRequest>) -> Result<Json<ListSigningKeysResponse>, Problem> {
     let alg = SigningAlg::from_name(&call.body.alg)
         .ok_or_else(|| bad_request("alg must be ES256 or RS256").with_kind("invalid-realm"))?;
-    let (realm, new_keys) = (call.realm_id()?, generate_keys(&call, &[alg]).await?);
+    let realm = call.realm_id()?;
+    let new_keys = generate_keys(&call, &[alg]).await?;
     let rotated = call.transact(|tx| {
         call.load_realm(tx)?;
         for key in &new_keys {
@@ -97,8 +98,8 @@ pub(crate) async fn import_keys(call: AdminCall<ImportKeysRequest>) -> Result<Js
     let invalid_keystore = |reason: String| bad_request(reason).with_kind("invalid-keystore");
     let new_keys = keys::read_keystore(&call.body.keystore.0).map_err(|error| invalid_keystore(error.to_string()))?;
     let signs = call.body.signs.as_deref().map(Kid::parse).transpose();
-    let (realm, signs) =
-        (call.realm_id()?, signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?);
+    let realm = call.realm_id()?;
+    let signs = signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?;
     let imported = call.transact(|tx| {
         call.load_realm(tx)?;
         Ok(keys::import(tx, &realm, &new_keys, signs.as_ref(), &call.caller).into_result()?)
@@ -109,7 +110,8 @@ pub(crate) async fn import_keys(call: AdminCall<ImportKeysRequest>) -> Result<Js
 
 /// Generates a signing key for EdDSA.
 pub(crate) async fn allow_eddsa(call: AdminCall) -> Result<Json<ListSigningKeysResponse>, Problem> {
-    let (realm, new_keys) = (call.realm_id()?, generate_keys(&call, &[SigningAlg::EdDsa]).await?);
+    let realm = call.realm_id()?;
+    let new_keys = generate_keys(&call, &[SigningAlg::EdDsa]).await?;
     let allowed = call.transact(|tx| {
         call.load_realm(tx)?;
         for key in &new_keys {
@@ -124,7 +126,8 @@ pub(crate) async fn allow_eddsa(call: AdminCall) -> Result<Json<ListSigningKeysR
 /// Removes a key from the key set, which invalidates every token that it signed.
 pub(crate) async fn revoke_key(call: AdminCall<EmptyBody, SigningKeyPath>) -> Result<(), Problem> {
     let key_not_found = || not_found("signing key", "no-such-key");
-    let (realm, kid) = (call.realm_id()?, Kid::parse(&call.path.kid).map_err(|_| key_not_found())?);
+    let realm = call.realm_id()?;
+    let kid = Kid::parse(&call.path.kid).map_err(|_| key_not_found())?;
     let revoked = call.transact(|tx| {
         call.load_realm(tx)?;
         Ok(keys::revoke(tx, &realm, &kid, &call.caller).into_result()?)

@@ -113,7 +113,9 @@ impl OperationRegistry {
             BodyRequirement::None => None,
         };
         let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
-        let (path, summary, query) = (endpoint.path, endpoint.summary, endpoint.query);
+        let path = endpoint.path;
+        let summary = endpoint.summary;
+        let query = endpoint.query;
         self.document.add::<B, A>(&OperationSpec { method: &method, path, summary, query, body });
         self
     }

@@ -180,7 +180,8 @@ fn build_test_content(test: &SendTestMessageRequest) -> Result<MessageContent, P
 pub(crate) async fn send_test(
     call: AdminCall<SendTestMessageRequest>,
 ) -> Result<CreatedResponse<OutboxMessageView>, Problem> {
-    let (content, random) = (build_test_content(&call.body)?, call.random_bytes()?);
+    let content = build_test_content(&call.body)?;
+    let random = call.random_bytes()?;
     let key = call.idempotency_key("")?;
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), MessageId::to_string, |tx| {

@@ -121,7 +121,8 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<RealmView>, Problem> {
 
 /// Handles `PATCH /v1/realms/{realm}`.
 pub(crate) async fn update(call: AdminCall<UpdateRealmRequest<SettingsPatch>>) -> Result<Json<RealmView>, Problem> {
-    let (id, body) = (call.realm_id()?, call.body.clone());
+    let id = call.realm_id()?;
+    let body = call.body.clone();
     let decode = |text: String| STANDARD.decode(text).map_err(|_| invalid_realm("logo_png must be in base64"));
     let patch = RealmPatch {
         display_name: body.display_name,

@@ -145,7 +145,8 @@ impl TestNode {
     }
 
     async fn assert_conflict(&self, request: &str, text: &str) {
-        let (before, response) = (self.rows(), self.request(request).await);
+        let before = self.rows();
+        let response = self.request(request).await;
         assert!(response.status == 409 && response.text.contains(text), "{request}: {} lacks {text}", response.text);
         assert!(self.rows() == before, "{request}");
     }
@@ -154,7 +155,8 @@ impl TestNode {
     /// name.
     async fn check_rename(&self, target: &TargetRequests, probe: &str, effect: &str) {
         let Some(field) = target.name_field else { return };
-        let (node, rename) = (self.fork(None).await, format!(r#"PATCH {} {{"{field}":"okapi"}}"#, target.path));
+        let node = self.fork(None).await;
+        let rename = format!(r#"PATCH {} {{"{field}":"okapi"}}"#, target.path);
         if effect.starts_with("VO") {
             return node.assert_conflict(&rename, effect).await;
         }
@@ -177,7 +179,8 @@ fn parse_cases(table: &str) -> impl Iterator<Item = [&str; 3]> {
 
 async fn check_references(target: &TargetRequests, table: &str) {
     let base = TestNode::with_target(target).await;
-    let (before, id) = (base.rows(), base.target_id(target).await);
+    let before = base.rows();
+    let id = base.target_id(target).await;
     let binary_id = GroupId::parse(&id).map_or_else(|_| id.clone().into_bytes(), |id| id.0.to_vec());
     let soon = base.store.with_view(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
     for [requests, probe, effect] in parse_cases(table) {
@@ -247,7 +250,8 @@ PUT /application-roles?role=zebra/admin {}"#;
 
 #[tokio::test]
 async fn references_to_roles() {
-    let (create, path) = ("PUT /application-roles?role=wiki/zebra {}", "/application-roles?role=wiki/zebra");
+    let create = "PUT /application-roles?role=wiki/zebra {}";
+    let path = "/application-roles?role=wiki/zebra";
     check_references(&TargetRequests { kind: TargetKind::Role, create, path, name_field: None }, TO_ROLES).await;
 }
 
@@ -263,15 +267,18 @@ async fn references_to_scopes() {
 
 #[tokio::test]
 async fn references_to_identity_sources() {
-    let (create, path) = (r#"POST /identity-managers {"id":"zebra","preset":"scim"}"#, "/identity-managers/zebra");
+    let create = r#"POST /identity-managers {"id":"zebra","preset":"scim"}"#;
+    let path = "/identity-managers/zebra";
     check_references(&TargetRequests { kind: TargetKind::IdentitySource, create, path, name_field: None }, TO_SOURCES)
         .await;
 }
 
 #[tokio::test]
 async fn names_from_before_the_upgrade_are_bound_by_the_migration_or_by_the_first_rename() {
-    let (base, realm) = (TestNode::with_target(&GROUP).await, RealmId::parse("vo").unwrap());
-    let (before, id) = (base.rows(), base.target_id(&GROUP).await);
+    let base = TestNode::with_target(&GROUP).await;
+    let realm = RealmId::parse("vo").unwrap();
+    let before = base.rows();
+    let id = base.target_id(&GROUP).await;
     let has_id = |node: &TestNode| {
         !node.find_tables_containing(&before, &[id.as_bytes(), &GroupId::parse(&id).unwrap().0]).is_empty()
     };

@@ -94,7 +94,8 @@ fn build_view(
     request: StoredRecord<RegistrationRequests>,
 ) -> Result<RegistrationRequestView, HandlerError<Problem>> {
     let details = registration::build_view(view, request)?;
-    let (id, row) = (details.request.key.1, details.request.row);
+    let id = details.request.key.1;
+    let row = details.request.row;
     let message = details.last_email.as_ref().map(OutboxMessage::state).transpose()?;
     Ok(RegistrationRequestView {
         id: id.to_string(),
@@ -173,8 +174,8 @@ pub(crate) async fn show(
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let details = call.read_at(call.freshness(), |view| {
         let realm = call.load_realm(view)?;
-        let (request, access) =
-            (find_request(&call, &call.path, view, &realm)?, call.authorize_read(view, &realm.key)?);
+        let request = find_request(&call, &call.path, view, &realm)?;
+        let access = call.authorize_read(view, &realm.key)?;
         let mut duplicates = Vec::new();
         for (member, matched_by) in find_duplicates(view, &realm.key, &request.row)? {
             let user_name = access.user(member)?.map(|user| user.row.user_name).unwrap_or_default();

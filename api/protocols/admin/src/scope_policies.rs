@@ -156,7 +156,8 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, PolicyPath>) -> Result<Json<
 
 /// Handles `PUT /v1/realms/{realm}/scope-policies/{policy}`.
 pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest, PolicyPath>) -> Result<Json<ScopePolicyView>, Problem> {
-    let (id, if_revision) = (parse_id(&call.path)?, call.if_match()?);
+    let id = parse_id(&call.path)?;
+    let if_revision = call.if_match()?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
@@ -167,7 +168,8 @@ pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest, PolicyPath>) -> 
 
 /// Handles `DELETE /v1/realms/{realm}/scope-policies/{policy}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, PolicyPath>) -> Result<(), Problem> {
-    let (id, if_revision) = (parse_id(&call.path)?, call.if_match()?);
+    let id = parse_id(&call.path)?;
+    let if_revision = call.if_match()?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(scope_policy::delete(tx, &realm, id, if_revision, &call.caller).into_result()?)

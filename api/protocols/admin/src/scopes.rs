@@ -61,7 +61,8 @@ async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeVie
 
 /// Handles `POST /v1/realms/{realm}/scopes`.
 pub(crate) async fn create(call: AdminCall<RealmScope>) -> Result<CreatedResponse<RealmScopeView>, Problem> {
-    let (realm, fields) = (call.realm_id()?, to_new_scope(&call.body));
+    let realm = call.realm_id()?;
+    let fields = to_new_scope(&call.body);
     let key = call.idempotency_key(realm.as_str())?;
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), RealmScopeId::to_string, |tx| {
@@ -91,7 +92,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmScopesResponse
 
 /// Handles `PUT /v1/realms/{realm}/scopes/{scope}`.
 pub(crate) async fn replace(call: AdminCall<RealmScope, ScopePath>) -> Result<Json<RealmScopeView>, Problem> {
-    let (id, fields) = (parse_id(&call.path)?, to_new_scope(&call.body));
+    let id = parse_id(&call.path)?;
+    let fields = to_new_scope(&call.body);
     let replaced = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(realm_scope::replace(tx, &realm, id, &fields, &call.caller).into_result()?)

@@ -262,7 +262,9 @@ impl TestNode {
     /// Sends `METHOD PATH [BODY]`. A final path segment `~TEXT` is replaced by an ID: see [`Self::find_id`].
     pub(crate) async fn request(&self, line: &str) -> TestResponse {
         let mut tokens = line.splitn(3, ' ');
-        let (method, path, body) = (tokens.next().unwrap(), tokens.next().unwrap(), tokens.next().unwrap_or_default());
+        let method = tokens.next().unwrap();
+        let path = tokens.next().unwrap();
+        let body = tokens.next().unwrap_or_default();
         let mut path = format!("/v1/realms/vo{}", path.trim_start_matches('.'));
         if let Some((list, text)) = path.split_once("/~") {
             path = format!("{list}/{}", self.find_id(list, text).await);

@@ -103,8 +103,8 @@ pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluat
 pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<EvaluateBatchRequest>) -> Response {
     let AccessCall { requester, request, support_contact: contact, body, request_id_echo: echo } = call;
     let EvaluateBatchRequest { subject, action, resource, context, evaluations, options } = body;
-    let (defaults, evaluations) =
-        (PartialEvaluation { subject, action, resource, context }, evaluations.unwrap_or_default());
+    let defaults = PartialEvaluation { subject, action, resource, context };
+    let evaluations = evaluations.unwrap_or_default();
     if evaluations.is_empty() {
         return evaluate(
             services,
@@ -120,10 +120,8 @@ pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<Evaluate
              are applied to each"
         ))));
     }
-    let (merged, semantic) = (
-        evaluations.into_iter().map(|parts| parts.with_defaults(&defaults)),
-        options.unwrap_or_default().evaluations_semantic,
-    );
+    let merged = evaluations.into_iter().map(|parts| parts.with_defaults(&defaults));
+    let semantic = options.unwrap_or_default().evaluations_semantic;
     let decisions = evaluate_all(&services, (&requester, &request, &contact), merged, semantic).await;
     echo.respond(decisions.map(|decisions| json!({ "evaluations": decisions })))
 }

@@ -55,11 +55,9 @@ impl PartialEvaluation {
     }
 
     pub(crate) fn into_complete(self) -> Result<(Subject, EvaluationRequest), Problem> {
-        let (subject, action, resource) = (
-            require_field(self.subject, "subject")?,
-            require_field(self.action, "action")?,
-            require_field(self.resource, "resource")?,
-        );
+        let subject = require_field(self.subject, "subject")?;
+        let action = require_field(self.action, "action")?;
+        let resource = require_field(self.resource, "resource")?;
         Ok((subject, EvaluationRequest { action: action.name, resource, context: self.context.unwrap_or_default() }))
     }
 }

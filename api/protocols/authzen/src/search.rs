@@ -34,12 +34,15 @@ pub(crate) struct SearchSubjectsRequest {
 pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchSubjectsRequest>) -> Response {
     let AccessCall { requester, request, body, request_id_echo: echo, .. } = call;
     let search = async {
-        let ((subject, evaluation), page) = (body.parts.into_complete()?, body.page.unwrap_or_default());
+        let (subject, evaluation) = body.parts.into_complete()?;
+        let page = body.page.unwrap_or_default();
         let token = page.token.filter(|token| !token.is_empty()).map(|token| UserId::parse(&token));
         let mut after =
             token.transpose().map_err(|_| bad_request("page.token is not the next_token of an earlier page"))?;
         let limit = page.limit.filter(|limit| *limit != 0).unwrap_or(MAX_RESULTS).min(MAX_RESULTS);
-        let (started, mut pace, mut found) = (Instant::now(), WorkPacer::default(), Vec::new());
+        let started = Instant::now();
+        let mut pace = WorkPacer::default();
+        let mut found = Vec::new();
         let mut more = subject.kind == USER;
         while more {
             let remaining = limit - found.len();
@@ -62,8 +65,8 @@ pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchS
 pub(crate) async fn search_actions(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
     let AccessCall { requester, request, body, request_id_echo: echo, .. } = call;
     let search = async {
-        let (user, resource) =
-            (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);
+        let user = require_field(body.subject, "subject")?.into_user_id()?;
+        let resource = require_field(body.resource, "resource")?;
         let context = body.context.unwrap_or_default();
         let actions = with_engine(&services, (&requester, &request), |view, engine| {
             user.as_ref()

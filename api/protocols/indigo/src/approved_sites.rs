@@ -13,8 +13,8 @@ use crate::operation::{AuthenticatedCall, EmptyResponse, IamCall, Operation, Ope
 use crate::path::ClientPath;
 
 pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
-    let (list_summary, show_summary) =
-        ("List the clients that you have approved", "Get a client that you have approved");
+    let list_summary = "List the clients that you have approved";
+    let show_summary = "Get a client that you have approved";
     let revoke_summary = "Revoke your consent for a client, and its tokens";
     table
         .with(&Operation::get("/iam/api/approved", list_summary), list_sites)
@@ -53,7 +53,8 @@ fn format_seconds(ms: u64) -> String {
 
 impl ApprovedSiteView {
     fn from_access(user_name: &str, access: ClientAccess) -> Self {
-        let (id, since) = (access.client.key.1.to_string(), format_seconds(access.granted_ms));
+        let id = access.client.key.1.to_string();
+        let since = format_seconds(access.granted_ms);
         let client = access.client.row;
         Self {
             id: id.clone(),
@@ -93,12 +94,14 @@ async fn list_sites(call: IamCall) -> Result<Json<Vec<ApprovedSiteView>>, IamErr
 }
 
 async fn show_site(call: IamCall<(), ClientPath>) -> Result<Json<ApprovedSiteView>, IamError> {
-    let (sites, id) = (load_sites(&call, call.require_user()?).await?, call.path.client.as_str());
+    let sites = load_sites(&call, call.require_user()?).await?;
+    let id = call.path.client.as_str();
     sites.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| site_not_found(id))
 }
 
 async fn revoke(call: IamCall<(), ClientPath>) -> Result<(), IamError> {
-    let (user, text) = (call.require_user()?, call.path.client.as_str());
+    let user = call.require_user()?;
+    let text = call.path.client.as_str();
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageSessions(user))?;
         let client = ClientId::parse(text).map_err(|_| site_not_found(text))?;

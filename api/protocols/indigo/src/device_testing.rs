@@ -36,8 +36,8 @@ impl Fixture {
             "scope": DEVICE_SCOPES,
         }))
         .unwrap();
-        let (id, token) =
-            (ClientId::from_random(self.pseudo_random(1)), OpaqueToken::from_random(&self.pseudo_random(2)));
+        let id = ClientId::from_random(self.pseudo_random(1));
+        let token = OpaqueToken::from_random(&self.pseudo_random(2));
         let fresh = NewCredentials { secret: ClientSecret::from_random(&self.pseudo_random(3)), token };
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
@@ -62,14 +62,16 @@ impl Fixture {
             device::create_authorization(tx, &realm, &device_client, &request, &seed, &caller)
         });
         let hash = self.sign_in_user(lookup_user_name(user)).hash();
-        let (scopes, grant) = (ScopeList::parse(DEVICE_SCOPES).unwrap(), self.pseudo_random(9));
+        let scopes = ScopeList::parse(DEVICE_SCOPES).unwrap();
+        let grant = self.pseudo_random(9);
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &hash)?.unwrap();
             let caller = Caller::session(&session, None, "r");
             device::approve(tx, &realm, &session, (started.user_code, &scopes), &grant, &caller)
         });
-        let (audience, seed) = (Audience::default(), self.pseudo_random(10));
+        let audience = Audience::default();
+        let seed = self.pseudo_random(10);
         let code = started.device_code.reveal();
         let polled = PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
         self.run_operation(|tx| {

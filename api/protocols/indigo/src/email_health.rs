@@ -61,7 +61,9 @@ mod tests {
             (response.status, response.text)
         };
         assert_eq!(health().await, (200, r#"{"status":"UP"}"#.to_owned()));
-        let (to, subject, text) = ("ann@example.org".into(), "Hello".into(), "Hello".into());
+        let to = "ann@example.org".into();
+        let subject = "Hello".into();
+        let text = "Hello".into();
         let email = MessageContent::Email(EmailContent { to, subject, text, html: String::new() });
         fixture.run_operation(|tx| outbox::enqueue_test_message(tx, &email, [1; 10], &Caller::system()));
         assert_eq!(health().await.0, 200);

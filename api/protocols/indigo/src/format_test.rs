@@ -49,7 +49,8 @@ async fn labels_and_attributes_are_set_listed_and_removed() {
 #[tokio::test]
 async fn errors_use_indigo_iam_messages() {
     let fixture = Fixture::new();
-    let (unknown_id, account) = (UserId([9; 16]), format!("/iam/account/{MIRA}"));
+    let unknown_id = UserId([9; 16]);
+    let account = format!("/iam/account/{MIRA}");
     for (method, path, body, status, error) in [
         (
             "GET",

@@ -221,7 +221,8 @@ async fn apply_decision(
     path: &IdPath,
     decision: &GroupRequestDecision,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
-    let (id, random) = (parse_request_id(path), call.services.random()?);
+    let id = parse_request_id(path);
+    let random = call.services.random()?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, random, &call.caller)?.into_inner();

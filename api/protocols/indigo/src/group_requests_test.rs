@@ -15,7 +15,8 @@ async fn send_json(fixture: &Fixture, by: TestCaller, method: &str, path: &str, 
 #[tokio::test]
 async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
     let fixture = Fixture::new();
-    let (pat, max) = (TestCaller::UserToken(USER, "openid profile iam:self.write"), TestCaller::Session(MANAGER));
+    let pat = TestCaller::UserToken(USER, "openid profile iam:self.write");
+    let max = TestCaller::Session(MANAGER);
     let new = json!({ "groupName": "/CMS", "notes": " I run the shifts. " });
     let (status, created) = send_json(&fixture, pat, "POST", PATH, &new).await;
     assert_eq!(status, 200, "{created}");

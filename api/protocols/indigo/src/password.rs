@@ -59,7 +59,8 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
         return Ok(UpdatePasswordResponse::Rejected(StatusCode::FORBIDDEN, "Access is denied".into()));
     };
     let field = |name: &str| Zeroizing::new(call.param(name).unwrap_or_default().to_owned());
-    let (current, new) = (field("currentPassword"), field("updatedPassword"));
+    let current = field("currentPassword");
+    let new = field("updatedPassword");
     let user =
         call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
     let user = user.await?.ok_or_else(|| crate::labels_and_attributes::account_not_found(&id.to_string()))?;

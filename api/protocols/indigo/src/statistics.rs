@@ -25,7 +25,8 @@ pub(crate) async fn show(services: Services, call: PublicCall) -> Result<Json<Us
     if !access::has_public_statistics(&call.realm.row) {
         return Err(HttpRequestError::NotFound.into());
     }
-    let (request, system) = (call.context.store_request(), Caller::system());
+    let request = call.context.store_request();
+    let system = Caller::system();
     let access = (&call.realm.key, &system, Permission::ReadUsers);
     let counts = services.listings.view_complete(&services.store, &request, access, |_, lists| {
         Ok(lists.users.count_suspended().map(|suspended| (lists.users.len(), lists.users.len() - suspended)))

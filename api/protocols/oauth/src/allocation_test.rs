@@ -46,14 +46,16 @@ fn runtime() -> Runtime {
 
 #[test]
 fn token_request_stays_within_allocation_budget() {
-    let (runtime, fixture) = (runtime(), Fixture::new());
+    let runtime = runtime();
+    let fixture = Fixture::new();
     let token = async || fixture.post_form("/token", "reader", "grant_type=client_credentials").await;
     assert_within_budget("token", measure_allocations(&runtime, token), TOKEN_BUDGET);
 }
 
 #[test]
 fn introspection_stays_within_allocation_budget() {
-    let (runtime, fixture) = (runtime(), Fixture::new());
+    let runtime = runtime();
+    let fixture = Fixture::new();
     let form = format!("token={}", runtime.block_on(fixture.obtain_client_token("reader", "")));
     let introspection = async || fixture.post_form("/introspect", "watcher", &form).await;
     assert_within_budget("introspection", measure_allocations(&runtime, introspection), INTROSPECTION_BUDGET);

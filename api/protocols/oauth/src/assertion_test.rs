@@ -60,7 +60,8 @@ pub(crate) async fn post(fixture: &Fixture, path: &str, form: &str) -> TestRespo
 
 #[tokio::test]
 async fn assertion_is_single_use_across_endpoints() {
-    let (fixture, service) = (Fixture::new(), SigningClient::new());
+    let fixture = Fixture::new();
+    let service = SigningClient::new();
     register(
         &fixture,
         "signer",
@@ -98,7 +99,9 @@ async fn assertion_is_single_use_across_endpoints() {
 
 #[tokio::test]
 async fn assertion_errors_are_reported_without_revealing_clients() {
-    let (fixture, service, other) = (Fixture::new(), SigningClient::new(), SigningClient::new());
+    let fixture = Fixture::new();
+    let service = SigningClient::new();
+    let other = SigningClient::new();
     register(
         &fixture,
         "signer",
@@ -130,7 +133,9 @@ async fn assertion_errors_are_reported_without_revealing_clients() {
 
 #[tokio::test]
 async fn invalid_assertions_are_throttled_like_wrong_secrets() {
-    let (fixture, service, other) = (Fixture::new(), SigningClient::new(), SigningClient::new());
+    let fixture = Fixture::new();
+    let service = SigningClient::new();
+    let other = SigningClient::new();
     register(
         &fixture,
         "signer",
@@ -142,7 +147,8 @@ async fn invalid_assertions_are_throttled_like_wrong_secrets() {
             Request::post("/token").header("host", HOST_NAME).header("content-type", FORM_CONTENT_TYPE).extension(peer);
         send(&fixture.router, request.body(Body::from(format!("{GRANT}{assertion}"))).unwrap()).await.status
     };
-    let (home, elsewhere) = ("198.51.100.1", "203.0.113.1");
+    let home = "198.51.100.1";
+    let elsewhere = "203.0.113.1";
     assert_eq!(from(home, &service.assertion_params("signer", "right")).await, 200);
     let wrong = other.assertion_params("signer", "wrong");
     for _ in 0..AUTH_FAILURE_LIMITS.burst {

@@ -10,9 +10,11 @@ use crate::user_testing::{WEB, WEB_SCOPES};
 #[tokio::test]
 async fn no_tokens_are_issued_for_user_who_must_sign_the_aup() {
     let fixture = Fixture::with_user();
-    let (cookie, vo) = (fixture.sign_in(), RealmId::parse("vo").unwrap());
+    let cookie = fixture.sign_in();
+    let vo = RealmId::parse("vo").unwrap();
     let tokens = fixture.obtain_user_tokens().await;
-    let (access, refresh) = (tokens["access_token"].as_str().unwrap(), tokens["refresh_token"].as_str().unwrap());
+    let access = tokens["access_token"].as_str().unwrap();
+    let refresh = tokens["refresh_token"].as_str().unwrap();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let text = Some("Be kind.".to_owned());
     let patch = AupPatch { text, renewal: SignatureRenewal::Immediately, ..AupPatch::default() };

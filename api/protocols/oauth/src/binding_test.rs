@@ -79,7 +79,8 @@ fn string_field<'a>(tokens: &'a Value, name: &str) -> &'a str {
 
 #[tokio::test]
 async fn bound_token_requires_fresh_proof_of_its_key() {
-    let (fixture, key) = (Fixture::with_user(), ClientKey::new());
+    let fixture = Fixture::with_user();
+    let key = ClientKey::new();
     let tokens = fixture.bound_tokens("web", &key).await;
     let token = string_field(&tokens, "access_token");
     let introspection = fixture.introspect(token).await;
@@ -116,10 +117,12 @@ async fn bound_token_requires_fresh_proof_of_its_key() {
 
 #[tokio::test]
 async fn proof_for_another_request_yields_no_token() {
-    let (fixture, key) = (Fixture::new(), ClientKey::new());
-    let (empty, url) = (json!({}), format!("https://{HOST_NAME}/token"));
-    let (header, claims) =
-        (|header: Value| key.proof_with(&header, &empty), |claims: Value| key.proof_with(&empty, &claims));
+    let fixture = Fixture::new();
+    let key = ClientKey::new();
+    let empty = json!({});
+    let url = format!("https://{HOST_NAME}/token");
+    let header = |header: Value| key.proof_with(&header, &empty);
+    let claims = |claims: Value| key.proof_with(&empty, &claims);
     let before = fixture.revision();
     for (name, proof) in [
         ("no JWT", "x".to_owned()),
@@ -149,7 +152,8 @@ async fn proof_for_another_request_yields_no_token() {
 
 #[tokio::test]
 async fn proof_replay_is_detected_on_every_node_while_it_is_valid() {
-    let (mut fixture, key) = (Fixture::new(), ClientKey::new());
+    let mut fixture = Fixture::new();
+    let key = ClientKey::new();
     let ahead = key.proof_with(&json!({}), &json!({"iat": NOW + 60}));
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&ahead]).await.status, 200);
     fixture.router =
@@ -163,7 +167,8 @@ async fn proof_replay_is_detected_on_every_node_while_it_is_valid() {
 
 #[tokio::test]
 async fn proof_is_consumed_without_other_writes_but_not_by_unauthenticated_callers() {
-    let (fixture, key) = (Fixture::with_user(), ClientKey::new());
+    let fixture = Fixture::with_user();
+    let key = ClientKey::new();
     fixture.update_client("web", json!({"reuse_refresh_token": true}));
     let form = format!(
         "grant_type=refresh_token&refresh_token={}",
@@ -185,7 +190,8 @@ async fn proof_is_consumed_without_other_writes_but_not_by_unauthenticated_calle
 
 #[tokio::test]
 async fn public_client_refresh_token_is_bound_and_thief_cannot_use_or_revoke_it() {
-    let (fixture, key) = (Fixture::with_user(), ClientKey::new());
+    let fixture = Fixture::with_user();
+    let key = ClientKey::new();
     let refresh =
         |tokens: &Value| format!("grant_type=refresh_token&refresh_token={}", string_field(tokens, "refresh_token"));
     let first = refresh(&fixture.bound_tokens("app", &key).await);
@@ -203,7 +209,8 @@ async fn public_client_refresh_token_is_bound_and_thief_cannot_use_or_revoke_it(
 
 #[tokio::test]
 async fn code_is_bound_to_key_from_request_or_par_proof() {
-    let (fixture, key) = (Fixture::with_user(), ClientKey::new());
+    let fixture = Fixture::with_user();
+    let key = ClientKey::new();
     let cookie = fixture.sign_in();
     fixture.consent(&cookie, WEB, WEB_SCOPES, ConsentDuration::UntilRevoked);
     let for_push = || key.proof_with(&json!({}), &json!({"htu": format!("https://{HOST_NAME}/par")}));
@@ -239,7 +246,8 @@ async fn client_requiring_bound_tokens_gets_no_bearer_token() {
 
 #[tokio::test]
 async fn bound_token_is_exchanged_only_with_its_proof() {
-    let (fixture, key) = (Fixture::with_fts(), ClientKey::new());
+    let fixture = Fixture::with_fts();
+    let key = ClientKey::new();
     let tokens = fixture.bound_tokens("web", &key).await;
     let grant = "grant_type=urn:ietf:params:oauth:grant-type:token-exchange&scope=openid";
     let form = format!("{grant}&subject_token={}", string_field(&tokens, "access_token"));
@@ -255,8 +263,8 @@ async fn bound_token_is_exchanged_only_with_its_proof() {
 async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     let mut fixture = Fixture::with_user();
     fixture.update_client("web", json!({"tls_client_certificate_bound_access_tokens": true}));
-    let (plain, alice_chain) =
-        (fixture.router.clone(), certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem")));
+    let plain = fixture.router.clone();
+    let alice_chain = certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem"));
     let with =
         |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
     fixture.router = with(&alice_chain);

@@ -140,7 +140,8 @@ async fn voms_proxy_limits_groups_in_every_profile_and_in_exchange() {
     for (id, name, parent) in
         [(1, "test.vo", None), (2, "production", Some(1)), (3, "secretary", Some(1)), (4, "payroll", None)]
     {
-        let (id, parent) = (GroupId([id; 16]), parent.map(|parent| GroupId([parent; 16])));
+        let id = GroupId([id; 16]);
+        let parent = parent.map(|parent| GroupId([parent; 16]));
         let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
         fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
         let by = Provenance::Administrator;

@@ -119,7 +119,8 @@ async fn id_tokens_are_signed_as_relying_parties_expect() {
 async fn grants_are_valid_again_when_client_is_re_enabled() {
     let fixture = Fixture::with_user();
     let body = fixture.obtain_user_tokens().await;
-    let (access, refresh) = (body["access_token"].as_str().unwrap(), body["refresh_token"].as_str().unwrap());
+    let access = body["access_token"].as_str().unwrap();
+    let refresh = body["refresh_token"].as_str().unwrap();
     fixture.set_client_active("web", false);
     assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
     assert_eq!(fixture.introspect(access).await, json!({"active": false}));
@@ -147,7 +148,8 @@ async fn userinfo_accepts_token_for_any_audience() {
 async fn public_documents_are_served_with_doubled_leading_slash() {
     let fixture = Fixture::new();
     for path in ["/.well-known/openid-configuration", "/.well-known/oauth-authorization-server", "/jwk"] {
-        let (plain, doubled) = (fixture.get(path).await, fixture.get(&format!("/{path}")).await);
+        let plain = fixture.get(path).await;
+        let doubled = fixture.get(&format!("/{path}")).await;
         assert_eq!((doubled.status, &doubled.text), (200, &plain.text), "{path}");
         assert_eq!(doubled.headers["access-control-allow-origin"], "*");
     }

@@ -61,7 +61,8 @@ async fn requests_read_expected_number_of_keys_and_ranges() {
     let fixture = warmed_up_fixture().await;
     let client_token = fixture.obtain_client_token("reader", "").await;
     let tokens = fixture.obtain_user_tokens().await;
-    let (user_token, refresh) = (string_field(&tokens, "access_token"), string_field(&tokens, "refresh_token"));
+    let user_token = string_field(&tokens, "access_token");
+    let refresh = string_field(&tokens, "refresh_token");
     let read = [
         ("token", count_reads(&fixture, fixture.post_form("/token", "reader", "grant_type=client_credentials")).await),
         ("introspection of a client's token", count_reads(&fixture, introspect(&fixture, &client_token)).await),

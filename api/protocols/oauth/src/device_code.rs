@@ -71,7 +71,8 @@ struct DeviceAuthorizationResponse<'a> {
 
 impl DeviceAuthorizationResponse<'_> {
     fn respond(issuer: &str, authorization: &DeviceAuthorization) -> Response {
-        let (verification_url, user_code) = (endpoint_url(issuer, DEVICE_PATH), authorization.user_code.to_string());
+        let verification_url = endpoint_url(issuer, DEVICE_PATH);
+        let user_code = authorization.user_code.to_string();
         let codes = DeviceAuthorizationResponse {
             device_code: authorization.device_code.reveal(),
             verification_uri: &verification_url,

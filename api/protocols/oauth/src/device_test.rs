@@ -53,7 +53,8 @@ impl Fixture {
     fn decide_device_request(&self, codes: &Value, is_approved: bool) {
         let code = UserCode::parse(&string_field(codes, "user_code")).unwrap();
         let hash = TokenHash::from_presented(self.sign_in().split_once('=').unwrap().1).unwrap();
-        let (scopes, id) = (ScopeList::parse(SCOPES).unwrap(), self.revision().0.to_be_bytes());
+        let scopes = ScopeList::parse(SCOPES).unwrap();
+        let id = self.revision().0.to_be_bytes();
         let id = [id; 2].concat().try_into().unwrap();
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
@@ -86,7 +87,8 @@ async fn approved_device_gets_tokens() {
         let expected =
             ["device_code", "user_code", "verification_uri", "verification_uri_complete", "expires_in", "interval"];
         assert_eq!(names, expected);
-        let (page, user_code) = (string_field(&codes, "verification_uri"), string_field(&codes, "user_code"));
+        let page = string_field(&codes, "verification_uri");
+        let user_code = string_field(&codes, "user_code");
         assert_eq!(page, "https://iam.example.org/device");
         assert_eq!(string_field(&codes, "verification_uri_complete"), format!("{page}?user_code={user_code}"));
         assert_eq!((&codes["expires_in"], &codes["interval"]), (&600.into(), &5.into()));
@@ -121,9 +123,11 @@ async fn approved_device_gets_tokens() {
 #[tokio::test]
 async fn each_poll_error_has_its_error_code() {
     let fixture = Fixture::with_devices();
-    let (pending, denied) = (fixture.request_device_codes("web").await, fixture.request_device_codes("web").await);
+    let pending = fixture.request_device_codes("web").await;
+    let denied = fixture.request_device_codes("web").await;
     fixture.decide_device_request(&denied, false);
-    let (pending, denied) = (string_field(&pending, "device_code"), string_field(&denied, "device_code"));
+    let pending = string_field(&pending, "device_code");
+    let denied = string_field(&denied, "device_code");
     let form = |code: &str| format!("grant_type={DEVICE}{code}");
     for (client, form, error) in [
         ("web", form(&format!("&device_code={denied}")), "access_denied"),
@@ -182,11 +186,9 @@ async fn rejected_device_requests_report_the_reason() {
 #[tokio::test]
 async fn device_is_told_to_keep_polling_without_quorum() {
     let mut fixture = Fixture::with_devices();
-    let (pending, approved, denied) = (
-        fixture.request_device_codes("web").await,
-        fixture.request_device_codes("web").await,
-        fixture.request_device_codes("web").await,
-    );
+    let pending = fixture.request_device_codes("web").await;
+    let approved = fixture.request_device_codes("web").await;
+    let denied = fixture.request_device_codes("web").await;
     fixture.decide_device_request(&approved, true);
     fixture.decide_device_request(&denied, false);
     let router = fixture.router.clone();

@@ -82,7 +82,8 @@ async fn unsigned_token_is_rejected_everywhere() {
     permit_exchanges(&fixture);
     let cookie = fixture.sign_in();
     let tokens = fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "").await.json();
-    let (access, id_token) = (string_field(&tokens, "access_token"), string_field(&tokens, "id_token"));
+    let access = string_field(&tokens, "access_token");
+    let id_token = string_field(&tokens, "id_token");
     for forged in unsigned_variants(access) {
         assert_eq!(fixture.introspect(&forged).await, json!({"active": false}), "{forged}");
         let response = fixture.userinfo(&forged).await;
@@ -109,7 +110,8 @@ async fn invalid_assertion_yields_invalid_client() {
     let fixture = Fixture::new();
     register(&fixture, "signer", &json!({"token_endpoint_auth_method": "client_secret_jwt"}));
     let now = NOW_MS / 1000;
-    let (issuer, endpoint) = (format!("https://{HOST_NAME}/"), format!("https://{HOST_NAME}/token"));
+    let issuer = format!("https://{HOST_NAME}/");
+    let endpoint = format!("https://{HOST_NAME}/token");
     let signed = |by: &str, changes: &Value| {
         let mut claims = json!({"iss": "signer", "sub": "signer", "aud": endpoint, "jti": "one", "exp": now + 60});
         claims.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
@@ -151,12 +153,10 @@ async fn each_rejected_exchange_has_its_error_code() {
     let elsewhere =
         [("host", "other.example"), ("authorization", &*authorization), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
     let foreign = fixture.call("POST", "/token", &elsewhere, "grant_type=client_credentials").await.json();
-    let (ended, live) = (
-        fixture.obtain_client_token("reader", "&expires_in=60").await,
-        fixture.obtain_client_token("reader", "").await,
-    );
-    let (own_token, other_token) =
-        (fixture.obtain_client_token("fts", "").await, fixture.obtain_client_token("watcher", "").await);
+    let ended = fixture.obtain_client_token("reader", "&expires_in=60").await;
+    let live = fixture.obtain_client_token("reader", "").await;
+    let own_token = fixture.obtain_client_token("fts", "").await;
+    let other_token = fixture.obtain_client_token("watcher", "").await;
     fixture.advance_time(Duration::from_secs(60));
 
     let exchange = async |subject: &str, more: &str| {
@@ -237,8 +237,8 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
     let grants = [DEVICE, "authorization_code"].map(str::to_owned).to_vec();
     fixture.patch_client("web", &ClientPatch { grant_types: Some(grants), ..ClientPatch::default() });
     let codes = fixture.post_form("/devicecode", "web", "scope=openid").await.json();
-    let (user_code, shown_scopes) =
-        (UserCode::parse(string_field(&codes, "user_code")).unwrap(), ScopeList::parse("openid").unwrap());
+    let user_code = UserCode::parse(string_field(&codes, "user_code")).unwrap();
+    let shown_scopes = ScopeList::parse("openid").unwrap();
     let hash = fixture.sign_in_anna().hash();
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
@@ -254,8 +254,8 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
 async fn registration_token_is_valid_only_for_its_own_client() {
     let fixture = Fixture::with_user();
     open_registration(&fixture);
-    let (own_client, other_client) =
-        (register_anonymously(&fixture).await.json(), register_anonymously(&fixture).await.json());
+    let own_client = register_anonymously(&fixture).await.json();
+    let other_client = register_anonymously(&fixture).await.json();
     let path = format!("{REGISTRATION}/{}", string_field(&own_client, "client_id"));
     let change = json!({"client_name": "Changed", "redirect_uris": ["https://app.example/cb"]}).to_string();
     let call = async |method: &str, token: &str| {
@@ -293,7 +293,8 @@ async fn responses_about_clients_and_users_are_not_cacheable() {
     let cookie = fixture.sign_in();
     let tokens = fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "").await.json();
     let access = string_field(&tokens, "access_token");
-    let (robot, presented) = (fixture.obtain_client_token("reader", "").await, format!("token={access}"));
+    let robot = fixture.obtain_client_token("reader", "").await;
+    let presented = format!("token={access}");
     for (name, response, status) in [
         ("tokens", fixture.refresh("web", string_field(&tokens, "refresh_token"), "").await, 200),
         ("no credentials", post(&fixture, "/token", GRANT).await, 401),

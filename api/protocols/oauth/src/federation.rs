@@ -61,7 +61,8 @@ pub(crate) async fn entity_configuration(services: Services, call: PublicCall) -
     if realm.row.federation_anchors.is_empty() && realm.row.federation_authorities.is_empty() {
         return Err(not_federated_error());
     }
-    let (key, request) = (load_or_create_key(&services, &call.context, realm).await?, call.context.store_request());
+    let key = load_or_create_key(&services, &call.context, realm).await?;
+    let request = call.context.store_request();
     let claims =
         services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &key));
     signed_response(&key, STATEMENT_TYPE, &claims.await?.value)
@@ -93,8 +94,8 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
         Err(rejection) => return Ok(rejection.respond(ErrorFormat::OAuth)),
     };
     let first = serde_json::from_slice::<Vec<String>>(&body).ok().and_then(|chain| chain.into_iter().next());
-    let (statement, context) =
-        (first.unwrap_or_else(|| String::from_utf8_lossy(&body).into_owned()), &call.incoming.context);
+    let statement = first.unwrap_or_else(|| String::from_utf8_lossy(&body).into_owned());
+    let context = &call.incoming.context;
     let key = load_or_create_key(&services, context, &call.realm).await?;
     let result = federation_connector::register_explicitly(&services, (context, &call.realm), &statement).await;
     services.metrics.record_registration(match &result {

@@ -75,8 +75,8 @@ async fn is_inactive(fixture: &Fixture, token: &str) -> bool {
 #[tokio::test]
 async fn revoked_token_is_inactive() {
     let fixture = Fixture::new();
-    let (token, other) =
-        (fixture.obtain_client_token("reader", "").await, fixture.obtain_client_token("reader", "").await);
+    let token = fixture.obtain_client_token("reader", "").await;
+    let other = fixture.obtain_client_token("reader", "").await;
     assert!(!is_inactive(&fixture, &token).await);
     let response = fixture.post_form("/revoke", "reader", &format!("token={token}")).await;
     assert_eq!((response.status, response.text.as_str()), (200, ""));
@@ -100,10 +100,8 @@ async fn revoking_another_clients_token_or_garbage_has_no_effect() {
 #[tokio::test]
 async fn token_is_inactive_after_expiry_or_client_suspension() {
     let fixture = Fixture::new();
-    let (short, long) = (
-        fixture.obtain_client_token("reader", "&expires_in=60").await,
-        fixture.obtain_client_token("reader", "").await,
-    );
+    let short = fixture.obtain_client_token("reader", "&expires_in=60").await;
+    let long = fixture.obtain_client_token("reader", "").await;
     fixture.memory.set_now(Timestamp(NOW_MS + 60_000));
     assert!(is_inactive(&fixture, &short).await);
     assert!(!is_inactive(&fixture, &long).await);

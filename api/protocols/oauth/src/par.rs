@@ -85,7 +85,8 @@ fn store_request(
 }
 
 async fn push_request(services: &Services, call: &ClientCall) -> Result<String, PushError> {
-    let (incoming, random) = (parse_request(call), services.random()?);
+    let incoming = parse_request(call);
+    let random = services.random()?;
     let fetched = match &incoming {
         Ok(IncomingRequest::Signed(signed)) => {
             services.fetch_request_object_keys(&call.context, &call.realm, &signed.object).await

@@ -69,7 +69,8 @@ async fn opened_request_survives_slow_sign_in_and_reload_only_in_its_browser() {
     let posted = fixture.call("POST", "/authorize", &[("content-type", FORM_CONTENT_TYPE)], &query).await;
     assert!(posted.location().starts_with("/authorize?client_id=web&request_uri=urn"), "{}", posted.location());
     let opened = fixture.authorize(&query, None).await;
-    let (browser, continuation) = (response_cookie(&opened), opened.location().strip_prefix("/login?").unwrap());
+    let browser = response_cookie(&opened);
+    let continuation = opened.location().strip_prefix("/login?").unwrap();
     assert_eq!(browser.len(), "__Host-woad-request=".len() + 43, "the cookie holds only a token, no request data");
     let carried = BASE64_URL_SAFE_NO_PAD.decode(continuation.strip_prefix("continue=").unwrap()).unwrap();
     assert!(!String::from_utf8_lossy(&carried).contains("not-for-the-browser"));
@@ -138,7 +139,8 @@ fn request_object_claims() -> Value {
 }
 
 fn fixture_with_signing_client() -> (Fixture, String, ClientKey) {
-    let ((fixture, cookie), key) = (fixture_with_consent(), ClientKey::new());
+    let (fixture, cookie) = fixture_with_consent();
+    let key = ClientKey::new();
     fixture.update_client("web", json!({"jwk": key.jwk.to_string(), "require_signed_request_object": true}));
     (fixture, cookie, key)
 }
@@ -178,7 +180,9 @@ async fn signed_request_ignores_unsigned_parameters() {
 #[tokio::test]
 async fn request_object_with_wrong_signer_audience_or_time_is_rejected() {
     let (fixture, cookie, key) = fixture_with_signing_client();
-    let (es256, other, now) = (json!({"alg": "ES256"}), ClientKey::new(), NOW_MS / 1000);
+    let es256 = json!({"alg": "ES256"});
+    let other = ClientKey::new();
+    let now = NOW_MS / 1000;
     let changed = |overrides: Value| key.sign(&es256, &merge_json(request_object_claims(), &overrides));
     let unsigned = key.sign(&json!({"alg": "none"}), &request_object_claims());
     for (name, object) in [

@@ -95,7 +95,8 @@ async fn within_grace_period_no_rejection_is_final_and_disabled_clients_get_no_t
 async fn sign_in_fails_without_quorum() {
     let mut fixture = Fixture::with_user();
     let tokens = fixture.obtain_user_tokens().await;
-    let (access, refresh) = (tokens["access_token"].as_str().unwrap(), tokens["refresh_token"].as_str().unwrap());
+    let access = tokens["access_token"].as_str().unwrap();
+    let refresh = tokens["refresh_token"].as_str().unwrap();
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     for error in [STORE_UNAVAILABLE, StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, StoreError::Contended]

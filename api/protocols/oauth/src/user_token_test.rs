@@ -173,7 +173,8 @@ async fn code_reuse_revokes_tokens_from_first_use() {
 async fn post_concurrently(fixture: &Arc<Fixture>, form: String) -> Vec<TestResponse> {
     let mut requests = JoinSet::new();
     for _ in 0..CONCURRENT_REQUESTS {
-        let (fixture, form) = (Arc::clone(fixture), form.clone());
+        let fixture = Arc::clone(fixture);
+        let form = form.clone();
         requests.spawn(async move {
             let authorization = web_basic();
             let headers = [("authorization", authorization.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
@@ -295,7 +296,8 @@ async fn refresh_token_is_limited_to_its_client_and_grant() {
 async fn suspended_users_tokens_and_codes_are_invalid() {
     let fixture = Fixture::with_user();
     let body = fixture.obtain_user_tokens().await;
-    let (access, refresh) = (string_field(&body, "access_token"), string_field(&body, "refresh_token"));
+    let access = string_field(&body, "access_token");
+    let refresh = string_field(&body, "refresh_token");
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     fixture.set_user_active(ANNA, false);
@@ -321,7 +323,8 @@ async fn suspended_users_tokens_and_codes_are_invalid() {
 async fn revoking_refresh_token_revokes_its_access_tokens() {
     let fixture = Fixture::with_user();
     let body = fixture.obtain_user_tokens().await;
-    let (access, refresh) = (string_field(&body, "access_token"), string_field(&body, "refresh_token"));
+    let access = string_field(&body, "access_token");
+    let refresh = string_field(&body, "refresh_token");
     assert_eq!(fixture.introspect(refresh).await["active"], true);
     let others = fixture.post_form("/revoke", "other", &format!("token={refresh}")).await;
     assert_eq!(

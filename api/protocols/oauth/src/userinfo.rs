@@ -43,7 +43,9 @@ impl IntoResponse for UserinfoError {
 /// arrived: the token has just been verified in a linearizable view.
 pub(crate) async fn handle(services: Services, UserinfoCall(call): UserinfoCall) -> Result<Response, UserinfoError> {
     let request = call.incoming.context.store_request();
-    let (realm, token, keys) = (&call.realm, &call.bearer.token, &services.keys);
+    let realm = &call.realm;
+    let token = &call.bearer.token;
+    let keys = &services.keys;
     let info = services.store.view(&request, Freshness::Local, |view| build_userinfo(view, realm, keys, token)).await?;
     let info = info.value?;
     Ok(match info.to_signed_jwt()? {

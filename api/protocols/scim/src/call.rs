@@ -171,7 +171,8 @@ impl ScimCall {
 
     /// Returns the request's `Idempotency-Key`, if it has one. `content` must be the same when the request is retried.
     pub(crate) fn idempotency_key(&self, content: Map<String, Value>) -> Result<Option<IdempotencyKey>, ScimApiError> {
-        let (caller_name, content) = (self.caller.name(), Value::Object(content).to_string());
+        let caller_name = self.caller.name();
+        let content = Value::Object(content).to_string();
         Ok(IdempotencyKey::from_request(
             &self.parts.headers,
             self.realm.as_str(),

@@ -14,7 +14,8 @@ async fn creating_a_user_has_expected_reads_guards_mutations_and_bytes() {
         json!({ "name": { "givenName": "Anna", "familyName": "Example" }, "emails": [email], "active": true })
     };
     assert_eq!(fixture.create_user("ann0", fields("ann0")).await.status, 201);
-    let (reads, before) = (fixture.memory.read_counts(), fixture.revision());
+    let reads = fixture.memory.read_counts();
+    let before = fixture.revision();
     assert_eq!(fixture.create_user("ann1", fields("ann1")).await.status, 201);
     let after = fixture.memory.read_counts();
     // `revision` itself counts as a read, so the reads were counted before it.

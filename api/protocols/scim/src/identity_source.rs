@@ -60,9 +60,10 @@ impl AuthenticatedSource {
         let realm = load_realm(services, (context, parts)).await?;
         let token = token_from_header(&parts.headers)?.ok_or(BearerError::Missing)?;
         services.check_throttle(context, "", token)?;
-        let (key, source_ref) = (TokenHash::from_presented(token).ok_or(BearerError::Invalid)?, (&realm.key, &id));
-        let (caller, request) =
-            (Caller::scim_key(source_ref, key, context.client_ip(), context.id.as_ref()), context.store_request());
+        let key = TokenHash::from_presented(token).ok_or(BearerError::Invalid)?;
+        let source_ref = (&realm.key, &id);
+        let caller = Caller::scim_key(source_ref, key, context.client_ip(), context.id.as_ref());
+        let request = context.store_request();
         let read = |view: &View<'_>| {
             let Some(is_due) = scim_keys::authenticate(view, source_ref, &key)? else { return Ok(None) };
             Ok(Some((is_due, ScimSource::from_caller(view, &realm.key, &caller)?.can_set_passwords())))

@@ -28,7 +28,8 @@ impl IgnoredAttributes {
     pub(crate) fn report(self, kind: &ResourceType, client: &str, metrics: &Metrics) {
         if self.count > 0 {
             metrics.record_scim_ignored(kind.name, self.count);
-            let (resource, count) = (kind.name, self.count);
+            let resource = kind.name;
+            let count = self.count;
             tracing::info!(client_id = client, resource, count, names = ?self.names, "ignored undeclared attributes");
         }
     }

@@ -40,7 +40,9 @@ fn run_query(
 
 /// Follows the cursors from the first page to the last, three resources at a time, and returns their IDs.
 fn collect_ids_by_cursor(fixture: &Fixture, lists: Option<&RealmLists>, users: bool, extra: &Value) -> Vec<String> {
-    let (mut cursor, mut ids, mut pages) = (Value::from(""), Vec::new(), 0);
+    let mut cursor = Value::from("");
+    let mut ids = Vec::new();
+    let mut pages = 0;
     while let Some(position) = cursor.as_str() {
         let mut query = json!({ "cursor": position, "count": 3 });
         query.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());

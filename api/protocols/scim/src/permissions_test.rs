@@ -60,7 +60,8 @@ async fn each_role_is_limited_to_its_token_scopes() {
                 };
                 let text = if body.is_null() { String::new() } else { body.to_string() };
                 let response = fixture.send(method, path, token.as_deref(), &[], &text).await;
-                let (search, me) = (path.ends_with(".search"), path == "/Me");
+                let search = path.ends_with(".search");
+                let me = path == "/Me";
                 let is_single_resource = path.matches('/').count() == 2 && !search;
                 let offered = match method {
                     "GET" => !search,
@@ -222,8 +223,8 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
     let [pia, ben] = [2, 3].map(|n| UserId([n; 16]));
     fixture.insert_user(pia, "pia");
     fixture.insert_user(ben, "ben");
-    let (ours, staff) =
-        (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("staff", json!({})).await.id());
+    let ours = fixture.create_group("ours", json!({})).await.id();
+    let staff = fixture.create_group("staff", json!({})).await.id();
     let auditors = RoleHolder::Group(GroupId::parse(&staff).unwrap());
     for (role, holder) in [(Role::UserAdministrator, RoleHolder::User(pia)), (Role::Auditor, auditors)] {
         fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, holder, None, &Caller::system()));
@@ -272,8 +273,8 @@ async fn group_managers_create_subgroups_of_their_groups() {
     let fixture = Fixture::new();
     let max = UserId([2; 16]);
     fixture.insert_user(max, "max");
-    let (ours, theirs) =
-        (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("theirs", json!({})).await.id());
+    let ours = fixture.create_group("ours", json!({})).await.id();
+    let theirs = fixture.create_group("theirs", json!({})).await.id();
     let managed = GroupId::parse(&ours).unwrap();
     fixture.run_operation(|tx| woad_identity::users::group::add_manager(tx, &vo(), managed, max, &Caller::system()));
     let token = fixture.issue_token(Some(max), "openid iam:self.write");

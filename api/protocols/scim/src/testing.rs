@@ -80,11 +80,13 @@ impl Fixture {
 
     /// Creates an identity source with this ID and sends subsequent requests as that source, to its own endpoint.
     pub(crate) fn act_as_source(&mut self, id: &str) {
-        let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), SourceId::parse(id).unwrap());
+        let key = OpaqueToken::from_random(&[id.as_bytes()[0]; 32]);
+        let id = SourceId::parse(id).unwrap();
         let change = SourceChange { preset: Some("scim".to_owned()), ..SourceChange::default() };
         self.run_operation(|tx| woad_identity_sources::save(tx, (&vo(), &id), &change, &Caller::system()));
         self.run_operation(|tx| scim_keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
-        (self.token, self.base) = (key.reveal().to_owned(), format!("/scim/v2/idm/{id}"));
+        self.token = key.reveal().to_owned();
+        self.base = format!("/scim/v2/idm/{id}");
     }
 
     /// Returns the current token and base path.
@@ -94,7 +96,8 @@ impl Fixture {
 
     /// Sends subsequent requests with this token to this base path.
     pub(crate) fn send_as(&mut self, token: &str, base: &str) {
-        (self.token, self.base) = (token.to_owned(), base.to_owned());
+        self.token = token.to_owned();
+        self.base = base.to_owned();
     }
 
     /// Reads from the metrics how many attributes were ignored for this resource type.

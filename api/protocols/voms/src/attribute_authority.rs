@@ -162,7 +162,8 @@ impl AttributeAuthority {
         identity: &CertificateIdentity,
         requested: &FqanRequest,
     ) -> Result<Result<IssuancePlan, VomsError>, VomsError> {
-        let (store, request) = (&self.services.store, client.context.store_request());
+        let store = &self.services.store;
+        let request = client.context.store_request();
         let settings = |view: &View<'_>| {
             let realm = voms::find_by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
             let Some(realm) = realm else { return Ok((Duration::ZERO, None)) };
@@ -196,7 +197,8 @@ impl AttributeAuthority {
         {
             Ok(true) => Ok(()),
             Ok(false) => {
-                let (subject, issuer) = (identity.subject.as_str().to_owned(), identity.issuer.as_str().to_owned());
+                let subject = identity.subject.as_str().to_owned();
+                let issuer = identity.issuer.as_str().to_owned();
                 Err(VomsDenial::Suspended { subject, issuer }.into())
             }
             Err(woad_connectors::ConnectorError::Store(error)) => Err(unavailable(error)),
@@ -319,8 +321,10 @@ impl AttributeAuthority {
         }
         let fqan = params.group.as_deref().map(Fqan::parse).transpose();
         let fqan = fqan.map_err(|error| VomsError::new(VomsErrorCode::BadRequest, error.to_string()))?;
-        let (store, request) = (&self.services.store, client.context.store_request());
-        let (mut subjects, mut after) = (Vec::new(), None);
+        let store = &self.services.store;
+        let request = client.context.store_request();
+        let mut subjects = Vec::new();
+        let mut after = None;
         loop {
             let page = |view: &View<'_>| {
                 let Some(vo) = voms::find_by_name(view, vo)? else { return Ok(Err(MemberListError::NotPublished)) };

@@ -71,7 +71,8 @@ async fn delegated_proxy_cannot_add_attributes_to_earlier_ones() {
         voms::proxy_fqans(proxies, vo.as_ref())
             .map(|fqans| fqans.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "))
     };
-    let (all_fqans, group_fqans) = ("/test.vo /test.vo/Role=pilot /test.vo/production", "/test.vo /test.vo/production");
+    let all_fqans = "/test.vo /test.vo/Role=pilot /test.vo/production";
+    let group_fqans = "/test.vo /test.vo/production";
     assert_eq!(fqans_of(&[vec![pilot.clone()]], None).as_deref(), Some(all_fqans));
     assert_eq!(fqans_of(&[vec![groups.clone(), pilot.clone()]], None).as_deref(), Some(all_fqans));
     assert_eq!(fqans_of(&[vec![pilot.clone()], vec![groups]], None).as_deref(), Some(group_fqans));
@@ -85,8 +86,10 @@ async fn delegated_proxy_cannot_add_attributes_to_earlier_ones() {
 async fn proxy_with_attribute_certificates_is_limited_to_their_fqans() {
     let fixture = Fixture::new();
     // The proxy's attribute certificate names /test.vo, /test.vo/production and the role of that group.
-    let (proxy, plain) = ("proxies/vomsproxy_cserver.pem", "proxies/proxy_rfc.pem");
-    let (pilot, production) = ("/test.vo/Role=pilot", "/test.vo/production/Role=production");
+    let proxy = "proxies/vomsproxy_cserver.pem";
+    let plain = "proxies/proxy_rfc.pem";
+    let pilot = "/test.vo/Role=pilot";
+    let production = "/test.vo/production/Role=production";
     let groups = ["/test.vo", "/test.vo/production"];
 
     let (fqans, response) = request_fqans(&fixture, plain, pilot).await;

@@ -49,7 +49,8 @@ impl Fixture {
         fixture.run_operation(|tx| voms::import(tx, &realm(), &vo(), &files, &Caller::system()));
         for (id, name, parent, labels) in GROUPS {
             let labels = labels.iter().map(|name| Label { name: (*name).to_owned(), ..Label::default() }).collect();
-            let (id, parent) = (GroupId([id; 16]), parent.map(|parent| GroupId([parent; 16])));
+            let id = GroupId([id; 16]);
+            let parent = parent.map(|parent| GroupId([parent; 16]));
             let new = NewGroup { id, name: name.to_owned(), parent, labels, ..NewGroup::default() };
             fixture.run_operation(|tx| group::create(tx, &realm(), &new, &Caller::system()));
         }
@@ -64,7 +65,8 @@ impl Fixture {
     }
 
     pub(crate) fn add_member(&self, user: UserId, group: u8) {
-        let (group, provenance) = (GroupId([group; 16]), Provenance::Administrator);
+        let group = GroupId([group; 16]);
+        let provenance = Provenance::Administrator;
         self.run_operation(|tx| group::add_member(tx, &realm(), user, group, None, provenance, &Caller::system()));
     }
 

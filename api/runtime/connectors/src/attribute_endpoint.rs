@@ -64,7 +64,8 @@ impl SourceConnector {
     /// Returns whether the endpoint has reassigned the user's name to a user with a different ID. A user who was moved
     /// to this source by name has no external ID yet.
     fn is_about_another_user(&self, response: &OutgoingResponse, user: &MappedUser) -> Result<bool, ConnectorError> {
-        let (source, claims) = (self.source(), Claims::from_json(&parse_response(response)?));
+        let source = self.source();
+        let claims = Claims::from_json(&parse_response(response)?);
         let id = source.items(setting::ID_FROM).find_map(|name| claims.first(name));
         Ok(source.kind == SourceKind::Endpoint
             && !user.external_id.is_empty()

@@ -93,7 +93,8 @@ async fn draft_connector(
 
 /// Runs a search on each of the directory's servers.
 async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTestResponse, ConnectorError> {
-    let (source, no_attributes) = (connector.source(), ["1.1".to_owned()]);
+    let source = connector.source();
+    let no_attributes = ["1.1".to_owned()];
     let mut findings = ConnectionTestResponse::default();
     for server in source.items(setting::SERVERS) {
         let at_server = async {
@@ -104,15 +105,14 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
                 &no_attributes,
             );
             let (users, more) = users.collect_at_least(&mut connection, 1).await?;
-            let (filter, mut result) = (
-                source.text(setting::GROUP_FILTER),
-                ConnectionTestResponse { people: Some(users.len()), groups: None, more },
-            );
+            let filter = source.text(setting::GROUP_FILTER);
+            let mut result = ConnectionTestResponse { people: Some(users.len()), groups: None, more };
             if !filter.is_empty() {
                 let (groups, more) = PagedSearch::new(&connector, (ldap::group_base(source), filter), &no_attributes)
                     .collect_at_least(&mut connection, 1)
                     .await?;
-                (result.groups, result.more) = (Some(groups.len()), result.more || more);
+                result.groups = Some(groups.len());
+                result.more = result.more || more;
             }
             Ok(result)
         };
@@ -189,8 +189,8 @@ async fn preview_user(
     (connector, now_ms): (Arc<SourceConnector>, u64),
     subject: &str,
 ) -> Result<Result<MappingPreview, ConnectionTestError>, ConnectorError> {
-    let (source, no_user) =
-        (connector.source(), |reason: &str| Ok(Err(ConnectionTestError::NoUserToPreview(reason.to_owned()))));
+    let source = connector.source();
+    let no_user = |reason: &str| Ok(Err(ConnectionTestError::NoUserToPreview(reason.to_owned())));
     let (attributes, account) = if source.kind == SourceKind::Ldap {
         match ldap::look_up_user(&connector, LookupKey::Login(subject.trim().to_owned()), None, now_ms).await? {
             LookupOutcome::Found(attributes) => (attributes, None),

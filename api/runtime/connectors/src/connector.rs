@@ -89,7 +89,8 @@ impl SourceConnector {
         realm: &RealmId,
         id: &SourceId,
     ) -> Result<Option<Arc<Self>>, AbortError> {
-        let (cache, key) = (services.extension::<ConnectorCache>(), (realm.clone(), id.clone()));
+        let cache = services.extension::<ConnectorCache>();
+        let key = (realm.clone(), id.clone());
         let revision = identity_source::get(read, realm, id)?.map(|stored| stored.revision);
         let cached = cache.0.lock().get(&key).cloned();
         if let Some(cached) = cached.filter(|cached| Some(cached.source().revision) == revision) {

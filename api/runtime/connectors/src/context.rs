@@ -102,7 +102,8 @@ impl<'a> SourceRequestContext<'a> {
         read_ms: u64,
     ) -> Result<UpsertOutcome, ConnectorError> {
         let paths = user.groups.as_deref().filter(|_| user.active);
-        let (mut notes, mut resolved) = (user.notes.clone(), Vec::new());
+        let mut notes = user.notes.clone();
+        let mut resolved = Vec::new();
         for group in self.resolve_groups(source, WriteMode::Commit, paths.unwrap_or_default()).await? {
             match group {
                 Ok(group) => resolved.push(group),
@@ -121,7 +122,9 @@ impl<'a> SourceRequestContext<'a> {
         let upserted = self.upsert_until_complete(source, &update).await?;
         notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
-            let (realm, manager, detail) = (&source.realm, &source.id, notes.join("; "));
+            let realm = &source.realm;
+            let manager = &source.id;
+            let detail = notes.join("; ");
             tracing::info!(%realm, %manager, detail, "some of the data that an identity source returned for a user was not applied");
         }
         Ok(upserted)

@@ -136,7 +136,8 @@ async fn upsert_verified_user(
     let source = connector.source();
     let upserted = source_context.upsert_user(source, (user_id, None), true, read_ms).await?;
     let Some(user) = upserted.user.filter(|_| user_id.active) else {
-        let (manager, detail) = (&source.id, format!("{:?}", upserted.change));
+        let manager = &source.id;
+        let detail = format!("{:?}", upserted.change);
         tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };

@@ -124,7 +124,8 @@ async fn query_source(
     source_context: &SourceRequestContext<'_>,
     target: &RefreshTarget,
 ) -> Result<bool, ConnectorError> {
-    let (connector, source) = (&target.connector, target.connector.source());
+    let connector = &target.connector;
+    let source = target.connector.source();
     if connector.lookups.is_backing_off() || !source.is_on(setting::ENABLED) {
         return Err(ConnectorError::BackingOff);
     }
@@ -169,7 +170,8 @@ async fn refresh_if_stale(
     target: &RefreshTarget,
     arrived_at: Instant,
 ) -> Result<bool, ConnectorError> {
-    let (connector, source) = (&target.connector, target.connector.source());
+    let connector = &target.connector;
+    let source = target.connector.source();
     let slot = connector.lookups.slot(target.user);
     let LookupState { last, failed_at: failed } = &mut *slot.lock().await;
     // Discard the cached result if another node or a sync has since found the opposite.
@@ -197,10 +199,8 @@ async fn refresh_if_stale(
                 } else if matches!(error, ConnectorError::BadResponse(_)) {
                     *failed = Some(Instant::now());
                 }
-                let (responded_ms, keep_for) = (
-                    target.stored_ms.max(last.map_or(0, |value| value.requested_ms)),
-                    source.duration_ms(setting::KEEP_FOR),
-                );
+                let responded_ms = target.stored_ms.max(last.map_or(0, |value| value.requested_ms));
+                let keep_for = source.duration_ms(setting::KEEP_FOR);
                 if error.is_internal() || keep_for == 0 || responded_ms.saturating_add(keep_for) <= target.now_ms {
                     return Err(error);
                 }

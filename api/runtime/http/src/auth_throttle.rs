@@ -81,7 +81,8 @@ impl Services {
     ) -> Result<(), ThrottledError> {
         let Some(ip) = context.client_ip() else { return Ok(()) };
         let source = SourceAddress::from_ip(ip);
-        let (subject_key, credential) = (self.throttle.hash_principal(subject), credential(&self.throttle));
+        let subject_key = self.throttle.hash_principal(subject);
+        let credential = credential(&self.throttle);
         let admitted = self.throttle.admit(source, subject_key, credential);
         if admitted.is_err_and(|throttled| !throttled.unknown_principals_only) {
             return admitted;

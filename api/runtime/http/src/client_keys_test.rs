@@ -35,9 +35,12 @@ fn cache_for(server: &Server) -> ClientKeyCache {
 #[tokio::test]
 async fn key_mismatch_triggers_a_rate_limited_refetch() {
     let server = Server::start().await;
-    let (first, second) = (generate_key_set(), generate_key_set());
-    let (first_keys, second_keys) = (KeySet::parse(&first).unwrap(), KeySet::parse(&second).unwrap());
-    let (keys, uri) = (cache_for(&server), server.url("localhost"));
+    let first = generate_key_set();
+    let second = generate_key_set();
+    let first_keys = KeySet::parse(&first).unwrap();
+    let second_keys = KeySet::parse(&second).unwrap();
+    let keys = cache_for(&server);
+    let uri = server.url("localhost");
     server.set_response("200 OK", "cache-control: max-age=600\r\n", &first);
     for _ in 0..3 {
         assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == first_keys).await.unwrap().keys, first_keys);
@@ -56,7 +59,8 @@ async fn key_mismatch_triggers_a_rate_limited_refetch() {
 #[tokio::test]
 async fn failed_fetch_is_not_retried_immediately() {
     let server = Server::start().await;
-    let (keys, uri) = (cache_for(&server), server.url("localhost"));
+    let keys = cache_for(&server);
+    let uri = server.url("localhost");
     server.set_response("200 OK", "", "<html>");
     let first = keys.find_matching(client(), &uri, |_| true).await.unwrap_err();
     assert!(matches!(first, KeyFetchError::InvalidKeySet(_)), "{first}");

@@ -82,7 +82,8 @@ impl Credentials {
     /// See [`CredentialsError`].
     pub fn from_request(headers: &HeaderMap, form: &Form) -> Result<Self, CredentialsError> {
         let assertion = form.has("client_assertion") || form.has("client_assertion_type");
-        let (id, secret) = (form.get("client_id"), form.get("client_secret"));
+        let id = form.get("client_id");
+        let secret = form.get("client_secret");
         let Some(header) = headers.get(AUTHORIZATION) else {
             return match (id, secret) {
                 (_, Some(_)) if assertion => Err(CredentialsError::MultipleMethods),
@@ -123,7 +124,8 @@ impl Credentials {
         if id.is_some_and(|id| id != assertion.client_id()) {
             return Err(CredentialsError::ClientIdMismatch);
         }
-        let (client_id, method) = (assertion.client_id().to_owned(), assertion.alg().method());
+        let client_id = assertion.client_id().to_owned();
+        let method = assertion.alg().method();
         let proof = Some(Box::new(KeyProof::Assertion(assertion, None)));
         Ok(Self { client_id, secret: None, method, proof, undecoded_basic: None })
     }
@@ -172,7 +174,8 @@ fn parse_basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsErro
     }
     let pair = STANDARD.decode(encoded.trim_ascii()).map_err(|_| malformed)?;
     let colon = pair.iter().position(|byte| *byte == b':').ok_or(malformed)?;
-    let (id, secret) = (pair.get(..colon).unwrap_or_default(), pair.get(colon + 1..).unwrap_or_default());
+    let id = pair.get(..colon).unwrap_or_default();
+    let secret = pair.get(colon + 1..).unwrap_or_default();
     let decoded = if pair.iter().any(|byte| matches!(byte, b'+' | b'%')) {
         // Client IDs never contain spaces, so the sender left the `+` unencoded, as many do.
         let plus = id.contains(&b'+');
@@ -192,7 +195,8 @@ const fn restore_plus(byte: u8) -> u8 {
 }
 
 fn build_basic_credentials(id: Vec<u8>, secret: Vec<u8>) -> Option<Credentials> {
-    let (id, secret) = (String::from_utf8(id).ok()?, String::from_utf8(secret).ok()?);
+    let id = String::from_utf8(id).ok()?;
+    let secret = String::from_utf8(secret).ok()?;
     let is_valid = !id.is_empty() && !id.chars().chain(secret.chars()).any(char::is_control);
     let secret = Some(secret).filter(|secret| !secret.is_empty());
     is_valid.then(|| Credentials::new(id, secret, AuthMethod::ClientSecretBasic))

@@ -21,7 +21,8 @@ pub async fn export_user_data(
 ) -> Result<Option<Value>, StoreError> {
     let found = store.view(request, Freshness::Linearizable, |view| export_records(view, realm, id, caller)).await?;
     let Some(mut document) = found.value else { return Ok(None) };
-    let (mut events, mut before) = (Vec::new(), None);
+    let mut events = Vec::new();
+    let mut before = None;
     for _ in 0..MAX_AUDIT_PAGES {
         let page = store.view(request, Freshness::Local, |view| export_audit_events(view, realm, id, before, caller));
         let AuditExportPage { events: batch, next } = page.await?.value;

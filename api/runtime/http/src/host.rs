@@ -27,7 +27,8 @@ fn parse_host(uri: &Uri, headers: &HeaderMap) -> Result<HostName, HttpRequestErr
         return Err(HttpRequestError::ConflictingHeaders);
     }
     let authority = uri.authority().map(http::uri::Authority::as_str);
-    let (first, second) = (authority.or(header), authority.and(header));
+    let first = authority.or(header);
+    let second = authority.and(header);
     let name = HostName::parse(first.ok_or(HttpRequestError::ConflictingHeaders)?)
         .map_err(|_| HttpRequestError::Misdirected)?;
     if second.is_some_and(|second| HostName::parse(second).as_ref() != Ok(&name)) {

@@ -46,7 +46,8 @@ async fn parse_parts(headers: &HeaderMap, body: Bytes) -> Result<Vec<FormPart>, 
     let media = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let boundary = multer::parse_boundary(media).map_err(|_| FormError::InvalidMultipart)?;
     let stream = futures::stream::iter([Ok::<_, Infallible>(body)]);
-    let (mut parts, mut all) = (Multipart::new(stream, boundary), Vec::new());
+    let mut parts = Multipart::new(stream, boundary);
+    let mut all = Vec::new();
     while let Some(part) = parts.next_field().await.map_err(|_| FormError::InvalidMultipart)? {
         let name = part.name().ok_or(FormError::InvalidMultipart)?.to_owned();
         if all.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {

@@ -43,7 +43,8 @@ pub async fn run_in_steps<E: From<StoreError> + Send>(
     max_duration: Duration,
     mut step: impl FnMut(&View<'_>) -> Result<bool, HandlerError<E>> + Send,
 ) -> Result<(), E> {
-    let (started, mut pacer) = (Instant::now(), WorkPacer::default());
+    let started = Instant::now();
+    let mut pacer = WorkPacer::default();
     loop {
         // Each step gets its own deadline.
         let request = StoreRequest::new(&*request.id);

@@ -222,10 +222,13 @@ mod tests {
     async fn concurrent_hashes_never_exceed_the_thread_count() {
         let registry = Registry::new();
         let pool = pool(3, 97, &registry);
-        let (now, most) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+        let now = Arc::new(AtomicUsize::new(0));
+        let most = Arc::new(AtomicUsize::new(0));
         let tasks: Vec<_> = (0..100)
             .map(|_| {
-                let (pool, now, most) = (pool.clone(), Arc::clone(&now), Arc::clone(&most));
+                let pool = pool.clone();
+                let now = Arc::clone(&now);
+                let most = Arc::clone(&most);
                 tokio::spawn(async move {
                     let work = move |_: &mut HashMemory| {
                         most.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
@@ -314,8 +317,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn sign_ins_are_queued_with_a_timeout() {
         let pool = pool(1, 2, &Registry::new());
-        let (first, _second) =
-            (pool.acquire_sign_in_permit().await.unwrap(), pool.acquire_sign_in_permit().await.unwrap());
+        let first = pool.acquire_sign_in_permit().await.unwrap();
+        let _second = pool.acquire_sign_in_permit().await.unwrap();
         let (third, fourth) = tokio::join!(biased; pool.acquire_sign_in_permit(), pool.acquire_sign_in_permit());
         assert_eq!((third.err(), fourth.err()), (Some(PasswordPoolError::Full), Some(PasswordPoolError::Full)));
         let (third, ()) = tokio::join!(biased; pool.acquire_sign_in_permit(), async { drop(first) });

@@ -23,7 +23,8 @@ impl QrCode {
     #[must_use]
     pub fn encode(text: &str) -> Option<Self> {
         let code = qrcode::QrCode::with_error_correction_level(text, EcLevel::L).ok()?;
-        let (width, mut runs) = (code.width(), Vec::new());
+        let width = code.width();
+        let mut runs = Vec::new();
         for (y, row) in (QUIET_ZONE..).zip(code.to_colors().chunks(width)) {
             let mut x = QUIET_ZONE;
             for run in row.chunk_by(|left, right| left == right) {
@@ -39,7 +40,8 @@ impl QrCode {
     /// Returns the code as a data URI, for the `src` of an `img`.
     #[must_use]
     pub fn data_uri(&self) -> String {
-        let (Self { size, path }, pixels) = (self, self.size * PIXELS_PER_MODULE);
+        let Self { size, path } = self;
+        let pixels = self.size * PIXELS_PER_MODULE;
         let svg = format!(
             "<svg xmlns='http://www.w3.org/2000/svg' width='{pixels}' height='{pixels}' viewBox='0 0 {size} {size}' \
              shape-rendering='crispEdges'><path fill='#fff' d='M0 0h{size}v{size}H0z'/><path d='{path}'/></svg>"

@@ -24,12 +24,16 @@ pub async fn scan_table<T: Table, K: Send>(
 where
     T::Key: Send + Sync,
 {
-    let (mut results, mut scanned, mut after, mut freshness) = (Vec::new(), 0, None, Freshness::Linearizable);
+    let mut results = Vec::new();
+    let mut scanned = 0;
+    let mut after = None;
+    let mut freshness = Freshness::Linearizable;
     loop {
         let step = store.view(request, freshness, |view| {
             let access = authorize_read(view, realm, caller, permission)?;
             let records = load_page(access, after.as_ref())?;
-            let (count, last) = (records.len(), records.last().map(|record| record.key.clone()));
+            let count = records.len();
+            let last = records.last().map(|record| record.key.clone());
             let mapped = records.into_iter().filter_map(|record| map_record(access, record).transpose());
             Ok((count, last, mapped.collect::<Result<Vec<K>, _>>()?, view.revision()))
         });
@@ -42,6 +46,7 @@ where
         if last.is_none() {
             return Ok(Some(results));
         }
-        (after, freshness) = (last, Freshness::AtLeast(revision));
+        after = last;
+        freshness = Freshness::AtLeast(revision);
     }
 }

@@ -18,7 +18,8 @@ const PROVENANCE: Provenance = Provenance::Administrator;
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
 fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, ends_ms: u64) -> GroupId {
-    let (id, period) = (GroupId([id; 16]), MembershipPeriod { starts_ms: 0, ends_ms });
+    let id = GroupId([id; 16]);
+    let period = MembershipPeriod { starts_ms: 0, ends_ms };
     let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(period), PROVENANCE, &Caller::system()));
@@ -105,7 +106,8 @@ async fn user_sees_own_linked_identities() {
     fixture.run_operation(|tx| user::add_certificate(tx, &vo(), ALICE, &certificate, PROVENANCE, &caller));
     let key = NewSshKey { key: SshPublicKey::parse(KEY).unwrap(), label: "Laptop".to_owned(), primary: false };
     fixture.run_operation(|tx| user::add_ssh_key(tx, &vo(), ALICE, &key, PROVENANCE, &caller));
-    let (issuer, subject) = ("https://login.example.edu".to_owned(), "alice@example.edu".to_owned());
+    let issuer = "https://login.example.edu".to_owned();
+    let subject = "alice@example.edu".to_owned();
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
     fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &caller));
     let page = fixture.signed_in("alice").await.get("/account").await;
@@ -130,7 +132,8 @@ async fn user_sees_own_linked_identities() {
 #[tokio::test]
 async fn external_account_is_unlinked_after_confirmation() {
     let fixture = Fixture::new();
-    let (issuer, subject) = ("https://login.example.edu".to_owned(), "alice@example.edu".to_owned());
+    let issuer = "https://login.example.edu".to_owned();
+    let subject = "alice@example.edu".to_owned();
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
     fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &Caller::system()));
     let browser = fixture.signed_in("alice").await;
@@ -150,7 +153,8 @@ async fn external_account_is_unlinked_after_confirmation() {
 #[tokio::test]
 async fn session_is_shown_with_browser_ip_address_and_age() {
     let fixture = Fixture::new();
-    let (first, second) = (fixture.signed_in("alice").await, fixture.browser());
+    let first = fixture.signed_in("alice").await;
+    let second = fixture.browser();
     let agent = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
     let page = second.get("/login").await;
     let fields = [

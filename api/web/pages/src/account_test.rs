@@ -17,7 +17,8 @@ const NEW_PASSWORD: &str = "a new sentence of words";
 #[tokio::test]
 async fn session_can_be_terminated_from_another_session() {
     let fixture = Fixture::new();
-    let (first, second) = (fixture.signed_in("alice").await, fixture.signed_in("alice").await);
+    let first = fixture.signed_in("alice").await;
+    let second = fixture.signed_in("alice").await;
     let stranger = fixture.signed_in("bob").await;
     let page = first.get("/account").await;
     assert!(page.contains_text("You are signed in at 2 places."));
@@ -39,7 +40,8 @@ async fn session_can_be_terminated_from_another_session() {
         let token = browser.jar.borrow()["__Host-woad"].clone();
         SessionId::from_hash(&TokenHash::from_presented(&token).unwrap()).to_string()
     };
-    let (other_id, own_id) = (id(&second), id(&first));
+    let other_id = id(&second);
+    let own_id = id(&first);
     assert!(ids.contains(&other_id.as_str()) && ids.contains(&own_id.as_str()));
     let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &other_id)]).await;
     assert!(first.get(response.location()).await.contains_text("The session is ended."));
@@ -53,7 +55,8 @@ async fn session_can_be_terminated_from_another_session() {
 #[tokio::test]
 async fn all_sessions_can_be_terminated_at_once() {
     let fixture = Fixture::new();
-    let (first, second) = (fixture.signed_in("alice").await, fixture.signed_in("alice").await);
+    let first = fixture.signed_in("alice").await;
+    let second = fixture.signed_in("alice").await;
     let csrf = first.get("/account").await.field_value("csrf");
     let response = first.post("/account/sessions/end-all", &[("csrf", &csrf)]).await;
     assert_eq!(response.location(), "/login?done=logout");
@@ -77,7 +80,8 @@ async fn every_account_form_requires_its_csrf_token() {
 #[tokio::test]
 async fn password_change_terminates_all_sessions() {
     let fixture = Fixture::new();
-    let (first, second) = (fixture.signed_in("alice").await, fixture.signed_in("alice").await);
+    let first = fixture.signed_in("alice").await;
+    let second = fixture.signed_in("alice").await;
     let csrf = first.get("/account").await.field_value("csrf");
     let change =
         |current, new, again| vec![("csrf", csrf.as_str()), ("current", current), ("password", new), ("again", again)];
@@ -204,7 +208,8 @@ async fn access_without_remembered_consent_is_also_revoked() {
             ..ClientPatch::default()
         };
         fixture.create_client(client, fields);
-        let (browser, stranger) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
+        let browser = fixture.signed_in("alice").await;
+        let stranger = fixture.signed_in("bob").await;
         let scope = "openid offline_access storage.read:/data";
         let text = fixture.continuation(client, &[("redirect_uri", redirect_uri), ("scope", scope)]);
         let response = browser.open_and_submit(&format!("/consent?continue={text}"), &[("remember", "none")]).await;

@@ -167,7 +167,8 @@ async fn load_context(visit: &mut PageRequest) -> Result<AupPageContext, PageErr
         .view(Freshness::Linearizable, |view| {
             let realm = &visit.call.realm;
             let return_target = text.as_ref().map(|text| ReturnTarget::open(view, realm, text)).transpose()?;
-            let (aup, session) = (aup::get(view, &realm.key)?, visit.session(view)?);
+            let aup = aup::get(view, &realm.key)?;
+            let session = visit.session(view)?;
             let is_stale = matches!(return_target, Some(None));
             Ok((!is_stale).then(|| AupPageContext {
                 rules: aup,

@@ -26,7 +26,8 @@ fn set_aup(fixture: &Fixture, renewal: SignatureRenewal) {
 async fn sign_in_passes_the_aup_before_returning_to_client() {
     let fixture = Fixture::new();
     set_aup(&fixture, SignatureRenewal::Immediately);
-    let (browser, request) = (fixture.browser(), fixture.continuation("rp", &[]));
+    let browser = fixture.browser();
+    let request = fixture.continuation("rp", &[]);
     let response = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
     assert!(is_login_redirect(&browser.get("/account").await), "the user is not signed in yet");

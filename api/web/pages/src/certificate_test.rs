@@ -177,7 +177,8 @@ async fn user_links_and_unlinks_their_certificate() {
     assert_eq!(response.status, 409);
     assert!(response.contains_text("This certificate belongs to another account.") && !response.contains_text("alice"));
 
-    let (subject, issuer) = (account.field_value("subject"), account.field_value("issuer"));
+    let subject = account.field_value("subject");
+    let issuer = account.field_value("issuer");
     let fields = |csrf: String| [("csrf", csrf), ("subject", subject.clone()), ("issuer", issuer.clone())];
     let remove = async |browser: &crate::testing::Browser<'_>| {
         let fields = fields(browser.get("/account").await.field_value("csrf"));
@@ -225,7 +226,8 @@ async fn applicant_can_attach_their_certificate() {
     };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    let (browser, fields) = (fixture.browser(), &register_test::MIRA[..4]);
+    let browser = fixture.browser();
+    let fields = &register_test::MIRA[..4];
     let without = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
     assert!(
         without.status == 400 && without.contains_text("Applications here need a certificate."),

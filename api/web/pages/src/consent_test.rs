@@ -32,7 +32,8 @@ async fn login_and_consent_lead_to_a_code() {
             && page.contains_text("rp.example")
     );
     assert!(page.text.contains("read data in <bdi dir=\"auto\">/data</bdi>"));
-    let (signed_in_as, heading) = ("Signed in as <bdi dir=\"auto\">alice</bdi>.", "<h1>");
+    let signed_in_as = "Signed in as <bdi dir=\"auto\">alice</bdi>.";
+    let heading = "<h1>";
     assert!(
         page.text.find(signed_in_as).unwrap() < page.text.find(heading).unwrap(),
         "the signed-in user is shown before the heading"
@@ -97,7 +98,8 @@ async fn scopes_other_than_those_displayed_are_rejected() {
 #[tokio::test]
 async fn form_from_another_session_is_rejected() {
     let fixture = Fixture::new();
-    let (alice, bob) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
+    let alice = fixture.signed_in("alice").await;
+    let bob = fixture.signed_in("bob").await;
     let (path, page) = open_consent_page(&bob, &fixture.continuation("rp", &[])).await;
     let response = alice.submit_form(&path, &page, &[]).await;
     assert_eq!(response.status, 403);

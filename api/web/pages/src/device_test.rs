@@ -44,11 +44,13 @@ impl Fixture {
     fn poll(&self, client: &str, authorization: &DeviceAuthorization) -> Result<String, PollError> {
         let polled = self.memory.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let (secret, method) = (client_secret(client), AuthMethod::ClientSecretBasic);
+            let secret = client_secret(client);
+            let method = AuthMethod::ClientSecretBasic;
             let presented =
                 PresentedCredentials { client_id: client, proof: ClientProof::Secret(secret.reveal(), method) };
             let client = client::authenticate(tx, &vo(), &presented)?.unwrap();
-            let (code, audience) = (authorization.device_code.reveal(), Audience::default());
+            let code = authorization.device_code.reveal();
+            let audience = Audience::default();
             let presented =
                 PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &[1; 32] };
             device::redeem(tx, &realm, &client, &presented, &Caller::system())
@@ -112,9 +114,10 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
 async fn each_form_decides_only_the_code_it_shows() {
     let fixture = Fixture::with_devices();
     let browser = fixture.signed_in("alice").await;
-    let (first, second) =
-        (fixture.begin_device_authorization("tool", 1), fixture.begin_device_authorization("other", 2));
-    let (one, two) = (open_verification_page(&browser, &first).await, open_verification_page(&browser, &second).await);
+    let first = fixture.begin_device_authorization("tool", 1);
+    let second = fixture.begin_device_authorization("other", 2);
+    let one = open_verification_page(&browser, &first).await;
+    let two = open_verification_page(&browser, &second).await;
     assert_eq!(browser.submit_form(&verification_link(&first), &one, &[]).await.location(), "/device?done=allowed");
     assert!(fixture.poll("tool", &first).is_ok());
     assert_eq!(fixture.poll("other", &second), Err(PollError::Pending));
@@ -130,7 +133,8 @@ async fn each_form_decides_only_the_code_it_shows() {
 #[tokio::test]
 async fn form_from_another_browser_or_for_other_scopes_grants_nothing() {
     let fixture = Fixture::with_devices();
-    let (alice, bob) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
+    let alice = fixture.signed_in("alice").await;
+    let bob = fixture.signed_in("bob").await;
     let authorization = fixture.begin_device_authorization("tool", 1);
     let page = open_verification_page(&alice, &authorization).await;
     assert_eq!(bob.submit_form(&verification_link(&authorization), &page, &[]).await.status, 403);
@@ -149,7 +153,8 @@ async fn form_from_another_browser_or_for_other_scopes_grants_nothing() {
 async fn code_errors_are_explained() {
     let fixture = Fixture::with_devices();
     let browser = fixture.signed_in("alice").await;
-    let (old, denied) = (fixture.begin_device_authorization("tool", 1), fixture.begin_device_authorization("tool", 2));
+    let old = fixture.begin_device_authorization("tool", 1);
+    let denied = fixture.begin_device_authorization("tool", 2);
     let page = open_verification_page(&browser, &denied).await;
     browser.submit_form(&verification_link(&denied), &page, &[("abort", "true")]).await;
     fixture.advance_time(Duration::from_secs(700));
@@ -190,7 +195,8 @@ async fn switching_user_keeps_the_device_code() {
     let authorization = fixture.begin_device_authorization("wild", 1);
     let page = open_verification_page(&browser, &authorization).await;
     assert!(page.contains_text("This application registered itself."));
-    let (csrf, text) = (page.field_value("csrf"), page.field_value("continue"));
+    let csrf = page.field_value("csrf");
+    let text = page.field_value("continue");
     let response = browser.post("/logout", &[("csrf", &csrf), ("continue", &text)]).await;
     assert_eq!(response.location(), verification_link(&authorization));
     let sent = browser.get(response.location()).await;

@@ -68,7 +68,8 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
 #[tokio::test]
 async fn link_works_for_no_other_user_and_does_not_reveal_address_owner() {
     let fixture = fixture_with_editable_fields("");
-    let (alice, bob) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
+    let alice = fixture.signed_in("alice").await;
+    let bob = fixture.signed_in("bob").await;
     let link = request_email_change(&fixture, &alice, "bob@example.org").await;
     let other_user_response = bob.get(&link).await;
     assert!(bob.get(other_user_response.location()).await.contains_text("The link is for another account."));

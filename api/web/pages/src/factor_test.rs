@@ -141,7 +141,8 @@ async fn c3_lg13_password_alone_cannot_skip_a_step_or_add_a_factor() {
 async fn c1_password_reset_by_link_changes_nothing_else() {
     let fixture = Fixture::new();
     sign_in_with_app(&fixture).await;
-    let (browser, new) = (fixture.browser(), "quite another password");
+    let browser = fixture.browser();
+    let new = "quite another password";
     browser.open_and_submit(&fixture.create_link(1, LinkKind::SetPassword), &[("password", new), ("again", new)]).await;
     assert!(!is_signed_in(&browser).await);
     assert_eq!(browser.sign_in("/login", "alice", new).await.location(), VERIFY_PATH);
@@ -183,8 +184,8 @@ async fn c3_first_required_factor_needs_email_link_bound_to_this_browser() {
     };
     set_email("alice@example.org");
     require_for_all_users(&fixture);
-    let (browser, thief) =
-        (browser_after_password(&fixture, ADD_PATH).await, browser_after_password(&fixture, ADD_PATH).await);
+    let browser = browser_after_password(&fixture, ADD_PATH).await;
+    let thief = browser_after_password(&fixture, ADD_PATH).await;
     let page = browser.get(ADD_PATH).await;
     assert!(AuthenticatorApp::from_page(&page.text).is_none() && !page.contains_text("alice@"));
     assert!(
@@ -216,7 +217,8 @@ async fn c4_lg08_client_requiring_mfa_triggers_step_up_with_new_session() {
     let fixture = Fixture::new();
     fixture.patch_client("rp", &ClientPatch { require_second_factor: Some(true), ..ClientPatch::default() });
     let browser = fixture.signed_in("alice").await;
-    let (before, continuation) = (fixture.browser(), fixture.continuation("rp", &[]));
+    let before = fixture.browser();
+    let continuation = fixture.continuation("rp", &[]);
     before.jar.replace(browser.jar.borrow().clone());
     let consent = format!("/consent?continue={continuation}");
     assert_eq!(browser.get(browser.get(&consent).await.location()).await.location(), ADD_PATH);
@@ -276,8 +278,8 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
 #[tokio::test]
 async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
     let fixture = Fixture::new();
-    let (mut phone, mut key) =
-        (Passkey::new(ORIGIN, PasskeyAlgorithm::Es256), Passkey::new(ORIGIN, PasskeyAlgorithm::EdDsa));
+    let mut phone = Passkey::new(ORIGIN, PasskeyAlgorithm::Es256);
+    let mut key = Passkey::new(ORIGIN, PasskeyAlgorithm::EdDsa);
     let browser = fixture.signed_in("alice").await;
     open_add_factor_page(&browser).await;
     let codes = submit_passkey(&browser, ADD_PATH, &mut phone, &[("alone", "true"), ("label", "<Phone>")]).await;
@@ -286,7 +288,8 @@ async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
     assert_eq!(submit_passkey(&browser, ADD_PATH, &mut key, &[]).await.location(), "/account?done=factor");
     assert!(browser.get("/account").await.contains_text("<Phone>"));
 
-    let (alone, continuation) = (fixture.browser(), fixture.continuation("rp", &[]));
+    let alone = fixture.browser();
+    let continuation = fixture.continuation("rp", &[]);
     let signed_in = submit_passkey(&alone, &format!("/login/passkey?continue={continuation}"), &mut phone, &[]).await;
     assert_eq!(signed_in.location(), format!("/authorize?continue={continuation}"));
     phone.flags = Passkey::USER_PRESENT;

@@ -76,7 +76,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let (lang, realm) = (visit.lang, &visit.call.realm);
+    let lang = visit.lang;
+    let realm = &visit.call.realm;
     if !forgotten_password::is_available(&realm.row) {
         return Err(visit.fail(PageErrorKind::NotFound));
     }
@@ -112,7 +113,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     while randomness.len() < MAX_ACCOUNTS {
         randomness.push(LinkRandomness::new(visit.random()?, visit.random()?));
     }
-    let (ip, caller) = (visit.call.context.client_ip(), visit.call.caller(None));
+    let ip = visit.call.context.client_ip();
+    let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(()))) };
         forgotten_password::request_reset(tx, &realm, username, ip, &randomness, &caller)

@@ -58,12 +58,15 @@ async fn forgotten_password_link_is_sent_by_email() {
 #[tokio::test]
 async fn password_chosen_before_email_verification_does_not_work() {
     let fixture = register_test::registration_fixture(SettingsPatch::default());
-    let (stranger, owner, alice) = (fixture.browser(), fixture.browser(), fixture.signed_in("alice").await);
+    let stranger = fixture.browser();
+    let owner = fixture.browser();
+    let alice = fixture.signed_in("alice").await;
     let fields = [&MIRA[..], &[("password", PASSWORD), ("again", PASSWORD)]].concat();
     assert_eq!(fill_slowly(&fixture, &stranger, "/register", &fields).await.location(), "/register?done=sent");
     owner.open_and_submit(&register_test::latest_emailed_link(&fixture), &[]).await;
     let page = alice.get("/requests").await;
-    let (csrf, boxes) = (page.field_value("csrf"), checkbox_names(&page));
+    let csrf = page.field_value("csrf");
+    let boxes = checkbox_names(&page);
     let approved = alice.post("/requests", &[("csrf", &csrf), ("act", "approve"), (&boxes[0], "true")]).await;
     assert!(alice.get(approved.location()).await.contains_text("Mira Vogt</bdi> has an account."));
     assert!(stranger.get("/account").await.location().starts_with("/login"));

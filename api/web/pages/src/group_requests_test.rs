@@ -42,7 +42,8 @@ async fn decide(browser: &Browser<'_>, fields: &[(&str, &str)]) -> TestResponse 
 #[tokio::test]
 async fn member_requests_to_join_and_manager_approves() {
     let fixture = fixture_with_groups();
-    let (alice, bob) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
+    let alice = fixture.signed_in("alice").await;
+    let bob = fixture.signed_in("bob").await;
     let request_join = async |group: &str, notes: &str| {
         alice.open_and_submit("/account/groups", &[("group", group), ("notes", notes)]).await
     };
@@ -93,8 +94,9 @@ async fn administrator_requests_membership_like_any_user() {
     fixture.create_user("ada", 3);
     let ada = UserId([3; 16]);
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ada, Authority::Administrator, true, &Caller::system()));
-    let (alice, ada, bob) =
-        (fixture.signed_in("alice").await, fixture.signed_in("ada").await, fixture.signed_in("bob").await);
+    let alice = fixture.signed_in("alice").await;
+    let ada = fixture.signed_in("ada").await;
+    let bob = fixture.signed_in("bob").await;
     for browser in [&alice, &ada] {
         let response = browser.open_and_submit("/account/groups", &[("group", "atlas"), ("notes", "Shifts")]).await;
         assert_eq!(response.location(), "/account/groups?done=asked", "{}", response.text);
@@ -115,7 +117,8 @@ async fn administrator_requests_membership_like_any_user() {
 #[tokio::test]
 async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
-    let (alice, soon) = (UserId([1; 16]), woad_test_realm::NOW_MS + 20 * 86_400_000);
+    let alice = UserId([1; 16]);
+    let soon = woad_test_realm::NOW_MS + 20 * 86_400_000;
     let period = Some(group::MembershipPeriod { ends_ms: soon, ..group::MembershipPeriod::PERMANENT });
     let provenance = woad_identity::users::user::Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
@@ -124,7 +127,8 @@ async fn manager_extends_expiring_memberships() {
     let bob = fixture.signed_in("bob").await;
     let fetched = bob.get(&page).await;
     assert!(fetched.contains_text("1 membership in this group ends within two months."), "{}", fetched.text);
-    let (csrf, user) = (fetched.field_value("csrf"), format!("person-{alice}"));
+    let csrf = fetched.field_value("csrf");
+    let user = format!("person-{alice}");
     let send = async |fields: &[(&str, &str)]| bob.post(&page, &[&[("csrf", csrf.as_str())], fields].concat()).await;
     assert!(send(&[("ends", "2030-01-01")]).await.contains_text("You have chosen nobody"));
     assert!(send(&[(&user, "true"), ("ends", "2020-01-01")]).await.contains_text("Choose a day that is later"));
@@ -150,7 +154,8 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
         woad_test_realm::TestRealm::insert_user(&fixture, id, &format!("guest{number}"), "Guest", None);
         fixture.run_operation(|tx| group::add_member(tx, &vo(), id, ATLAS, period, provenance, &Caller::system()));
     }
-    let (bob, page) = (fixture.signed_in("bob").await, format!("{PAGE}/{ATLAS}"));
+    let bob = fixture.signed_in("bob").await;
+    let page = format!("{PAGE}/{ATLAS}");
     let fetched = bob.get(&page).await;
     assert!(fetched.contains_text("70 memberships") && fetched.contains_text("There are more."), "{}", fetched.text);
     assert_eq!(
@@ -160,7 +165,8 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     );
     let boxes =
         (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| fetched.contains_text(name));
-    let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), fetched.field_value("csrf"));
+    let boxes: Vec<String> = boxes.collect();
+    let csrf = fetched.field_value("csrf");
     let mut fields = vec![("csrf", csrf.as_str()), ("ends", "2030-01-01")];
     fields.extend(boxes.iter().map(|name| (name.as_str(), "true")));
     assert_eq!(bob.post(&page, &fields).await.status, 303);

@@ -55,7 +55,8 @@ async fn administrator_opening_an_invitation_keeps_their_profile() {
         page.text
     );
     // "Not you?" signs out and returns to the invitation.
-    let (csrf, back) = (page.field_value("csrf"), page.field_value("continue"));
+    let csrf = page.field_value("csrf");
+    let back = page.field_value("continue");
     assert_eq!(alice.post("/logout", &[("csrf", &csrf), ("continue", &back)]).await.location(), path);
     let form = alice.get(&path).await;
     assert_eq!(form.field_value("email"), "bert@lab.example");
@@ -81,7 +82,8 @@ async fn registration_with_another_email_needs_inviter_approval() {
     assert!(fixture.read_as_system(|access| access.user_by_name("blund")).is_none());
     let page = alice.get("/requests").await;
     assert!(page.contains_text("bert@lab.example") && page.contains_text("eve@lab.example"), "{}", page.text);
-    let (csrf, chosen) = (page.field_value("csrf"), checkbox_names(&page));
+    let csrf = page.field_value("csrf");
+    let chosen = checkbox_names(&page);
     alice.post("/requests", &[("csrf", &csrf), ("act", "approve"), (&chosen[0], "true")]).await;
     assert_eq!(group_names(&fixture, "blund"), ["team"]);
 }
@@ -110,7 +112,8 @@ async fn member_with_another_email_joins_after_inviter_approval() {
     assert!(group_names(&fixture, "bob").is_empty());
     assert!(alice.get("/requests").await.contains_text("Invitations (1)"));
     let page = alice.get("/requests/invitations").await;
-    let (csrf, id) = (page.field_value("csrf"), page.field_value("invitation"));
+    let csrf = page.field_value("csrf");
+    let id = page.field_value("invitation");
     let allowed = alice.post("/requests/invitations", &[("csrf", &csrf), ("act", "allow"), ("invitation", &id)]).await;
     assert!(alice.get(allowed.location()).await.contains_text("They have joined"));
     assert_eq!(group_names(&fixture, "bob"), ["team"]);
@@ -123,7 +126,8 @@ async fn invitations_can_be_resent_and_revoked() {
     let first = invite(&fixture, &alice, "bert@lab.example").await;
     let page = alice.get("/requests/invitations").await;
     assert!(page.contains_text("Nobody is invited") || page.contains_text("bert@lab.example"));
-    let (csrf, id) = (page.field_value("csrf"), page.field_value("invitation"));
+    let csrf = page.field_value("csrf");
+    let id = page.field_value("invitation");
     fixture.advance_time(Duration::from_secs(1));
     for (act, response) in [("again", "again"), ("withdraw", "withdrawn"), ("withdraw", "")] {
         let reply = alice.post("/requests/invitations", &[("csrf", &csrf), ("act", act), ("invitation", &id)]).await;

@@ -101,7 +101,8 @@ async fn sign_in_terminates_the_previous_session() {
 #[tokio::test]
 async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     let fixture = Fixture::new();
-    let (mine, other) = (fixture.browser(), fixture.browser());
+    let mine = fixture.browser();
+    let other = fixture.browser();
     let other_csrf = other.get("/login").await.field_value("csrf");
     let own_csrf = mine.get("/login").await.field_value("csrf");
     let fields = |csrf: &'static str| [("username", "alice"), ("password", PASSWORD), ("csrf", csrf)];

@@ -86,7 +86,9 @@ fn build_page(
     logout: &ValidatedLogout,
     session: &LiveSession,
 ) -> Result<LogoutPage, AbortError> {
-    let (lang, realm, query) = (visit.lang, &visit.call.realm.key, &visit.call.query);
+    let lang = visit.lang;
+    let realm = &visit.call.realm.key;
+    let query = &visit.call.query;
     let shell = visit.layout(read)?;
     let from = match &logout.client {
         Some(id) => client::load_name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
@@ -136,7 +138,8 @@ async fn redirect_to_get(visit: &PageRequest) -> Result<Response, PageError> {
     let long = form.get(ID_TOKEN_HINT).filter(|hint| hint.len() > MAX_HINT_BYTES_IN_URL);
     let short = match long {
         Some(hint) => {
-            let (realm, keys) = (&visit.call.realm, &visit.services.keys);
+            let realm = &visit.call.realm;
+            let keys = &visit.services.keys;
             Some(visit.view(Freshness::Local, |view| logout::create_short_hint(view, realm, keys, hint)).await?)
         }
         None => None,

@@ -92,7 +92,8 @@ pub(crate) fn validate_form(
 ) -> Result<Zeroizing<String>, FormErrors> {
     let lang = visit.lang;
     let form = &visit.call.form;
-    let (new, again) = (form.get(NEW_PASSWORD).unwrap_or_default(), form.get(CONFIRM_PASSWORD).unwrap_or_default());
+    let new = form.get(NEW_PASSWORD).unwrap_or_default();
+    let again = form.get(CONFIRM_PASSWORD).unwrap_or_default();
     if new.is_empty() {
         errors.push(NEW_PASSWORD, lang.text("password-need-new"));
     } else if let Err(error) = password::check_policy(&visit.call.realm.row, user, new) {

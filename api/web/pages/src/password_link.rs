@@ -25,7 +25,8 @@ async fn render(
     status_and_error: (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (user_name, organisation) = (&link.user.row.user_name, layout::organisation_name(&visit.call.realm));
+    let user_name = &link.user.row.user_name;
+    let organisation = layout::organisation_name(&visit.call.realm);
     let prompt = PasswordPrompt {
         title: match link.kind {
             LinkKind::FirstAdministrator => "link-title-administrator",
@@ -75,7 +76,8 @@ pub(crate) async fn submit(
         Ok(new) => new,
         Err(errors) => return render(&visit, &link, (StatusCode::BAD_REQUEST, None), errors).await,
     };
-    let (realm, user) = (&visit.call.realm.key, link.user.key.1);
+    let realm = &visit.call.realm.key;
+    let user = link.user.key.1;
     // Setting a temporary password in the meantime invalidates the link.
     let temporary =
         visit.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;

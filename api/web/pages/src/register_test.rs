@@ -71,7 +71,8 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
     assert!(requests.contains_text("1 person asks for an account.") && requests.contains_text("Registrations (1)"));
     let page = alice.get("/requests").await;
     assert!(page.contains_text("Mira Vogt") && page.contains_text("Ines Falk knows me."), "{}", page.text);
-    let (csrf, boxes) = (page.field_value("csrf"), checkbox_names(&page));
+    let csrf = page.field_value("csrf");
+    let boxes = checkbox_names(&page);
     let approved = alice.post("/requests", &[("csrf", &csrf), ("act", "approve"), (&boxes[0], "true")]).await;
     assert!(alice.get(approved.location()).await.contains_text("Mira Vogt</bdi> has an account."));
 
@@ -86,7 +87,8 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
 async fn opening_emailed_link_changes_nothing_and_another_browser_can_confirm_a_day_later() {
     let fixture = registration_fixture(SettingsPatch::default());
     fill_slowly(&fixture, &fixture.browser(), "/register", &MIRA).await;
-    let (path, other) = (latest_emailed_link(&fixture), fixture.browser());
+    let path = latest_emailed_link(&fixture);
+    let other = fixture.browser();
     for _ in 0..3 {
         assert!(other.get(&path).await.contains_text("Is this you?"));
     }

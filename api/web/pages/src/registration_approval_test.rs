@@ -12,7 +12,8 @@ use crate::register_test::{checkbox_names, fill_slowly, latest_emailed_link, reg
 use crate::testing::{Fixture, PASSWORD, PageExt, queued_emails, vo};
 
 async fn submit_registration(fixture: &Fixture, name: &str) {
-    let (email, user) = (format!("{name}@lab.example"), name.to_lowercase());
+    let email = format!("{name}@lab.example");
+    let user = name.to_lowercase();
     let fields =
         [("given_name", name), ("family_name", "Lund"), ("email", &email), ("username", &user), ("notes", "Hello <b>")];
     let sent = fill_slowly(fixture, &fixture.browser(), "/register", &fields).await;
@@ -28,7 +29,8 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
     let alice = fixture.signed_in("alice").await;
     let page = alice.get("/requests").await;
     assert!(page.contains_text("5 people ask for an account.") && page.contains_text("Hello <b>"));
-    let (csrf, chosen) = (page.field_value("csrf"), checkbox_names(&page));
+    let csrf = page.field_value("csrf");
+    let chosen = checkbox_names(&page);
     // Another approver rejects one of them in the meantime.
     fixture.run_operation(|tx| {
         user::set_authority(tx, &vo(), UserId([2; 16]), Authority::Administrator, true, &Caller::system())
@@ -58,7 +60,8 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
 
 #[tokio::test]
 async fn lapsed_request_does_not_block_other_selected_requests() {
-    let (team, system) = (GroupId([0xb1; 16]), Caller::system());
+    let team = GroupId([0xb1; 16]);
+    let system = Caller::system();
     let fixture =
         registration_fixture(SettingsPatch { registration_groups: Some("team".into()), ..SettingsPatch::default() });
     let new = NewGroup { id: team, name: "team".into(), ..NewGroup::default() };
@@ -74,7 +77,8 @@ async fn lapsed_request_does_not_block_other_selected_requests() {
     }
     let bob = fixture.signed_in("bob").await;
     let page = bob.get("/requests").await;
-    let (csrf, chosen) = (page.field_value("csrf"), checkbox_names(&page));
+    let csrf = page.field_value("csrf");
+    let chosen = checkbox_names(&page);
     // Ann confirms one of her two registration requests, which cancels the other.
     fixture.browser().open_and_submit(&latest_emailed_link(&fixture), &[]).await;
     let mut fields = vec![("csrf", csrf.as_str()), ("act", "approve")];
@@ -140,7 +144,8 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     assert!(page.contains_text("The mail did not arrive: 550 no such mailbox"), "{}", page.text);
     let item_path = format!("/requests/{}", checkbox_names(&page)[0].trim_start_matches("request-"));
     let page = alice.get(&item_path).await;
-    let (csrf, before) = (page.field_value("csrf"), page.field_value("before"));
+    let csrf = page.field_value("csrf");
+    let before = page.field_value("before");
     let again = |email| [("csrf", csrf.clone()), ("act", "again".into()), ("before", before.clone()), ("email", email)];
     for (email, status) in [("ann", 400), ("ann.lund@lab.example", 303)] {
         let fields = again(email.to_owned());

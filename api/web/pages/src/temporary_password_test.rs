@@ -111,7 +111,8 @@ async fn form_for_one_user_cannot_set_another_users_password() {
 #[tokio::test]
 async fn one_time_link_cannot_keep_the_temporary_password() {
     let fixture = fixture_with_temporary_password();
-    let (link, browser) = (fixture.create_link(1, LinkKind::SetPassword), fixture.browser());
+    let link = fixture.create_link(1, LinkKind::SetPassword);
+    let browser = fixture.browser();
     let response = browser.open_and_submit(&link, &[("password", PASSWORD), ("again", PASSWORD)]).await;
     assert_eq!(response.status, 400);
     assert!(response.contains_text("Choose another password than the temporary one."), "{}", response.text);

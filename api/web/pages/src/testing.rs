@@ -87,8 +87,8 @@ impl Fixture {
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
         let services = customise(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
-        let (responses, metrics) =
-            (RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone()), services.metrics.clone());
+        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
+        let metrics = services.metrics.clone();
         // Registrations, invitations and group requests are approved in the console.
         let console = woad_console::routes().into_router(services.clone());
         let router = middleware::wrap(crate::routes().into_router(services).merge(console), responses, metrics);
@@ -156,7 +156,8 @@ impl Fixture {
 
     /// Redeems the code in the redirect to the client, and returns the refresh token.
     pub(crate) fn redeem(&self, client: &str, redirect_uri: &str, redirect: &TestResponse) -> String {
-        let (code, id) = (redirect.redirect_parameter("code").unwrap(), ClientId::parse(client).unwrap());
+        let code = redirect.redirect_parameter("code").unwrap();
+        let id = ClientId::parse(client).unwrap();
         let method = self.read_as_system(|access| access.client(&id)).unwrap().row.auth_method().unwrap();
         let redeemed = self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();

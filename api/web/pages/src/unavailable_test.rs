@@ -59,7 +59,8 @@ async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
     // More tries than a username is allowed without throttling: a password that was never checked is not a failed
     // attempt.
     for _ in 0..8 {
-        let (alice, bob) = (fixture.browser(), fixture.browser());
+        let alice = fixture.browser();
+        let bob = fixture.browser();
         let (first, second) =
             tokio::join!(alice.sign_in("/login", "alice", PASSWORD), bob.sign_in("/login", "bob", PASSWORD));
         let mut statuses = [first.status, second.status];

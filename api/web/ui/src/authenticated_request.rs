@@ -148,7 +148,8 @@ impl AuthenticatedRequest {
         f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
     ) -> Result<A, PageError> {
         let services = &self.page.services;
-        let (request, access) = (self.page.call.context.store_request(), (self.realm(), &self.caller, permission));
+        let request = self.page.call.context.store_request();
+        let access = (self.realm(), &self.caller, permission);
         let result = services.listings.view_complete(&services.store, &request, access, f).await;
         let result = result.map_err(|error| self.page.store_error(error))?;
         result.ok_or_else(|| self.page.unavailable(UnavailableError::STARTING))

@@ -63,7 +63,8 @@ impl AuthenticatedRequest {
     ) -> Result<Response, PageError> {
         let shell = self.read(|view| self.layout(view, section)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (failed, by) = (!question.errors.is_empty(), self.user_id().to_string());
+        let failed = !question.errors.is_empty();
+        let by = self.user_id().to_string();
         let template = ConfirmationPage { shell: PageLayout { failed, ..shell }, csrf, by, question };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }

@@ -22,7 +22,9 @@ impl FieldChange {
     #[must_use]
     pub fn from_form(form: &Form, field: &str, stored: &str) -> Self {
         let value = |name: &str| normalize(form.get(name).unwrap_or_default());
-        let (submitted, original, stored) = (value(field), value(&format!("was-{field}")), normalize(stored));
+        let submitted = value(field);
+        let original = value(&format!("was-{field}"));
+        let stored = normalize(stored);
         if submitted == original || submitted == stored {
             Self::Unchanged
         } else if original == stored {

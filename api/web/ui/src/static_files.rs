@@ -106,7 +106,8 @@ pub async fn serve_icon(_: Services, call: AssetCall) -> Response {
 /// When the store is unavailable.
 pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);
+    let realm = &visit.call.realm.key;
+    let parts = &visit.call.parts;
     let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {
         None => Ok(realm::get_logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
         Some(Ok(group)) => Ok(organisation::get(view, realm, group)?

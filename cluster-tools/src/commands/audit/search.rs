@@ -64,7 +64,8 @@ pub(crate) async fn run(
     args: &SearchAuditArgs,
     limit: u64,
 ) -> Result<(), CliError> {
-    let (mut matched, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
+    let mut matched: Vec<Value> = Vec::new();
+    let mut before = args.before;
     // A node scans only a few thousand events per request, so an empty page does not mean that there are no matches.
     loop {
         let call = chain.build_call(&SEARCH_EVENTS, &SEARCH_REALM_EVENTS, &[]);

@@ -57,7 +57,8 @@ pub(crate) async fn create_backup(
     let started = Instant::now();
     let mut frames =
         FrameReader::new(admin.stream(ApiCall::with_body(&CREATE, &[], &CreateBackupRequest { recipients })).await?);
-    let (mut records, mut manifest) = (0, None);
+    let mut records = 0;
+    let mut manifest = None;
     while let Some(frame) = frames.next().await.map_err(backup_error)? {
         match frame {
             BackupFrame::Begin(records) => progress.begin_estimated("records", records),
@@ -107,7 +108,8 @@ fn create_target_dir(path: &Path, admin: &AdminClient) -> io::Result<()> {
 fn render_summary(backup: &Backup, location: &TargetAddress, elapsed: f64) -> String {
     let metadata = &backup.manifest.about;
     let at = units::format_timestamp(metadata.time_ms).unwrap_or_default();
-    let (size, state) = (units::format_bytes(backup.sealed_bytes), units::format_bytes(backup.manifest.plain_bytes));
+    let size = units::format_bytes(backup.sealed_bytes);
+    let state = units::format_bytes(backup.manifest.plain_bytes);
     format!(
         "backup {} is in {location}\nstate   as of {at}, log index {}\nsize    {size} (state: {state}), {elapsed:.1} \
          s\nkey     in the recovery bundle, which must be stored separately\n",

@@ -47,6 +47,7 @@ fn render_table(pruned: &PruneReport) -> String {
     let not_removed = pruned.refused.iter().map(|entry| row("cannot be removed", entry));
     let rows: Vec<_> = removed.chain(not_removed).chain(kept).collect();
     let rows = render_columns(&["BACKUP", "STATUS", "REASON"], &rows);
-    let (log, bytes) = (pruned.removed_segments, units::format_bytes(pruned.removed_bytes));
+    let log = pruned.removed_segments;
+    let bytes = units::format_bytes(pruned.removed_bytes);
     format!("{rows}\n{bytes} freed, including {}\n", units::pluralise(log, "log segment"))
 }

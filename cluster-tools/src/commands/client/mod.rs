@@ -92,7 +92,8 @@ impl ClientArgs {
             return Ok(());
         }
         let client = self.call(operator, |parts| ApiCall::new(&SHOW, parts)).await?;
-        let (id, name) = (format_cell(&client, "client_id"), format_cell(&client, "client_name"));
+        let id = format_cell(&client, "client_id");
+        let name = format_cell(&client, "client_name");
         confirmation.confirm(&question(&if name == "-" { id } else { format!("{id} ({name})") }))
     }
 }

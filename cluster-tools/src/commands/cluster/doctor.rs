@@ -25,7 +25,8 @@ const RENEWAL_DAYS: u64 = 30;
 /// Returns a finding if the node's peer certificate was not renewed in time.
 fn check_peer_certificate(status: &Value) -> Option<String> {
     let number = |key: &str| status.get(key).and_then(Value::as_u64).filter(|ms| *ms > 0);
-    let (expires, now) = (number("peer_certificate_expires_ms")?, number("clock_ms")?);
+    let expires = number("peer_certificate_expires_ms")?;
+    let now = number("clock_ms")?;
     let remaining_ms = expires.saturating_sub(now);
     if remaining_ms == 0 {
         return Some(

@@ -164,7 +164,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClusterCommand) -> 
 pub(super) async fn join(operator: &OperatorContext, token: Zeroizing<String>) -> Result<(), CliError> {
     let response = operator.call(ApiCall::with_body(&JOIN, &[], &JoinClusterRequest { token: Secret(token) })).await?;
     operator.output.print(&response, |response| {
-        let (node, cluster) = (format_cell(response, "node"), format_cell(response, "cluster_id"));
+        let node = format_cell(response, "node");
+        let cluster = format_cell(response, "cluster_id");
         format!("this is now node {node} of cluster {cluster}; it takes part once it has copied the data\n")
     })
 }
@@ -337,7 +338,8 @@ pub(super) fn count_voters(status: &Value) -> usize {
 fn warn_about_even_voters(status: &Value) {
     let voters = count_voters(status);
     if voters > 0 && voters.is_multiple_of(2) {
-        let (tolerated, fewer) = (pluralise(voters / 2 - 1, "failure"), pluralise(voters - 1, "voter"));
+        let tolerated = pluralise(voters / 2 - 1, "failure");
+        let fewer = pluralise(voters - 1, "voter");
         print_note(&format!("{voters} voters tolerate {tolerated}, the same as {fewer}: add a voter, or remove one"));
     }
 }

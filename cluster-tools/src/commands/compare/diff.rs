@@ -70,7 +70,8 @@ fn collect_differences(path: &str, both: [Option<&Value>; 2], differences: &mut 
             }
         }
         [Some(Value::Array(old)), Some(Value::Array(new))] => {
-            let (old, new) = (index_by_id(old), index_by_id(new));
+            let old = index_by_id(old);
+            let new = index_by_id(new);
             let ids: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
             for id in ids {
                 collect_differences(
@@ -101,7 +102,8 @@ fn parse_epoch_second(text: &str) -> Option<i64> {
 
 /// Returns all differences. If the status codes differ, that is the only one reported.
 pub(super) fn find_differences(request: &str, old: &Value, new: &Value) -> Vec<Value> {
-    let (mut differences, statuses) = (Vec::new(), [old.get("status"), new.get("status")]);
+    let mut differences = Vec::new();
+    let statuses = [old.get("status"), new.get("status")];
     collect_differences("status", statuses, &mut differences);
     if differences.is_empty() {
         collect_differences("", [Some(old), Some(new)], &mut differences);

@@ -117,8 +117,9 @@ fn render_report(response: &Value) -> String {
             text(difference, "new")
         )
     };
-    let (sent, differing, skipped) =
-        (format_cell(response, "sent"), format_cell(response, "differing"), format_cell(response, "skipped"));
+    let sent = format_cell(response, "sent");
+    let differing = format_cell(response, "differing");
+    let skipped = format_cell(response, "skipped");
     let lines: String = array_field(response, "differences").iter().map(line).collect();
     let denied = format_cell(response, "refused");
     format!(
@@ -157,7 +158,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: &CompareArgs) -> Resul
         &old.fetch_token(args, secret.trim()).await?,
         &new.fetch_token(args, secret.trim()).await?,
     );
-    let (mut differing, mut denied) = (usize::from(!differences.is_empty()), 0);
+    let mut differing = usize::from(!differences.is_empty());
+    let mut denied = 0;
     for path in &paths {
         let (mut old_response, mut new_response) = tokio::try_join!(old.get(path), new.get(path))?;
         // A token can expire while a long log is replayed.

@@ -33,7 +33,9 @@ fn extract_path(line: &str) -> Option<&str> {
 
 /// Returns the distinct paths in order, and the number of skipped lines.
 pub(super) fn read_paths(file: &Path) -> Result<(Vec<String>, usize), CliError> {
-    let (mut paths, mut seen, mut skipped) = (Vec::new(), BTreeSet::new(), 0);
+    let mut paths = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut skipped = 0;
     for line in BufReader::new(input::open(file)?).split(b'\n') {
         let line = line.map_err(|source| CliError::File { path: file.to_owned(), source })?;
         let line = String::from_utf8_lossy(line.trim_ascii());

@@ -51,7 +51,9 @@ fn is_shell_directive(line: &str) -> bool {
 /// When a line cannot be parsed: see [`EnvFileError`].
 pub(super) fn parse(text: &str) -> Result<Vec<EnvVariable>, EnvFileError> {
     let text = text.replace("\r\n", "\n");
-    let (mut rest, mut line, mut all) = (text.as_str(), 1, Vec::new());
+    let mut rest = text.as_str();
+    let mut line = 1;
+    let mut all = Vec::new();
     while !rest.is_empty() {
         let (raw_line, mut after) = rest.split_once('\n').unwrap_or((rest, ""));
         let trimmed = raw_line.trim();
@@ -111,7 +113,8 @@ fn parse_quoted(chars: &mut std::str::Chars<'_>, quote: char) -> Option<String> 
 /// Parses to the end of the line, including lines continued with a backslash. A stray backslash before a line that is
 /// an assignment of its own does not continue the value.
 fn parse_unquoted(input: &str) -> (String, &str) {
-    let (mut value, mut rest) = (String::new(), input);
+    let mut value = String::new();
+    let mut rest = input;
     loop {
         let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
         rest = after;

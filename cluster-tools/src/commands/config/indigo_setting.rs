@@ -33,7 +33,8 @@ pub(super) enum Translation {
 }
 
 static SETTINGS: LazyLock<Vec<IndigoSetting>> = LazyLock::new(|| {
-    let (mut all, mut translation) = (Vec::new(), None);
+    let mut all = Vec::new();
+    let mut translation = None;
     for line in TABLE.lines().filter(|line| !line.starts_with('#')) {
         let Some(names) = line.strip_prefix("    ") else {
             translation = parse_translation(line);

@@ -30,7 +30,8 @@ pub(super) enum Fallback<'a> {
 
 /// Splits a value into text and references, in order.
 pub(super) fn split_value(value: &str) -> Vec<ValuePart<'_>> {
-    let (mut parts, mut rest) = (Vec::new(), value);
+    let mut parts = Vec::new();
+    let mut rest = value;
     while let Some((before, input)) = rest.split_once('$') {
         parts.push(ValuePart::Text(before));
         let (part, after) = parse_reference(input)

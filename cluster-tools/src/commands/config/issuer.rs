@@ -61,7 +61,8 @@ impl Issuer {
                 .map(|(entry, value)| parse_origin(&value, &format!("{} ({})", entry.name, entry.location), notes))
                 .transpose()
         };
-        let (issuer, base) = (read("IAM_ISSUER")?, read("IAM_BASE_URL")?);
+        let issuer = read("IAM_ISSUER")?;
+        let base = read("IAM_BASE_URL")?;
         // Behind a proxy, the host is often localhost.
         let other_host = issuer.as_ref().and_then(|issuer| {
             base.as_ref().map(|base| base.host.clone()).filter(|host| *host != issuer.host && !is_loopback(host))

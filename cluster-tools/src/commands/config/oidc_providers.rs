@@ -34,7 +34,8 @@ fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
 /// Returns the commands that create the identity sources.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
     let value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
-    let (providers, mut steps) = (read_providers(config), Vec::new());
+    let providers = read_providers(config);
+    let mut steps = Vec::new();
     for (index, provider) in providers.iter().enumerate() {
         let property = |name: &str| provider.get(name).map_or("", String::as_str);
         let source_id: String = slugify(property("name")).chars().take(MAX_SOURCE_ID_LENGTH).collect();
@@ -51,7 +52,8 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
         let provisions_users = is_truthy(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
         // Only one provider may use that redirect URI without sending `iss`.
         let callback = if steps.is_empty() { "indigo-without-iss" } else { "indigo" };
-        let (file, scopes) = (format!("{source_id}.secret"), property("client.scope").replace(',', " "));
+        let file = format!("{source_id}.secret");
+        let scopes = property("client.scope").replace(',', " ");
         let mut line = to_args(&[
             "source",
             "create",

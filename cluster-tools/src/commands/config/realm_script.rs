@@ -71,7 +71,8 @@ pub(super) fn translate_option(name: &str, syntax: &str, value: &str) -> Result<
         }
         "number" => {
             let mut number = || parts.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
-            let (min, max) = (number(), number());
+            let min = number();
+            let max = number();
             let value = value.parse().ok().filter(|value| (min..=max).contains(value));
             let value = value.ok_or_else(|| format!("must be a number from {min} to {max} in Woad"))?;
             let mut argv = vec![option, value.to_string()];

@@ -24,7 +24,8 @@ pub(super) fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -
             None => argv.extend(["--registration", "approval"].map(str::to_owned)),
         }
     }
-    let (mut fields, mut groups) = (Vec::new(), Vec::new());
+    let mut fields = Vec::new();
+    let mut groups = Vec::new();
     for (name, value) in config.entries_under(PROPERTY_PREFIX) {
         let behaviour = FIELD_BEHAVIOURS.into_iter().find(|behaviour| value.eq_ignore_ascii_case(behaviour));
         if let (Some(field), Some(behaviour)) =

@@ -110,10 +110,8 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
         );
     }
     let name_id = value_or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
-    let (mut line, (sources, preparation)) = (
-        to_args(&["source", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]),
-        metadata_options(&feeds, notes),
-    );
+    let mut line = to_args(&["source", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]);
+    let (sources, preparation) = metadata_options(&feeds, notes);
     line.extend(sources);
     let options = [
         ("--entity-id", value_or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),

@@ -69,7 +69,8 @@ fn render_summary(response: &Value) -> String {
 pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Result<(), CliError> {
     let mut file = BufReader::new(input::open(&args.file)?);
     let file_error = |source| CliError::File { path: args.file.clone(), source };
-    let (mut start, mut is_sheet) = (Vec::new(), None);
+    let mut start = Vec::new();
+    let mut is_sheet = None;
     while is_sheet.is_none() {
         let read = start.len();
         if file.by_ref().take(MAX_FIRST_LINE_BYTES).read_until(b'\n', &mut start).map_err(file_error)? == 0 {

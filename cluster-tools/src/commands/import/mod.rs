@@ -68,10 +68,8 @@ async fn load_voms_user_ids(
     operator: &OperatorContext,
     realm: &str,
 ) -> Result<BTreeMap<(String, String), String>, CliError> {
-    let (mut pages, mut all) = (
-        Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries(),
-        BTreeMap::new(),
-    );
+    let mut pages = Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries();
+    let mut all = BTreeMap::new();
     while let Some(page) = pages.next_page().await? {
         for user in &page {
             let labels =

@@ -133,7 +133,8 @@ async fn list_realms(copy: &RestoredCopy) -> Result<Vec<Value>, CliError> {
 async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
     let realms = list_realms(copy).await?;
     if copy.report.get("realms") != Some(&json!(realms.len())) {
-        let (served, restored) = (realms.len(), format_cell(&copy.report, "realms"));
+        let served = realms.len();
+        let restored = format_cell(&copy.report, "realms");
         return Err(CliError::ReplicaMismatch(format!(
             "the node serves {served} realms, but {restored} were restored"
         )));

@@ -85,8 +85,9 @@ pub(crate) async fn with_restored_copy<T>(
     context: &OperatorContext,
     work: impl AsyncFnOnce(&RestoredCopy) -> Result<T, CliError>,
 ) -> Result<T, CliError> {
-    let (binary, location, output) =
-        (source.find_node_binary()?, source.resolve_target(context).await?, context.output);
+    let binary = source.find_node_binary()?;
+    let location = source.resolve_target(context).await?;
+    let output = context.output;
     let mut scratch = None;
     let outcome = tokio::select! {
         // Install the signal handlers before creating anything that a signal could leave behind.
@@ -241,7 +242,8 @@ impl ScratchNode {
     }
 
     fn start(&mut self, binary: &Path, config: &Path) -> Result<(), CliError> {
-        let (log, stderr) = (self.open_log()?, self.open_log()?);
+        let log = self.open_log()?;
+        let stderr = self.open_log()?;
         let mut command = Command::new(binary);
         command.arg("--config").arg(config).stdout(log).stderr(stderr);
         command.env_clear().envs(INHERITED_VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?))));

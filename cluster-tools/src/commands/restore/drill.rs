@@ -72,7 +72,8 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
     let seconds = |name: &str| report.pointer(&format!("/seconds/{name}")).and_then(Value::as_f64).unwrap_or_default();
     let until = units::format_timestamp(number("time_ms")).unwrap_or_default();
     let age = units::format_relative_time(number("time_ms")).unwrap_or_default();
-    let (sealed, plain) = (units::format_bytes(number("sealed_bytes")), units::format_bytes(number("plain_bytes")));
+    let sealed = units::format_bytes(number("sealed_bytes"));
+    let plain = units::format_bytes(number("plain_bytes"));
     let rows = checks.iter().map(|check| {
         let verdict = match check.verdict {
             CheckVerdict::Holds => "yes",

@@ -45,7 +45,8 @@ pub(super) async fn sign_and_verify(copy: &RestoredCopy, realm: &Value) -> Resul
 
 async fn send_for_json(request: RequestBuilder) -> Result<Value, String> {
     let response = request.send().await.map_err(|error| error.to_string())?;
-    let (status, path) = (response.status(), response.url().path().to_owned());
+    let status = response.status();
+    let path = response.url().path().to_owned();
     let body: Value = response.json().await.unwrap_or_default();
     if status.is_success() {
         return Ok(body);

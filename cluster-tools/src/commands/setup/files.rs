@@ -109,8 +109,10 @@ mod tests {
 
     #[test]
     fn external_certificate_is_copied_for_the_node_only() {
-        let (elsewhere, here) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let (certificate, key) = (elsewhere.path().join("a.pem"), elsewhere.path().join("a.key"));
+        let elsewhere = tempfile::tempdir().unwrap();
+        let here = tempfile::tempdir().unwrap();
+        let certificate = elsewhere.path().join("a.pem");
+        let key = elsewhere.path().join("a.key");
         fs::write(&certificate, "c").unwrap();
         fs::write(&key, "k").unwrap();
         let values = SetupValues {

@@ -181,7 +181,8 @@ async fn create_first_realm(
     bundle: Option<&Path>,
 ) -> Result<(), CliError> {
     let issuer = format!("https://{}", values.host_name);
-    let (id, settings) = (values.realm_id.clone(), woad_admin_api::JsonObject::default());
+    let id = values.realm_id.clone();
+    let settings = woad_admin_api::JsonObject::default();
     let realm = CreateRealmRequest { id, issuer, hosts: Vec::new(), display_name: String::new(), settings };
     operator.call(ApiCall::with_body(&CREATE, &[], &realm)).await?;
     let administrator = CreateAdministratorRequest {

@@ -124,10 +124,8 @@ pub(super) fn render_preview(preview: &Value) -> String {
     let value = |side: &str, name: &str| format_cell(preview.get(side).unwrap_or(&Value::Null), name);
     let names = ["user_name", "name", "email", "active", "attributes", "groups"];
     let account = names.map(|name| vec![name.replace('_', " "), value("before", name), value("after", name)]);
-    let (attributes, account) = (
-        render_columns(&["SOURCE ATTRIBUTE", "VALUE"], &attributes),
-        render_columns(&["ACCOUNT", "CURRENT", "NEW"], &account),
-    );
+    let attributes = render_columns(&["SOURCE ATTRIBUTE", "VALUE"], &attributes);
+    let account = render_columns(&["ACCOUNT", "CURRENT", "NEW"], &account);
     format!(
         "{attributes}\n{account}\n{}{}",
         render_key_values(preview, &[("outcome", "outcome")]),

@@ -193,7 +193,8 @@ impl Masker {
         let Some(fields) = KEY_VALUE_PATTERN.as_ref() else { return String::new() };
         let masked = fields.replace_all(line, |captures: &Captures<'_>| {
             let part = |group| captures.get(group).map_or("", |part| part.as_str());
-            let (name, value) = (part(1), part(2));
+            let name = part(1);
+            let value = part(2);
             if SAFE_LOG_FIELDS.contains(&name) {
                 part(0).to_owned()
             } else {
@@ -205,7 +206,8 @@ impl Masker {
 
     /// Masks the logged reason of a failed request: a message followed by fields as `, name: value`.
     pub(super) fn mask_reason(&mut self, reason: &str) -> String {
-        let (mut parts, mut personal): (Vec<String>, Option<(String, String)>) = (Vec::new(), None);
+        let mut parts: Vec<String> = Vec::new();
+        let mut personal: Option<(String, String)> = None;
         let masked = |masker: &mut Self, (name, value): (String, String)| {
             format!("{name}: {}", masker.mask_field(&name, value.trim_matches('"')))
         };

@@ -248,8 +248,8 @@ mod tests {
     #[test]
     fn counters_are_shown_as_rates_and_unresponsive_node_has_no_stats() {
         let start = Instant::now();
-        let (previous, current) =
-            (build_sample(start, 100.0, 100.0), build_sample(start + Duration::from_secs(2), 500.0, 200.0));
+        let previous = build_sample(start, 100.0, 100.0);
+        let current = build_sample(start + Duration::from_secs(2), 500.0, 200.0);
         let text = TopView::new(&current, Some(&previous)).render_text();
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
         assert_eq!(lines[0], ["healthy"]);

@@ -124,7 +124,8 @@ async fn restart(operator: &OperatorContext, node: &NodeStatus, timeout: Duratio
         Err(failure)
             if failure.is_kind("restart-it-there") || matches!(failure, CliError::Rejected { status: 404, .. }) =>
         {
-            let (version, host) = (node.version.as_deref().unwrap_or("an old version"), &node.host);
+            let version = node.version.as_deref().unwrap_or("an old version");
+            let host = &node.host;
             print_note(&format!(
                 "node {id} runs {version}, which cannot be restarted remotely. On {host}, run: sudo systemctl \
                  restart woad"
@@ -132,7 +133,8 @@ async fn restart(operator: &OperatorContext, node: &NodeStatus, timeout: Duratio
         }
         Err(failure) => return Err(failure),
     }
-    let (id, before) = (node.id, node.binary.as_ref().map(|binary| binary.started_ms));
+    let id = node.id;
+    let before = node.binary.as_ref().map(|binary| binary.started_ms);
     let check_restarted = |nodes: &[NodeStatus]| {
         let now = nodes.iter().find(|node| node.id == id).and_then(|node| node.binary.as_ref());
         match now {

@@ -48,7 +48,8 @@ async fn create_administrator(operator: &OperatorContext, args: &CreateAdminArgs
     let response = response.map_err(|failure| args.idempotency.add_retry_hint(failure))?;
     operator.output.print(&response, render_url)?;
     if response.get("url").is_some() {
-        let (name, expires) = (&args.administrator.user_name, format_cell(&response, "expires_ms"));
+        let name = &args.administrator.user_name;
+        let expires = format_cell(&response, "expires_ms");
         print_note(&format!("{name} can set a password at this link; it is valid once, until {expires}"));
     } else {
         print_note(&format_cell(&response, "note"));

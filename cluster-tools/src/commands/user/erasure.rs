@@ -66,7 +66,8 @@ pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> R
         operator.confirm(&args.confirmation, args.user.request(&user::SHOW, &[]), &prompt).await?;
     }
     let mut erasure = operator.call(args.user.request(&DELETE, &[]).query("erase", "true")).await?;
-    let (id, started) = (format_cell(&erasure, "id"), Instant::now());
+    let id = format_cell(&erasure, "id");
+    let started = Instant::now();
     while !is_done(&erasure) && started.elapsed() < COMPLETION_TIMEOUT {
         sleep(POLL_INTERVAL).await;
         erasure = operator.call(ApiCall::new(&SHOW, &[realm, &id])).await?;

@@ -105,7 +105,9 @@ async fn apply_or_drop(
     args: &HeldEndDatesArgs,
     endpoint: &Endpoint,
 ) -> Result<(), CliError> {
-    let (mut applied, mut dropped, mut kept) = (0, 0, Vec::new());
+    let mut applied = 0;
+    let mut dropped = 0;
+    let mut kept = Vec::new();
     let mut dropped_dates = Vec::new();
     let mut after: Option<String> = None;
     loop {

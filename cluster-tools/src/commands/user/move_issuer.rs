@@ -31,7 +31,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: MoveIssuerArgs) -> Res
     let prompt = format!("Change the issuer of all users' certificates from {from} to {to}?");
     operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &prompt).await?;
     let body = MoveIssuerRequest { from, to };
-    let (mut moved, mut kept) = (0, Vec::new());
+    let mut moved = 0;
+    let mut kept = Vec::new();
     let mut after: Option<String> = None;
     loop {
         let call = ApiCall::with_body(&MOVE_ISSUER, &[&realm], &body);

@@ -19,8 +19,11 @@ pub(super) async fn run(stream: StreamContext, verifier: Arc<TokenVerifier>, rev
     let mut pacer = RequestPacer::new(TOKENS_PER_SECOND, stream.deadline);
     let mut count = 0u64;
     while let Some(slot) = pacer.next_slot().await {
-        let (stream, verifier, revocation_queue) = (stream.clone(), Arc::clone(&verifier), revocation_queue.clone());
-        let (due, number) = (slot.due, count);
+        let stream = stream.clone();
+        let verifier = Arc::clone(&verifier);
+        let revocation_queue = revocation_queue.clone();
+        let due = slot.due;
+        let number = count;
         count += 1;
         pacer.spawn(slot, async move { request_and_verify(&stream, &verifier, &revocation_queue, due, number).await });
     }

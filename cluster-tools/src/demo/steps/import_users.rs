@@ -45,7 +45,8 @@ pub(super) async fn run(
     let started = Instant::now();
     import_records(&roles.second_follower, credentials, records, reporter).await?;
     verify_export(&roles.first_follower, credentials, reporter).await?;
-    let (import_node, export_node) = (roles.second_follower.number, roles.first_follower.number);
+    let import_node = roles.second_follower.number;
+    let export_node = roles.first_follower.number;
     let elapsed = started.elapsed().as_secs_f64();
     reporter.print_result(&format!(
         "{USER_COUNT} users in {GROUP_COUNT} groups were imported on node {import_node} and read back from node {export_node}: {elapsed:.1} s."
@@ -118,7 +119,8 @@ async fn import_records(
     let elapsed = started.elapsed();
     #[expect(clippy::cast_precision_loss, reason = "the count is a few thousand")]
     let rate = count as f64 / elapsed.as_secs_f64();
-    let (number, socket) = (node.number, node.socket_name());
+    let number = node.number;
+    let socket = node.socket_name();
     reporter.print_event(
         &format!(
             "{USER_COUNT} users, {GROUP_COUNT} groups, {USER_COUNT} memberships to node {number} ({socket}): {rate:.0} writes/s"

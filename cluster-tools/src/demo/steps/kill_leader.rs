@@ -41,7 +41,8 @@ pub(super) async fn run(
     reporter: &Reporter,
 ) -> Result<FailoverOutcome, DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let (killed, survivors) = (roles.leader, vec![roles.first_follower, roles.second_follower]);
+    let killed = roles.leader;
+    let survivors = vec![roles.first_follower, roles.second_follower];
     let names: Vec<String> = survivors.iter().map(|node| node.number.to_string()).collect();
     reporter.print_detail(&format!(
         "           tokens and revocations to nodes {} from {} s before the kill to {} s after; no token \
@@ -119,9 +120,11 @@ fn print_stats(stats: &LoadStats, reporter: &Reporter) {
 /// Lists the targets that the cluster, or the machine, missed.
 fn find_missed_targets(stats: &LoadStats) -> Vec<String> {
     let mut missed = Vec::new();
-    let (tokens, writes) = (&stats.tokens, &stats.write_failures);
+    let tokens = &stats.tokens;
+    let writes = &stats.write_failures;
     if !tokens.failures.is_empty() {
-        let (failed, reason) = (tokens.failures.len(), summarise_failures(&tokens.failures));
+        let failed = tokens.failures.len();
+        let reason = summarise_failures(&tokens.failures);
         missed.push(format!("{failed} of {} token requests failed: {reason}", tokens.sent));
     }
     if !writes.is_empty() {
@@ -158,7 +161,9 @@ mod tests {
     #[test]
     fn each_missed_target_is_reported() {
         let mut stats = LoadStats::default();
-        (stats.tokens.sent, stats.writes_sent, stats.recovery_time) = (1000, 100, Some(MAX_RECOVERY_TIME / 2));
+        stats.tokens.sent = 1000;
+        stats.writes_sent = 100;
+        stats.recovery_time = Some(MAX_RECOVERY_TIME / 2);
         assert_eq!(find_missed_targets(&stats), Vec::<String>::new());
         stats.tokens.failures.push("no response".to_owned());
         stats.recovery_time = Some(Duration::from_millis(2769));

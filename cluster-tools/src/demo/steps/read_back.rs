@@ -72,7 +72,9 @@ async fn count_active(
     let permits = Arc::new(Semaphore::new(CONCURRENCY));
     let mut requests = JoinSet::new();
     for token in tokens {
-        let (node, credentials, token) = (Arc::clone(node), credentials.clone(), token.clone());
+        let node = Arc::clone(node);
+        let credentials = credentials.clone();
+        let token = token.clone();
         let permits = Arc::clone(&permits);
         requests.spawn(async move {
             // The semaphore is never closed.

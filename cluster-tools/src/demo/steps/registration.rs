@@ -31,7 +31,9 @@ pub(super) async fn run(
     reporter: &Reporter,
 ) -> Result<(), DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let (form_node, confirm_node, approve_node) = (&roles.first_follower, &roles.second_follower, &roles.leader);
+    let form_node = &roles.first_follower;
+    let confirm_node = &roles.second_follower;
+    let approve_node = &roles.leader;
     let settings = json!({ "registration": "approval" }).as_object().cloned().map(JsonObject);
     let update = UpdateRealmRequest { settings, ..UpdateRealmRequest::default() };
     approve_node.call_admin(ApiCall::with_body(&realm::UPDATE, &[&credentials.realm], &update)).await?;

@@ -48,7 +48,8 @@ pub(super) async fn run(
     let old = PreLossToken { value: token.value, issued_at: Instant::now() };
     let backups = cluster.path().join("backups");
     let created = back_up(&roles.second_follower, &backups, reporter).await?;
-    let (size, elapsed) = (units::format_bytes(created.backup.sealed_bytes), created.elapsed.as_secs_f64());
+    let size = units::format_bytes(created.backup.sealed_bytes);
+    let elapsed = created.elapsed.as_secs_f64();
     reporter.print_result(&format!(
         "Node {} created a backup: {size}, {elapsed:.1} s. Now all nodes are killed, and their data is deleted.",
         roles.second_follower.number
@@ -106,8 +107,8 @@ async fn destroy_data(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<
 /// Restores the first node of a new cluster, and waits until it is ready.
 async fn restore_first_node(cluster: &mut DemoCluster, backups: &Path, reporter: &Reporter) -> Result<(), DemoError> {
     let Some(node) = cluster.nodes.first().cloned() else { return Ok(()) };
-    let (bundle, new_bundle) =
-        (cluster.bundle_path(), PathBuf::from(format!("{}.new", cluster.bundle_path().display())));
+    let bundle = cluster.bundle_path();
+    let new_bundle = PathBuf::from(format!("{}.new", cluster.bundle_path().display()));
     let started = Instant::now();
     let options: [&OsStr; 7] = [
         "--from".as_ref(),
@@ -161,8 +162,10 @@ async fn check_old_tokens(
 
 async fn check_sign_in(cluster: &DemoCluster, seeded: &SeededRealm, reporter: &Reporter) -> Result<(), DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let (node, other): (&Arc<DemoNode>, &Arc<DemoNode>) = (&roles.first_follower, &roles.second_follower);
-    let (client, alice) = (&seeded.public_client_id, &seeded.alice);
+    let node: &Arc<DemoNode> = &roles.first_follower;
+    let other: &Arc<DemoNode> = &roles.second_follower;
+    let client = &seeded.public_client_id;
+    let alice = &seeded.alice;
     let signed_in = user_flows::sign_in(node, client, alice).await?;
     let (code, verifier, visited) = signed_in.value;
     reporter.print_request(

@@ -19,8 +19,11 @@ pub(super) async fn run(
     reporter: &Reporter,
 ) -> Result<(), DemoError> {
     let roles = cluster.fetch_roles().await?;
-    let (login_node, token_node, admin_node) = (&roles.first_follower, &roles.second_follower, &roles.leader);
-    let (client, bob) = (&seeded.public_client_id, &seeded.bob);
+    let login_node = &roles.first_follower;
+    let token_node = &roles.second_follower;
+    let admin_node = &roles.leader;
+    let client = &seeded.public_client_id;
+    let bob = &seeded.bob;
 
     let signed_in = user_flows::sign_in(login_node, client, bob).await?;
     let (code, verifier, visited) = signed_in.value;
@@ -77,7 +80,8 @@ pub(super) async fn run(
         }
     }
 
-    let (login_number, admin_number) = (login_node.number, admin_node.number);
+    let login_number = login_node.number;
+    let admin_number = admin_node.number;
     reporter.print_result(&format!(
         "{} signed in on node {login_number} and was suspended on node {admin_number}: all three nodes rejected his tokens \
          immediately.",

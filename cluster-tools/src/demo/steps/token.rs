@@ -47,7 +47,8 @@ pub(super) async fn run(
         )));
     }
     reporter.print_request(&roles.first_follower, "POST /introspect", "active", active.elapsed);
-    let (issuer, publisher) = (roles.second_follower.number, roles.leader.number);
+    let issuer = roles.second_follower.number;
+    let publisher = roles.leader.number;
     reporter.print_result(&format!(
         "The token was issued by node {issuer} and verified with the keys that node {publisher} publishes."
     ));

@@ -33,7 +33,8 @@ pub(super) async fn run(
     create_vo(cluster, &roles.leader, &credentials.realm, &seeded.alice.name, reporter).await?;
     let proxy = obtain_proxy(cluster, &roles.first_follower, reporter).await?;
     let fqans: Vec<&str> = proxy.fqans.iter().map(|fqan| fqan.trim_end_matches(NO_ROLE_SUFFIX)).collect();
-    let (name, number) = (&seeded.alice.name, roles.first_follower.number);
+    let name = &seeded.alice.name;
+    let number = roles.first_follower.number;
     reporter.print_result(&format!(
         "{name} got a proxy from node {number}, using {}: {}.",
         proxy.client,

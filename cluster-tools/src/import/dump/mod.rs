@@ -134,7 +134,8 @@ fn parse_value(tokens: &mut TokenStream<'_>, is_latin1: bool) -> Option<Option<B
 
 impl DumpParser<'_> {
     fn parse_table_name(&mut self, tokens: &mut TokenStream<'_>) -> Option<&mut DumpTable> {
-        let (mut database, mut name) = (self.database.clone(), tokens.next()?.to_identifier()?);
+        let mut database = self.database.clone();
+        let mut name = tokens.next()?.to_identifier()?;
         if consume_punctuation(tokens, b'.') {
             database = std::mem::replace(&mut name, tokens.next()?.to_identifier()?);
         }
@@ -142,7 +143,8 @@ impl DumpParser<'_> {
     }
 
     fn parse_insert(&mut self, tokens: &mut TokenStream<'_>) -> Result<(), String> {
-        let (filter_row, is_latin1) = (self.schema.filter_row, self.is_latin1);
+        let filter_row = self.schema.filter_row;
+        let is_latin1 = self.is_latin1;
         skip_keywords(tokens, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
         let table = self.parse_table_name(tokens).ok_or("an INSERT has no table name")?;
         let mut positions: Vec<usize> = (0..table.columns.len()).collect();
@@ -214,7 +216,8 @@ impl DumpParser<'_> {
 
     /// Selects the requested database, checks it against the schema, and returns its tables.
     fn select_database(self, requested: Option<&str>) -> Result<BTreeMap<String, DumpTable>, String> {
-        let (product, first) = (self.schema.product, self.schema.required_tables.first().map_or("", |(name, _)| name));
+        let product = self.schema.product;
+        let first = self.schema.required_tables.first().map_or("", |(name, _)| name);
         let candidates: Vec<&str> =
             self.tables.keys().filter(|(_, table)| table == first).map(|(database, _)| database.as_str()).collect();
         let selected = match (candidates.as_slice(), requested.map(str::to_lowercase)) {
@@ -248,7 +251,8 @@ pub(super) fn parse(
     zone: TimeZone,
 ) -> Result<DatabaseDump, String> {
     let mut statements = StatementReader::new(reader);
-    let (tables, current_database) = (BTreeMap::new(), String::new());
+    let tables = BTreeMap::new();
+    let current_database = String::new();
     let mut parser = DumpParser {
         schema,
         tables,

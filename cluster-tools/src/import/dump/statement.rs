@@ -25,7 +25,8 @@ impl<R: BufRead> StatementReader<R> {
 
     fn next_line(&mut self) -> Result<bool, String> {
         self.line.clear();
-        (self.offset, self.line_number) = (0, self.line_number + 1);
+        self.offset = 0;
+        self.line_number = self.line_number + 1;
         let read = self.reader.by_ref().take(MAX_STATEMENT_BYTES as u64).read_until(b'\n', &mut self.line);
         Ok(read.map_err(|error| format!("cannot be read completely: {error}"))? != 0)
     }
@@ -47,7 +48,9 @@ impl<R: BufRead> StatementReader<R> {
 
     /// Reads the next statement, without its semicolon. Returns `None` at the end of the dump.
     pub(super) fn next_statement(&mut self) -> Result<Option<Vec<u8>>, String> {
-        let (mut statement, mut quote, mut escaped) = (Vec::new(), None, false);
+        let mut statement = Vec::new();
+        let mut quote = None;
+        let mut escaped = false;
         loop {
             while self.offset >= self.line.len() {
                 if !self.next_line()? {

@@ -113,7 +113,8 @@ fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
         .map(|at| (at / 10_000).saturating_sub(WINDOWS_EPOCH_MS))
         .or(number("shadowexpire").map(|days| days.saturating_mul(DAY_MS)));
     let password = entry.first_value(&["userpassword"]);
-    let (is_hash, id) = (password.starts_with('{'), Some(entry.first_value(&["entryuuid"])).filter(|id| is_uuid(id)));
+    let is_hash = password.starts_with('{');
+    let id = Some(entry.first_value(&["entryuuid"])).filter(|id| is_uuid(id));
     let emails: Vec<_> = entry
         .all_values("mail")
         .iter()
@@ -164,7 +165,8 @@ fn add_group(
     };
     let is_repeated = plan.contains(&key);
     plan.add_record((position, name), key.clone(), ImportRecordKind::Group(group));
-    let (mut pending, mut visited) = (Vec::from_iter((!is_repeated).then_some(entry)), BTreeSet::from([entry.line]));
+    let mut pending = Vec::from_iter((!is_repeated).then_some(entry));
+    let mut visited = BTreeSet::from([entry.line]);
     while let Some(current) = pending.pop() {
         for member in ["member", "uniquemember", "memberuid"]
             .iter()
@@ -193,7 +195,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
     }
     let mut skipped = 0;
     for entry in &entries {
-        let (position, dn) = (format!("line {}", entry.line), entry.first_value(&["dn"]));
+        let position = format!("line {}", entry.line);
+        let dn = entry.first_value(&["dn"]);
         match entry.error {
             Some(reason) => plan.reject((&position, dn), reason),
             None if entry.is_user() && entry.user_name().is_empty() => {

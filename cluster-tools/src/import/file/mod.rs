@@ -74,7 +74,8 @@ pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> 
     } else {
         decode_text(&bytes, args.encoding)
     };
-    let (text, mut plan) = (text.map_err(file_error)?, ImportPlan::default());
+    let text = text.map_err(file_error)?;
+    let mut plan = ImportPlan::default();
     if !is_workbook && ldif::is_ldif(&text) {
         ldif::add_to_plan(&mut plan, &text);
         return Ok(plan);

@@ -23,7 +23,8 @@ fn normalise_name(name: &str) -> String {
 
 impl RecordKeys {
     fn register(&mut self, line: &RecordLine, (prefix, field): (&str, &str)) {
-        let (id, name) = (normalise_name(&line.string_field("id")), normalise_name(&line.string_field(field)));
+        let id = normalise_name(&line.string_field("id"));
+        let name = normalise_name(&line.string_field(field));
         let key = if id.is_empty() { format!("{prefix}:name:{name}") } else { format!("{prefix}:{id}") };
         for alias in [name, id].into_iter().filter(|alias| !alias.is_empty()) {
             self.0.entry((line.kind, alias)).or_insert_with(|| key.clone());
@@ -66,9 +67,13 @@ fn add_user(
         *birthdate = date::normalise(birthdate, order).map_err(|reason| format!("birthdate: {reason}"))?;
     }
     let mut fields: UserFields = parse_typed(record.into())?;
-    (fields.end_time_ms, fields.provenance) = ((end != 0).then_some(end), None);
-    let (certificates, ssh_keys, linked) = (fields.certificates.take(), fields.ssh_keys.take(), fields.linked.take());
-    let (is_administrator, is_reader) = (fields.administrator.take() == Some(true), fields.reader.take() == Some(true));
+    fields.end_time_ms = (end != 0).then_some(end);
+    fields.provenance = None;
+    let certificates = fields.certificates.take();
+    let ssh_keys = fields.ssh_keys.take();
+    let linked = fields.linked.take();
+    let is_administrator = fields.administrator.take() == Some(true);
+    let is_reader = fields.reader.take() == Some(true);
     let same_as = fields.id.clone().or_else(|| Some(format!("name:{}", fields.user_name.as_ref()?)));
     let is_repeated = plan.contains(key);
     plan.add_record(
@@ -101,7 +106,8 @@ fn add_record(
     line: &RecordLine,
     order: Option<DateOrder>,
 ) -> Result<(), (String, String)> {
-    let (location, mut record) = (format!("line {}", line.number), line.record());
+    let location = format!("line {}", line.number);
+    let mut record = line.record();
     let own_key = |name: &str| {
         keys.resolve(line.kind, Some(line.string_field("id")).filter(|id| !id.is_empty()).as_deref().unwrap_or(name))
     };
@@ -126,7 +132,8 @@ fn add_record(
         );
         return Ok(());
     }
-    let (user, group) = (take_text(&mut record, "user"), take_text(&mut record, "group"));
+    let user = take_text(&mut record, "user");
+    let group = take_text(&mut record, "group");
     let label = format!("{user}: {group}");
     let mut take_time = |name| take_timestamp(&mut record, name, order).map_err(|reason| (label.clone(), reason));
     let (starts_ms, ends_ms) =
@@ -134,11 +141,9 @@ fn add_record(
     if let Some(unknown) = record.keys().next() {
         return Err((label, format!("unknown field `{unknown}`")));
     }
-    let (depth, user_key, group) = (
-        normalise_name(&group).matches('/').count(),
-        keys.resolve(RecordKind::User, &user),
-        keys.resolve(RecordKind::Group, &group),
-    );
+    let depth = normalise_name(&group).matches('/').count();
+    let user_key = keys.resolve(RecordKind::User, &user);
+    let group = keys.resolve(RecordKind::Group, &group);
     if line.kind == RecordKind::Manager {
         plan.add_manager((&location, &label), &user_key, &group);
     } else {

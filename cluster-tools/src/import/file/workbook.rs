@@ -73,7 +73,8 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
     let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous)?;
     // A table may begin in any column.
     let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
-    let (mut csv, mut at) = (Zeroizing::new(String::new()), (0, left));
+    let mut csv = Zeroizing::new(String::new());
+    let mut at = (0, left);
     for ((row, column), cell) in &cells {
         if *column - left >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
             return Err(io::Error::other(format!(

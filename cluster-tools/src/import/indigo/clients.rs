@@ -120,14 +120,12 @@ fn find_preapproved_clients<'a>(
     database: &IndigoDatabase<'a>,
     lists: &ClientLists<'_>,
 ) -> BTreeSet<&'a str> {
-    let (scopes, clients) = (
-        database.dump.index_by("whitelisted_site_scope", "owner_id"),
-        database.dump.index_by("client_details", "client_id"),
-    );
+    let scopes = database.dump.index_by("whitelisted_site_scope", "owner_id");
+    let clients = database.dump.index_by("client_details", "client_id");
     let mut collected = BTreeSet::new();
     for row in database.dump.rows("whitelisted_site") {
-        let (row_ref, approved) =
-            ((&*row.location("id"), row.text("client_id")), scopes.column_values(row.text("id"), "scope"));
+        let row_ref = (&*row.location("id"), row.text("client_id"));
+        let approved = scopes.column_values(row.text("id"), "scope");
         match clients.find_first(row_ref.1).map(|client| lists.scopes.column_values(client.text("id"), "scope")) {
             Some(client_scopes) if client_scopes.iter().all(|scope| approved.contains(scope)) => {
                 collected.insert(row_ref.1);
@@ -155,7 +153,8 @@ fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
             plan.reject((&row.location("id"), ""), "its account or its client is not in the dump");
             continue;
         };
-        let (user, client) = (user_key(account), client.text("client_id").to_owned());
+        let user = user_key(account);
+        let client = client.text("client_id").to_owned();
         let label = format!("{}: {client}", account.text("username"));
         plan.add_record(
             (&row.location("id"), &label),
@@ -180,14 +179,14 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         .dump
         .rows("schema_version")
         .any(|row| row.text("script").contains("HashClientSecret") && row.is_true("success"));
-    let (mut tokens, approved) =
-        (collect_registration_tokens(plan, database), find_preapproved_clients(plan, database, &lists));
-    let (last_used, federated) = (
-        database.dump.index_by("client_last_used", "client_details_id"),
-        database.dump.index_by("client_relying_party", "client_details_id"),
-    );
+    let mut tokens = collect_registration_tokens(plan, database);
+    let approved = find_preapproved_clients(plan, database, &lists);
+    let last_used = database.dump.index_by("client_last_used", "client_details_id");
+    let federated = database.dump.index_by("client_relying_party", "client_details_id");
     for row in database.dump.rows("client_details") {
-        let (location, id, row_id) = (row.location("id"), row.text("client_id"), row.text("id"));
+        let location = row.location("id");
+        let id = row.text("client_id");
+        let row_id = row.text("id");
         let row_ref = (location.as_str(), id);
         let mut fields = match map_fields(row, &lists) {
             Ok(fields) => fields,

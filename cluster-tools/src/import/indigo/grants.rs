@@ -49,7 +49,8 @@ impl<'a> AuthenticationHolders<'a> {
         keys: &AccountsByName<'_>,
         token: DumpRow<'_>,
     ) -> Result<ImportedGrant, &'static str> {
-        let (text, holder) = (token.text("token_value"), token.text("auth_holder_id"));
+        let text = token.text("token_value");
+        let holder = token.text("auth_holder_id");
         if !(text.starts_with("eyJ") && text.ends_with('.')) {
             return Err("it is not an unsigned JWT, as the refresh tokens of the supported versions are");
         }
@@ -108,11 +109,12 @@ fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys
         .partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("expiration")));
     plan.skip_rows("refresh_token", expired.len(), "these have expired");
     unexpired.sort_by_key(|row| std::cmp::Reverse(row.number("id")));
-    let (mut counts, mut without_expiry) = (BTreeMap::<String, usize>::new(), 0);
+    let mut counts = BTreeMap::<String, usize>::new();
+    let mut without_expiry = 0;
     for row in unexpired {
         let client = database.clients.find_first(row.text("client_id")).map_or("", |client| client.text("client_id"));
-        let (location, label) =
-            (row.location("id"), format!("{}: {client}", holders.user_name(row).unwrap_or("nobody")));
+        let location = row.location("id");
+        let label = format!("{}: {client}", holders.user_name(row).unwrap_or("nobody"));
         let mut is_within = |name: String, limit: usize| {
             let count = counts.entry(name).or_default();
             *count += 1;
@@ -158,12 +160,14 @@ fn add_consents(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys: &Acc
         .partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("timeout_date")));
     plan.skip_rows("approved_site", expired.len(), "these have expired");
     for row in unexpired {
-        let (location, label) = (row.location("id"), format!("{}: {}", row.text("user_id"), row.text("client_id")));
+        let location = row.location("id");
+        let label = format!("{}: {}", row.text("user_id"), row.text("client_id"));
         match find_account(keys, row.text("user_id"), row.timestamp_ms("creation_date")) {
             Ok(account) => {
-                let (user, client) = (user_key(account), row.text("client_id").to_owned());
-                let (scope, expires_ms) =
-                    (scopes.column_values(row.text("id"), "scope").join(" "), row.timestamp_ms("timeout_date"));
+                let user = user_key(account);
+                let client = row.text("client_id").to_owned();
+                let scope = scopes.column_values(row.text("id"), "scope").join(" ");
+                let expires_ms = row.timestamp_ms("timeout_date");
                 let key = format!("approval:{user}:{client}:{}", row.text("id"));
                 plan.add_record(
                     (&location, &label),
@@ -188,7 +192,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
     add_refresh_tokens(plan, database, &keys);
     add_consents(plan, database, &keys);
     for row in database.dump.rows("pairwise_identifier") {
-        let (user, sector_identifier) = (format!("person:{}", row.text("sub")), row.text("sector_identifier"));
+        let user = format!("person:{}", row.text("sub"));
+        let sector_identifier = row.text("sector_identifier");
         let sector = super::clients::sector_host(sector_identifier).unwrap_or_else(|| sector_identifier.to_lowercase());
         let key = format!("pairwise:{user}:{sector}");
         plan.add_record(

@@ -135,8 +135,9 @@ pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportP
     if dump.count_rows("iam_account") == 0 {
         return Err(CliError::Aborted("the dump has no users: was it created with --no-data?".to_owned()));
     }
-    let (accounts, groups, clients) =
-        (dump.index_by("iam_account", "id"), dump.index_by("iam_group", "id"), dump.index_by("client_details", "id"));
+    let accounts = dump.index_by("iam_account", "id");
+    let groups = dump.index_by("iam_group", "id");
+    let clients = dump.index_by("client_details", "id");
     let database = IndigoDatabase { dump, accounts, groups, clients, now_ms };
     let seeds = secrets::decrypt_totp_seeds(dump, args.totp_password_file.as_deref())?;
     realm::add_to_plan(&mut plan, &database);

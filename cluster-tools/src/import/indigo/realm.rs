@@ -45,10 +45,11 @@ fn check_time_zone(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
 }
 
 fn add_groups(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
-    let (all_labels, all_attributes) =
-        (database.dump.index_by("iam_group_labels", "group_id"), database.dump.index_by("iam_group_attrs", "group_id"));
+    let all_labels = database.dump.index_by("iam_group_labels", "group_id");
+    let all_attributes = database.dump.index_by("iam_group_attrs", "group_id");
     for row in database.dump.rows("iam_group") {
-        let (location, name) = (row.location("id"), row.text("name"));
+        let location = row.location("id");
+        let name = row.text("name");
         let parent = database.groups.find_first(row.text("parent_group_id"));
         let leaf = parent.and_then(|parent| name.strip_prefix(parent.text("name"))?.strip_prefix('/')).unwrap_or(name);
         let group = json!({
@@ -107,7 +108,8 @@ fn add_aup(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
 }
 
 fn add_scope_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
-    let (scopes, mut permits_all) = (database.dump.index_by("iam_scope_policy_scope", "policy_id"), false);
+    let scopes = database.dump.index_by("iam_scope_policy_scope", "policy_id");
+    let mut permits_all = false;
     for row in database.dump.rows("iam_scope_policy") {
         let resolve = |column, index: &RowIndex<'_>, key: fn(DumpRow<'_>) -> String, kind: &str| {
             Some(row.text(column))
@@ -150,7 +152,8 @@ fn add_scope_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
 fn add_exchange_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     let scopes = database.dump.index_by("iam_exchange_scope_policies", "exchange_policy_id");
     for row in database.dump.rows("iam_exchange_policy") {
-        let (location, label) = (row.location("id"), format!("{} {}", row.text("rule"), row.text("description")));
+        let location = row.location("id");
+        let label = format!("{} {}", row.text("rule"), row.text("description"));
         if ["origin_m_type", "dest_m_type"]
             .iter()
             .any(|column| !["ANY", "BY_ID", "BY_SCOPE"].contains(&row.text(column)))

@@ -65,7 +65,8 @@ pub(super) fn add_signing_keys(
         )));
     }
     for key in keys {
-        let (kid, public) = (text(key, "kid"), text(key, "n") + &text(key, "x"));
+        let kid = text(key, "kid");
+        let public = text(key, "n") + &text(key, "x");
         if PUBLISHED_KEY_PREFIXES.iter().any(|start| public.starts_with(start)) {
             let reason = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can \
                 forge the old server's tokens";
@@ -121,7 +122,8 @@ pub(super) fn decrypt_totp_seeds<'a>(
         CliError::Usage(format!("the dump has second factors for {users}: --totp-password-file is required"))
     };
     let password = input::read_text(password_file.ok_or_else(password_required)?)?;
-    let (progress, mut any_decrypted) = (Progress::new(print_note), false);
+    let progress = Progress::new(print_note);
+    let mut any_decrypted = false;
     progress.begin("second factors", Some(sealed.len() as u64));
     for row in &sealed {
         let seed = password.lines().find_map(|password| decrypt_seed(row.text("secret"), password));

@@ -121,7 +121,8 @@ fn add_accounts(
     seeds: &BTreeMap<&str, Option<Secret>>,
 ) {
     for account in database.dump.rows("iam_account") {
-        let (location, id) = (account.location("id"), account.text("id"));
+        let location = account.location("id");
+        let id = account.text("id");
         let row_ref = (location.as_str(), account.text("username"));
         let Some(info) = tables.infos.find_first(account.text("user_info_id")) else {
             plan.reject(row_ref, "iam_user_info has no row for it");

@@ -16,7 +16,8 @@ const PRIVILEGED_SCOPE_PREFIXES: [&str; 5] = ["iam:", "scim", "registration", "v
 const DEFAULT_MAPPERS: [&str; 3] = ["Client ID", "Client Host", "Client IP Address"];
 
 fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'static str> {
-    let (attributes, is_public) = (get_field(client, "attributes"), is_set(client, "publicClient"));
+    let attributes = get_field(client, "attributes");
+    let is_public = is_set(client, "publicClient");
     let method = match get_str(client, "clientAuthenticatorType") {
         _ if is_public => "none",
         "" | "client-secret" => "client_secret_basic",
@@ -53,7 +54,8 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
     let logouts: Vec<String> =
         logouts.flat_map(|uri| if uri == "+" { redirects.clone() } else { vec![absolute(uri)] }).collect();
     let lifetime = get_str(attributes, "access.token.lifespan").parse::<u32>().ok().map(u64::from);
-    let (has_keys, uses_jwks_url) = (method == "private_key_jwt", is_set(attributes, "use.jwks.url"));
+    let has_keys = method == "private_key_jwt";
+    let uses_jwks_url = is_set(attributes, "use.jwks.url");
     Ok(json!({
         "client_name": Some(get_str(client, "name")).filter(|name| !name.starts_with("${")), "client_description": get_str(client, "description"),
         "client_uri": absolute(get_str(client, "baseUrl")), "token_endpoint_auth_method": method, "scope": scopes.join(" "),
@@ -77,8 +79,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
     plan.skip_rows("clients", built_in.len(), "Keycloak's built-in clients");
     for client in custom {
-        let (id, default_scopes) =
-            (get_str(client, "clientId"), ["profile", "email", "address", "phone", "offline_access"]);
+        let id = get_str(client, "clientId");
+        let default_scopes = ["profile", "email", "address", "phone", "offline_access"];
         let row_ref = ("clients", id);
         if get_str(client, "protocol") == "saml" {
             plan.reject(row_ref, "it is a SAML client");
@@ -110,8 +112,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         }
         prune_empty(&mut fields);
         let Value::Object(fields) = fields else { continue };
-        let (secret, disabled) =
-            (unmasked_secret(get_str(client, "secret")), get_bool(client, "enabled") == Some(false));
+        let secret = unmasked_secret(get_str(client, "secret"));
+        let disabled = get_bool(client, "enabled") == Some(false);
         plan.add_record(
             row_ref,
             client_key(id),

@@ -94,8 +94,8 @@ pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
             |file: &Path| file_name(file).strip_prefix(&format!("{id}-{kind}-"))?.strip_suffix(".json")?.parse().ok();
         files.iter().filter_map(|file| Some((number(file)?, file))).collect()
     };
-    let (user_files, mut users) =
-        (numbered("users"), vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))]);
+    let user_files = numbered("users");
+    let mut users = vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))];
     for file in user_files.values() {
         users.push((file_name(file), take_array(&mut read_json(file)?, "users")));
     }

@@ -49,7 +49,8 @@ fn format_bool(is_on: bool) -> &'static str {
 
 /// Adds an identity provider. Returns its issuer.
 fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
-    let (row_ref, config) = (("identity providers", get_str(provider, "alias")), get_field(provider, "config"));
+    let row_ref = ("identity providers", get_str(provider, "alias"));
+    let config = get_field(provider, "config");
     let preset = match get_str(provider, "providerId") {
         "oidc" | "keycloak-oidc" => "oidc",
         supported @ ("google" | "github" | "gitlab") => supported,
@@ -101,14 +102,13 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
 }
 
 fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
-    let (row_ref, config) = (("user federation", get_str(component, "name")), get_field(component, "config"));
+    let row_ref = ("user federation", get_str(component, "name"));
+    let config = get_field(component, "config");
     let classes = get_str(config, "userObjectClasses").split(',').map(str::trim).filter(|class| !class.is_empty());
     let classes: Vec<String> = classes.map(|class| format!("(objectClass={class})")).collect();
     let filter = format!("(&{}{})", classes.concat(), get_str(config, "customUserSearchFilter"));
-    let (password, name) = (
-        unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default(),
-        get_str(config, "usernameLDAPAttribute"),
-    );
+    let password = unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default();
+    let name = get_str(config, "usernameLDAPAttribute");
     let values = [
         ("enabled", format_bool(get_bool(config, "enabled") != Some(false))),
         ("servers", get_str(config, "connectionUrl")),

@@ -131,7 +131,8 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
 /// When a file cannot be read or is missing.
 pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<ImportPlan, CliError> {
     let export = export::load(args)?;
-    let (realm, mut plan) = (&export.realm, ImportPlan::default());
+    let realm = &export.realm;
+    let mut plan = ImportPlan::default();
     let path = format!("/realms/{}", get_str(realm, "realm"));
     if !issuer.ends_with(&path) {
         plan.report_row(

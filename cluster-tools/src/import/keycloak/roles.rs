@@ -57,7 +57,8 @@ fn compute_depth(
 }
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
-    let (roles, mut entries) = (get_field(realm, "roles"), BTreeMap::new());
+    let roles = get_field(realm, "roles");
+    let mut entries = BTreeMap::new();
     let client_roles = get_field(roles, "client").as_object().into_iter().flatten();
     let client_roles = client_roles.flat_map(|(client, entries)| {
         entries.as_array().into_iter().flatten().map(move |role| (client.as_str(), role))

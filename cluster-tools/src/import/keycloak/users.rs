@@ -37,7 +37,8 @@ fn add_groups(
     keys: &mut BTreeMap<String, String>,
 ) {
     for group in items {
-        let (path, id) = (format!("{parent_path}/{}", get_str(group, "name")), get_str(group, "id"));
+        let path = format!("{parent_path}/{}", get_str(group, "name"));
+        let id = get_str(group, "id");
         let key = format!("group:{}", if id.is_empty() { &path } else { id });
         let fields = json!({ "id": id, "parent": parent, "name": get_str(group, "name"), "description": get_str(group, "description"), "attributes": map_attributes(group) });
         match parse_typed(fields) {
@@ -75,17 +76,21 @@ fn map_password_hash(credential: &Value) -> Option<String> {
     let value = Some(get_str(&secret, "hashedSaltedValue"))
         .filter(|value| !value.is_empty())
         .unwrap_or_else(|| get_str(&secret, "value"));
-    let (algorithm, iterations) = (get_str(&data, "algorithm"), data.get("hashIterations")?.as_i64()?);
+    let algorithm = get_str(&data, "algorithm");
+    let iterations = data.get("hashIterations")?.as_i64()?;
     if algorithm == "bcrypt" {
         return Some(value.to_owned());
     }
     let [salt, value] = [get_str(&secret, "salt"), value]
         .map(|item| decode_base64(item).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
-    let (salt, value, parameters) = (salt?, value?, get_field(&data, "additionalParameters"));
+    let salt = salt?;
+    let value = value?;
+    let parameters = get_field(&data, "additionalParameters");
     Some(if algorithm == "argon2" {
         let version = if get_str(parameters, "version") == "1.0" { 16 } else { 19 };
-        let (kind, memory, lanes) =
-            (get_str(parameters, "type"), get_str(parameters, "memory"), get_str(parameters, "parallelism"));
+        let kind = get_str(parameters, "type");
+        let memory = get_str(parameters, "memory");
+        let lanes = get_str(parameters, "parallelism");
         format!("$argon2{kind}$v={version}$m={memory},t={iterations},p={lanes}${salt}${value}")
     } else {
         format!("${algorithm}$i={iterations}${salt}${value}")
@@ -135,8 +140,8 @@ fn map_credentials<'a>(
         target.second_factor |= ["otp", "totp", "hotp", "webauthn"].contains(&kind);
         let is_imported = match kind {
             "password" if !get_str(credential, "value").is_empty() => {
-                (plaintext, target.temporary) =
-                    (get_str(credential, "value"), target.temporary || is_set(credential, "temporary"));
+                plaintext = get_str(credential, "value");
+                target.temporary = target.temporary || is_set(credential, "temporary");
                 true
             }
             "password" => {
@@ -172,7 +177,8 @@ fn add_user(
     (user, realm, host): (&Value, &Value, &str),
     sources: &ImportedSources,
 ) -> String {
-    let (id, email) = (get_str(user, "id"), get_str(user, "email"));
+    let id = get_str(user, "id");
+    let email = get_str(user, "email");
     let key = if id.is_empty() { format!("person:name:{}", row_ref.1.to_lowercase()) } else { format!("person:{id}") };
     let directory = sources.directories.get(get_str(user, "federationLink"));
     let mut extra = ImportedUser {
@@ -215,7 +221,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: 
                 plan.add_membership((file, &format!("{name}: {path}")), &key, group);
             }
             for account in array_field(user, "federatedIdentities") {
-                let (alias, subject) = (get_str(account, "identityProvider"), get_str(account, "userId").to_owned());
+                let alias = get_str(account, "identityProvider");
+                let subject = get_str(account, "userId").to_owned();
                 let row_ref = (file.as_str(), &*format!("{name}: {alias}"));
                 match sources.issuers.get(alias) {
                     Some(issuer) => plan.add_linked_account(

@@ -69,7 +69,8 @@ impl Iterator for CsvRows<'_> {
     type Item = CsvRow;
 
     fn next(&mut self) -> Option<CsvRow> {
-        let (remaining, number) = (self.rest, self.line);
+        let remaining = self.rest;
+        let number = self.line;
         if remaining.is_empty() {
             return None;
         }

@@ -105,7 +105,8 @@ impl RecordImporter<'_> {
         };
         let mut results = Vec::with_capacity(lines.len());
         for (index, line) in lines.into_iter().enumerate() {
-            let (number, kind) = (line.number, line.kind);
+            let number = line.number;
+            let kind = line.kind;
             let outcome = bulk_outcomes.as_ref().and_then(|outcomes| outcomes.get(index)).map(String::as_str);
             let result = match outcome {
                 Some("created") => Ok(RecordOutcome::Created),
@@ -183,7 +184,8 @@ impl RecordImporter<'_> {
         if self.erased.lock().contains(&user.to_lowercase()) {
             return Ok(RecordOutcome::UserErased);
         }
-        let (group, user) = (format_reference(&group), format_reference(&user));
+        let group = format_reference(&group);
+        let user = format_reference(&user);
         let parts = [self.realm, &group, &user];
         let call = || {
             if period.is_empty() {

@@ -26,7 +26,8 @@ impl UserGroupRecord {
             Some(Value::String(text)) if !text.is_empty() => Ok(text),
             _ => Err("user and group are required, each as a name or id".to_owned()),
         };
-        let (user, group) = (name("user")?, name("group")?);
+        let user = name("user")?;
+        let group = name("group")?;
         let period =
             if kind == RecordKind::Membership { take_timestamps(&mut record, &PERIOD_FIELDS)? } else { Map::new() };
         let Some(unknown) = record.keys().next() else { return Ok(Self { user, group, period }) };
@@ -45,7 +46,8 @@ pub(super) fn take_timestamps(
 ) -> Result<Map<String, Value>, String> {
     let mut timestamps = Map::new();
     for (plain, in_ms) in names {
-        let (plain_value, ms_value) = (record.shift_remove(*plain), record.shift_remove(*in_ms));
+        let plain_value = record.shift_remove(*plain);
+        let ms_value = record.shift_remove(*in_ms);
         let value = match (plain_value, ms_value) {
             (None, None) => continue,
             (Some(_), Some(_)) => return Err(format!("{plain} and {in_ms} are the same field; give only one")),

@@ -64,8 +64,10 @@ impl Progress {
             }
             Self::Log(progress_log) => {
                 let mut progress_log = progress_log.lock();
-                (progress_log.label, progress_log.done, progress_log.total, progress_log.last_printed) =
-                    (label, 0, total, Instant::now());
+                progress_log.label = label;
+                progress_log.done = 0;
+                progress_log.total = total;
+                progress_log.last_printed = Instant::now();
                 progress_log.is_estimate = false;
             }
             Self::Hidden => {}

@@ -90,7 +90,8 @@ pub(crate) struct InvalidLine {
 /// When the file cannot be read, or is in another format. One error for the file is more helpful than one per line.
 pub(crate) fn read_json_lines(reader: impl Read) -> io::Result<(Vec<RecordLine>, Vec<InvalidLine>)> {
     let mut reader = BufReader::new(reader);
-    let (mut lines, mut invalid) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut invalid = Vec::new();
     // Whether no line has been a JSON object so far.
     let mut no_object_yet = true;
     for number in 1.. {
@@ -206,7 +207,8 @@ mod tests {
     fn longest_line_is_accepted_and_a_longer_one_affects_no_other_line() {
         let max_bytes = usize::try_from(MAX_LINE_BYTES).unwrap();
         let line_of_length = |length: usize| {
-            let (before, after) = (r#"{"kind":"user","x":""#, r#""}"#);
+            let before = r#"{"kind":"user","x":""#;
+            let after = r#""}"#;
             format!("{before}{}{after}", "x".repeat(length - before.len() - after.len()))
         };
         for (length, taken) in

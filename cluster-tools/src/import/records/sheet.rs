@@ -91,7 +91,8 @@ pub(crate) fn read(mut reader: impl Read) -> io::Result<(Vec<RecordLine>, Vec<In
         *text = text.replace('\r', "\n");
     }
     let (columns, rows) = find_header(&text)?;
-    let (mut lines, mut invalid_lines) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut invalid_lines = Vec::new();
     for (number, cells) in rows {
         let parsed = match cells {
             Ok(cells) if cells.iter().all(String::is_empty) => continue,
@@ -114,9 +115,11 @@ fn invalid_data(error: impl std::fmt::Display) -> io::Error {
 
 /// Finds the header row and the delimiter. Returns the columns and the remaining rows, which are users.
 fn find_header(text: &str) -> io::Result<(Vec<SheetColumn>, CsvRows<'_>)> {
-    let (mut widest, mut first_error) = (Vec::new(), None);
+    let mut widest = Vec::new();
+    let mut first_error = None;
     for delimiter in DELIMITERS {
-        let (mut rows, mut after_title) = (CsvRows::new(text, delimiter), false);
+        let mut rows = CsvRows::new(text, delimiter);
+        let mut after_title = false;
         for (_, cells) in rows.by_ref().take(MAX_HEADER_SEARCH_ROWS) {
             let cells = match cells {
                 Ok(cells) => cells,
@@ -207,7 +210,10 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
     if row.iter().skip(columns.len()).any(|cell| !cell.is_empty()) {
         return Err(format!("has more cells than the {} columns of the header", columns.len()));
     }
-    let (mut fields, mut name, mut groups, mut ends) = (Map::new(), Map::new(), Vec::new(), None);
+    let mut fields = Map::new();
+    let mut name = Map::new();
+    let mut groups = Vec::new();
+    let mut ends = None;
     for (column, cell) in columns.iter().zip(row).filter(|(_, cell)| !cell.is_empty()) {
         let cell = if *column == PASSWORD_COLUMN { cell.as_str() } else { unescape_formula(cell) };
         let items = || cell.split([',', ';']).map(str::trim).filter(|word| !word.is_empty());

@@ -72,7 +72,8 @@ fn escape(text: &str, out: &mut String) {
 
 pub(super) fn parse(text: &str) -> Result<Vec<Vec<NameAttribute>>, InvalidNameError> {
     let mut name: Vec<Vec<NameAttribute>> = Vec::new();
-    let (mut rest, mut separator) = (text, ',');
+    let mut rest = text;
+    let mut separator = ',';
     loop {
         let (keyword, after) = rest.split_once('=').ok_or(InvalidNameError)?;
         let oid = keywords::resolve_oid(keyword.trim_matches(' ')).ok_or(InvalidNameError)?;
@@ -85,7 +86,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Vec<NameAttribute>>, InvalidNameEr
         }
         let mut next = next.chars();
         let Some(next_separator) = next.next() else { break };
-        (rest, separator) = (next.as_str(), next_separator);
+        rest = next.as_str();
+        separator = next_separator;
     }
     name.reverse();
     Ok(name)
@@ -94,7 +96,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Vec<NameAttribute>>, InvalidNameEr
 /// Returns the position of the first separator that is neither escaped nor quoted, or the length of the text if there
 /// is none.
 fn find_value_end(text: &str) -> Result<usize, InvalidNameError> {
-    let (mut escaped, mut quoted) = (false, false);
+    let mut escaped = false;
+    let mut quoted = false;
     for (index, c) in text.char_indices() {
         match c {
             _ if escaped => escaped = false,

@@ -83,7 +83,8 @@ impl<'a> AttributeCertificate<'a> {
         }
         let serial = info.read_content(INTEGER)?;
         let mut validity = info.enter(SEQUENCE)?;
-        let (not_before, not_after) = (read_time(&mut validity)?, read_time(&mut validity)?);
+        let not_before = read_time(&mut validity)?;
+        let not_after = read_time(&mut validity)?;
         validity.expect_end()?;
         let (authority, fqans) = read_attributes(info.enter(SEQUENCE)?)?;
         // Skip `issuerUniqueID`, which is not used in practice.

@@ -40,10 +40,8 @@ fn certificates_of_other_servers_are_parsed() {
 /// RSA PKCS #1 v1.5 signatures are deterministic, so even the signature must match.
 #[test]
 fn certificates_of_other_servers_are_reproduced_byte_for_byte() {
-    let (chain, key) = (
-        include_bytes!("../../../../tests/voms/pki/host.cert.pem"),
-        include_bytes!("../../../../tests/voms/pki/host.key.pem"),
-    );
+    let chain = include_bytes!("../../../../tests/voms/pki/host.cert.pem");
+    let key = include_bytes!("../../../../tests/voms/pki/host.key.pem");
     let signer = AttributeCertificateSigner::new(chain, key).unwrap();
     for der in [SHORT, LONG, GENERIC, TARGETS] {
         let parsed = AttributeCertificate::from_der(der).unwrap();

@@ -56,7 +56,8 @@ impl AttributeCertificateSigner {
     /// # Errors
     /// See [`SignerError`].
     pub fn from_der(certificates: Vec<Vec<u8>>, key: SigningKey) -> Result<Self, SignerError> {
-        let (mut leaf, mut first_error) = (None, None);
+        let mut leaf = None;
+        let mut first_error = None;
         for (index, der) in certificates.iter().enumerate() {
             match SignerCertificate::parse(der, key.public_key()) {
                 Ok(certificate) => {

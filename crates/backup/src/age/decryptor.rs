@@ -38,7 +38,8 @@ impl<R: BufRead> Decryptor<R> {
             _ => error,
         })?;
         let key = payload_cipher(&file_key, &nonce).map_err(AgeError::from)?;
-        let (sealed, plain) = (Vec::with_capacity(CHUNK_BYTES + TAG_BYTES), Vec::with_capacity(CHUNK_BYTES));
+        let sealed = Vec::with_capacity(CHUNK_BYTES + TAG_BYTES);
+        let plain = Vec::with_capacity(CHUNK_BYTES);
         Ok(Self { reader, key, counter: 0, sealed, plain, consumed: 0, state: DecryptorState::Reading })
     }
 

@@ -64,7 +64,8 @@ pub(super) fn read(reader: &mut impl BufRead, identities: &[&AgeIdentity]) -> io
         if let Some(share) = arguments.strip_prefix(STANZA_TYPE).filter(|rest| rest.is_empty() || rest.starts_with(' '))
         {
             let share = decode_base64(share.trim_start_matches(' '))?;
-            let (share, body) = (share.try_into(), body.try_into());
+            let share = share.try_into();
+            let body = body.try_into();
             let (Ok(share), Ok(body)) = (share, body) else { return Err(AgeError::InvalidHeader.into()) };
             stanzas.push((share, body));
         }

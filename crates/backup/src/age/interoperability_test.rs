@@ -33,7 +33,8 @@ fn files_are_interoperable_with_pyrage() {
         let mut ours = Encryptor::new(ours, &[other.recipient(), identity.recipient()]).unwrap();
         ours.write_all(&plain).unwrap();
         ours.finish().unwrap();
-        let (secret, recipient) = (identity.to_secret_string(), identity.recipient().to_string());
+        let secret = identity.to_secret_string();
+        let recipient = identity.recipient().to_string();
         let arguments = ["-c", SCRIPT, secret.as_str(), &recipient];
         assert!(Command::new(&python).args(arguments).current_dir(dir.path()).status().unwrap().success());
 

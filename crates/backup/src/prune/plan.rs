@@ -117,7 +117,8 @@ fn reason_to_keep(policy: RetentionPolicy, newer: usize, age: u64, verified: boo
 fn compute_ages(backups: &[&Backup]) -> Vec<u64> {
     let interval = |pair: &[&Backup]| match pair {
         [before, after] => {
-            let (before, after) = (&before.manifest, &after.manifest);
+            let before = &before.manifest;
+            let after = &after.manifest;
             let cluster = after.about.time_ms.saturating_sub(before.about.time_ms);
             after.made_ms.checked_sub(before.made_ms).unwrap_or(cluster)
         }

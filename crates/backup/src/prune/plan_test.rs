@@ -7,8 +7,10 @@ const YEAR: u64 = 365;
 
 /// Builds a backup at log index 10 × `number`, created on the given days by cluster time and by the node's clock.
 fn backup(number: u64, cluster_day: u64, node_day: u64) -> Backup {
-    let (cluster, version) = ("c".to_owned(), String::new());
-    let (index, time_ms) = (number * 10, cluster_day * DAY_MS);
+    let cluster = "c".to_owned();
+    let version = String::new();
+    let index = number * 10;
+    let time_ms = cluster_day * DAY_MS;
     let manifest = BackupManifest {
         format: 1,
         name: number.to_string(),
@@ -25,7 +27,8 @@ fn backup(number: u64, cluster_day: u64, node_day: u64) -> Backup {
 }
 
 fn segment(first_index: u64, last_index: u64) -> LogSegment {
-    let (cluster, name) = ("c".to_owned(), format!("{first_index}-{last_index}"));
+    let cluster = "c".to_owned();
+    let name = format!("{first_index}-{last_index}");
     LogSegment { cluster, name, first_index, last_index, last_ms: 0, sealed_bytes: 1 }
 }
 
@@ -87,7 +90,8 @@ fn clock_jump_deletes_nothing() {
 #[test]
 fn needed_and_unrecognised_objects_are_kept() {
     let damaged = |index, may_be_whole| {
-        let (name, reason) = (format!("damaged {index}"), "is damaged".to_owned());
+        let name = format!("damaged {index}");
+        let reason = "is damaged".to_owned();
         DamagedBackup { name, index, time_ms: 0, why: reason, newer: false, may_be_whole }
     };
     let rest = |name: &str, day| {

@@ -107,7 +107,8 @@ impl BucketStore {
     pub(super) async fn has_content(&self, name: &str, bytes: &[u8]) -> Result<bool, TargetErrorKind> {
         let response = self.with_timeout(0, self.store.get(&self.path(name)?)).await?;
         let compare = async {
-            let (mut rest, mut chunks) = (bytes, response.into_stream());
+            let mut rest = bytes;
+            let mut chunks = response.into_stream();
             while let Some(chunk) = chunks.try_next().await? {
                 let Some(after) = rest.strip_prefix(chunk.as_ref()) else { return Ok(false) };
                 rest = after;

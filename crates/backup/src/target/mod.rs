@@ -104,7 +104,8 @@ impl BackupTarget {
     pub(crate) async fn put(&self, name: &str, bytes: Bytes) -> Result<(), TargetError> {
         let written = match &self.store {
             TargetStore::Directory(dir) => {
-                let (owned_name, bytes) = (name.to_owned(), bytes.clone());
+                let owned_name = name.to_owned();
+                let bytes = bytes.clone();
                 run_blocking(dir, transfer_timeout(bytes.len()), move |dir| dir.put(&owned_name, &bytes)).await
             }
             TargetStore::Bucket(bucket) => bucket.put(name, bytes.clone()).await,

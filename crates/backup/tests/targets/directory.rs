@@ -120,7 +120,8 @@ async fn swapped_disk_is_rejected() {
 async fn concurrent_first_backups_share_a_marker() {
     let dir = tempfile::tempdir().unwrap();
     let targets = [open_target(dir.path()), open_target(dir.path())];
-    let (ours, theirs) = (keys(1), keys(1));
+    let ours = keys(1);
+    let theirs = keys(1);
     let (one, other) =
         tokio::join!(create_backup(&targets[0], &ours, 10, 1000), create_backup(&targets[1], &theirs, 10, 1000));
     assert_ne!(one.unwrap().manifest.name, other.unwrap().manifest.name);
@@ -162,8 +163,14 @@ async fn segments_determine_the_latest_restorable_time() {
     let target = open_target(dir.path());
     create_backup(&target, &keys(1), 10, 1000).await.unwrap();
     for (first_index, last_index) in [(11, 20), (21, 21), (30, 40)] {
-        let (cluster, version, last_ms) = (CLUSTER.to_owned(), String::new(), last_index * 1000);
-        let (incarnation, node, level, term, first_ms) = (1, 1, 1, 1, first_index * 1000);
+        let cluster = CLUSTER.to_owned();
+        let version = String::new();
+        let last_ms = last_index * 1000;
+        let incarnation = 1;
+        let node = 1;
+        let level = 1;
+        let term = 1;
+        let first_ms = first_index * 1000;
         let metadata = SegmentMetadata {
             cluster,
             incarnation,

@@ -43,12 +43,14 @@ impl FakeS3 {
 
     fn list(&self, query: &BTreeMap<String, String>) -> String {
         let parameter = |name| query.get(name).map(String::as_str).unwrap_or_default();
-        let (prefix, after) = (parameter("prefix"), parameter("continuation-token"));
+        let prefix = parameter("prefix");
+        let after = parameter("continuation-token");
         let objects = self.objects.lock().unwrap();
         let mut matching = objects.iter().filter(|(key, _)| key.starts_with(prefix) && key.as_str() > after);
         let page: Vec<_> = matching.by_ref().take(PAGE_SIZE).collect();
         let contents = page.iter().map(|(key, bytes)| {
-            let (size, time) = (bytes.len(), "2026-12-18T10:00:04.000Z");
+            let size = bytes.len();
+            let time = "2026-12-18T10:00:04.000Z";
             format!("<Contents><Key>{key}</Key><Size>{size}</Size><LastModified>{time}</LastModified></Contents>")
         });
         let contents: String = contents.collect();

@@ -18,7 +18,8 @@ pub(crate) fn random_suffix() -> [u8; 8] {
 }
 
 pub(crate) fn backup_metadata(index: u64, time_ms: u64) -> BackupMetadata {
-    let (cluster, version) = (CLUSTER.to_owned(), "0.1.0".to_owned());
+    let cluster = CLUSTER.to_owned();
+    let version = "0.1.0".to_owned();
     BackupMetadata { cluster, incarnation: 1, node: 2, version, level: 3, index, term: 4, time_ms }
 }
 

@@ -23,8 +23,12 @@ fn pack(keys: &BackupKeyRing, pieces: &[(&str, Vec<u8>)]) -> (Vec<BackupObject>,
 }
 
 fn segment(keys: &BackupKeyRing, plain: &[u8]) -> (LogSegment, Bytes) {
-    let (cluster, version) = (CLUSTER.to_owned(), "0.1.0".to_owned());
-    let (first_index, last_index, first_ms, last_ms) = (5, 9, 1000, 2000);
+    let cluster = CLUSTER.to_owned();
+    let version = "0.1.0".to_owned();
+    let first_index = 5;
+    let last_index = 9;
+    let first_ms = 1000;
+    let last_ms = 2000;
     let metadata = SegmentMetadata {
         cluster,
         incarnation: 1,

@@ -41,7 +41,8 @@ impl SubjectPattern {
     /// Returns whether the pattern matches all of `name`.
     pub(super) fn matches(&self, name: &str) -> bool {
         let name: Vec<char> = name.chars().collect();
-        let (mut token, mut position) = (0, 0);
+        let mut token = 0;
+        let mut position = 0;
         // The backtracking point: the token after the last wildcard, and the end of the text that the wildcard covers.
         // The wildcard is extended when the rest does not match.
         let mut backtrack = None;
@@ -56,12 +57,14 @@ impl SubjectPattern {
                 (Some(PatternToken::Literal(expected)), Some(actual)) if expected == actual => {}
                 _ => {
                     let Some((next_token, matched_up_to)) = backtrack else { return false };
-                    (token, position) = (next_token, matched_up_to + 1);
+                    token = next_token;
+                    position = matched_up_to + 1;
                     backtrack = Some((token, position));
                     continue;
                 }
             }
-            (token, position) = (token + 1, position + 1);
+            token = token + 1;
+            position = position + 1;
         }
         self.0.iter().skip(token).all(|rest| *rest == PatternToken::AnySequence)
     }

@@ -93,7 +93,8 @@ impl CaLoader<'_> {
             Ok(bytes) => bytes,
             Err(error) => return (Vec::new(), vec![format!("cannot be read: {error}")]),
         };
-        let (mut found, mut errors) = (Vec::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut errors = Vec::new();
         for block in der_blocks(&bytes, "CERTIFICATE") {
             let certificate = block.map_err(str::to_owned).and_then(|der| {
                 // In a "trusted certificate", OpenSSL appends trust settings after the certificate.

@@ -66,8 +66,10 @@ fn malformed_certificates_are_rejected() {
 #[test]
 fn validation_terminates_for_cross_signed_cas() {
     let new_ca = |subject| CertificateBuilder::new(name(subject)).with(ca_extension(None));
-    let (a, b) = (root_ca("/CN=A"), root_ca("/CN=B"));
-    let (a_by_b, b_by_a) = (b.issue(new_ca("/CN=A").with_key(&a.key)), a.issue(new_ca("/CN=B").with_key(&b.key)));
+    let a = root_ca("/CN=A");
+    let b = root_ca("/CN=B");
+    let a_by_b = b.issue(new_ca("/CN=A").with_key(&a.key));
+    let b_by_a = a.issue(new_ca("/CN=B").with_key(&b.key));
     let alice = a.issue(user_certificate("/CN=Alice"));
     let other = TestCaDir::new(&[&root_ca("/CN=Other")]);
     assert_eq!(rejection_reason(&other, &certificates(&[&alice, &a_by_b, &b_by_a])), "unknown_authority");

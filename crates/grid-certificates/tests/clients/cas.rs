@@ -74,10 +74,12 @@ fn certificates_outside_the_path_are_ignored() {
 
 #[test]
 fn ca_cannot_sign_under_the_name_of_another_ca() {
-    let (ca, other) = (root_ca("/C=IT/CN=Grid CA"), root_ca("/C=FR/CN=Other CA"));
+    let ca = root_ca("/C=IT/CN=Grid CA");
+    let other = root_ca("/C=FR/CN=Other CA");
     let new_ca = |by: &CertificateHolder, text| by.issue(CertificateBuilder::new(name(text)).with(ca_extension(None)));
     let namesake = new_ca(&other, "/C=IT/CN=Grid CA");
-    let (alice, below) = (namesake.issue(user_certificate("/C=IT/CN=Alice")), new_ca(&namesake, "/C=IT/CN=Low"));
+    let alice = namesake.issue(user_certificate("/C=IT/CN=Alice"));
+    let below = new_ca(&namesake, "/C=IT/CN=Low");
     let ca_dir = TestCaDir::new(&[&ca, &other]);
     let message = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
     assert_eq!(ca_dir.rejection_message(&[&alice, &namesake]), message);
@@ -109,7 +111,8 @@ fn names_are_compared_by_text_not_by_encoding() {
 
 #[test]
 fn validity_of_every_certificate_is_checked() {
-    let (past, future) = (("20250101000000Z", "20270110000000Z"), ("20270116000000Z", "20300101000000Z"));
+    let past = ("20250101000000Z", "20270110000000Z");
+    let future = ("20270116000000Z", "20300101000000Z");
     let new_ca =
         |(from, until)| CertificateBuilder::new(name("/CN=CA")).with(ca_extension(None)).valid(from, until).self_sign();
     let ca = root_ca("/CN=CA");
@@ -206,8 +209,8 @@ fn certificate_signed_by_a_non_ca_is_rejected() {
     // With a path length of 0, a CA may have users below it but no further CAs.
     let high = ca.issue(CertificateBuilder::new(name("/CN=High")).with(ca_extension(Some(0))));
     let low = high.issue(CertificateBuilder::new(name("/CN=Low")).with(ca_extension(None)));
-    let (high_ca_cert, low_ca_cert) =
-        (high.issue(user_certificate("/CN=Alice")), low.issue(user_certificate("/CN=Alice")));
+    let high_ca_cert = high.issue(user_certificate("/CN=Alice"));
+    let low_ca_cert = low.issue(user_certificate("/CN=Alice"));
     assert!(ca_dir.validate(&[&high_ca_cert, &high]).is_ok());
     assert_eq!(
         ca_dir.rejection_message(&[&low_ca_cert, &low, &high]),

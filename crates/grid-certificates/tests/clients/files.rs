@@ -139,7 +139,8 @@ fn sha1_is_accepted_for_a_root_but_not_for_a_user() {
 
 #[test]
 fn added_and_removed_files_are_noticed() {
-    let (first, second) = (root_ca("/CN=First"), root_ca("/CN=Second"));
+    let first = root_ca("/CN=First");
+    let second = root_ca("/CN=Second");
     let ca_dir = TestCaDir::new(&[&first]);
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
     let is_accepted = |ca: &CertificateHolder| {

@@ -162,7 +162,8 @@ fn any_client_with_the_key_completes_the_handshake() {
 #[test]
 fn certificate_without_its_key_is_rejected() {
     let ca = root_ca("/CN=CA");
-    let (alice, bob) = (ca.issue(user_certificate("/CN=Alice")), ca.issue(user_certificate("/CN=Bob")));
+    let alice = ca.issue(user_certificate("/CN=Alice"));
+    let bob = ca.issue(user_certificate("/CN=Bob"));
     for version in [&TLS12, &TLS13] {
         let stolen = (vec![alice.der.clone()], bob.private_key());
         let error =

@@ -134,7 +134,8 @@ pub struct CertificateBuilder {
 impl CertificateBuilder {
     /// Starts a certificate that is valid from 2026 to 2030.
     pub fn new(subject: Vec<u8>) -> Self {
-        let (from, until) = ("20260101000000Z", "20300101000000Z");
+        let from = "20260101000000Z";
+        let until = "20300101000000Z";
         Self {
             subject,
             issuer: None,

@@ -174,7 +174,9 @@ fn attribute_certificates_in_proxies_are_returned_unparsed() {
     let Fixture { alice, ca_dir, .. } = fixture();
     let attributes =
         |certificates: &[&[u8]]| extension("1.3.6.1.4.1.8005.100.100.5", false, &sequence(&[&sequence(certificates)]));
-    let (one, two, three) = (sequence(&[b"\x05\x00"]), sequence(&[b"\x02\x01\x02"]), sequence(&[b"\x02\x01\x03"]));
+    let one = sequence(&[b"\x05\x00"]);
+    let two = sequence(&[b"\x02\x01\x02"]);
+    let three = sequence(&[b"\x02\x01\x03"]);
     let first = alice.proxy(&[full_proxy_info(), attributes(&[&three])]);
     let second = first.proxy(&[full_proxy_info(), attributes(&[&one, &two])]);
     let validated = ca_dir.validate(&[&second, &first, &alice]).unwrap();

@@ -18,7 +18,8 @@ fn alice_and_bob(ca: &CertificateHolder) -> (CertificateHolder, CertificateHolde
 
 #[test]
 fn revocation_is_checked_only_for_cas_that_have_a_crl() {
-    let (first, second) = (root_ca("/CN=First"), root_ca("/CN=Second"));
+    let first = root_ca("/CN=First");
+    let second = root_ca("/CN=Second");
     let ca_dir = TestCaDir::new(&[&first, &second]);
     ca_dir.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
     let cas = ca_dir.load();
@@ -103,7 +104,8 @@ fn crl_expiry_is_reported_without_a_file_change() {
 
 #[test]
 fn unusable_crl_affects_only_its_own_ca() {
-    let (ca, other) = (root_ca("/CN=CA"), root_ca("/CN=Other"));
+    let ca = root_ca("/CN=CA");
+    let other = root_ca("/CN=Other");
     let (alice, _) = alice_and_bob(&ca);
     let (also, _) = alice_and_bob(&other);
     let complete = ca.revocation_list(ISSUED, NEXT, &[vec![9]], &[]);

@@ -94,7 +94,8 @@ impl SmtpClient {
         email: &OutgoingEmail<'_>,
         on_reached: impl FnOnce(),
     ) -> Result<PendingDelivery, EmailDeliveryError> {
-        let (message, deadline) = (email.build_message(&self.from)?, Instant::now() + PREPARE_TIMEOUT);
+        let message = email.build_message(&self.from)?;
+        let deadline = Instant::now() + PREPARE_TIMEOUT;
         let timed_out = || format!("the mail server took longer than {} s", PREPARE_TIMEOUT.as_secs());
         let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
         let mut connection = transaction.map_err(|_| EmailDeliveryError::ServerUnavailable(timed_out()))??;
@@ -155,7 +156,8 @@ impl SmtpClient {
 
     /// Builds the TLS parameters. This happens on first use, because the system's CAs take some memory.
     async fn build_tls_parameters(&self) -> Result<TlsParameters, EmailDeliveryError> {
-        let (host, file) = (self.settings.host.clone(), self.settings.ca_file.clone());
+        let host = self.settings.host.clone();
+        let file = self.settings.ca_file.clone();
         let build = move || {
             let builder = TlsParameters::builder(host);
             let Some(file) = file else { return builder.build().map_err(|error| describe_error(&error)) };

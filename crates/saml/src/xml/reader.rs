@@ -77,7 +77,8 @@ fn resolve_name(scope: &NamespaceScope, raw_name: &str, default: bool) -> Result
 }
 
 fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Element, SamlError> {
-    let (mut plain, mut declared) = (Vec::new(), Vec::new());
+    let mut plain = Vec::new();
+    let mut declared = Vec::new();
     for (count, attribute) in start.attributes().enumerate() {
         if count == MAX_ATTRIBUTES + MAX_NAMESPACES {
             return Err(TOO_MANY_ATTRIBUTES);
@@ -105,7 +106,8 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
     {
         return Err(TOO_MANY_ATTRIBUTES);
     }
-    let (own_declarations, scope) = (declared.len(), outer.with_bindings(declared));
+    let own_declarations = declared.len();
+    let scope = outer.with_bindings(declared);
     let resolved = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
     let mut attributes = resolved.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
@@ -153,7 +155,8 @@ impl<R: BufRead> XmlReader<R> {
                     XmlToken::Text(unescape(&format!("&{};", decode_text(&name)?)).map_err(malformed)?.into_owned())
                 }
                 Event::PI(instruction) => {
-                    let (target, data) = (decode_text(instruction.target())?, decode_text(instruction.content())?);
+                    let target = decode_text(instruction.target())?;
+                    let data = decode_text(instruction.content())?;
                     let data = data.trim_start_matches([' ', '\t', '\n']);
                     XmlToken::Instruction(format!("<?{target}{}{data}?>", if data.is_empty() { "" } else { " " }))
                 }

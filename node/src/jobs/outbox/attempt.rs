@@ -69,7 +69,8 @@ impl DeliveryAttempt<'_> {
         self.record_outcome(&outcome, claimed).await;
         if matches!(outcome, DeliveryOutcome::Rejected(_) | DeliveryOutcome::Unknown(_)) {
             // The response is not logged, because it often contains the recipient's address.
-            let (kind, id) = (self.kind.name(), self.key.1);
+            let kind = self.kind.name();
+            let id = self.key.1;
             tracing::warn!(message_id = %id, "a message was not delivered, or its outcome is unknown: woadctl {kind} show {id}");
         }
         outcome
@@ -108,7 +109,8 @@ impl DeliveryAttempt<'_> {
     }
 
     async fn send_logout(&self, logout: &LogoutContent) -> AttemptProgress {
-        let (services, request) = (&self.ctx.services, self.ctx.request());
+        let services = &self.ctx.services;
+        let request = self.ctx.request();
         let Ok(random) = services.random() else { return AttemptProgress::Skipped };
         let signed = services.store.view(&request, Freshness::Local, |view| {
             if logout.name_id.is_some() {
@@ -172,7 +174,8 @@ impl DeliveryAttempt<'_> {
 
     /// Records the message's outcome, retrying for as long as necessary.
     async fn record_outcome(&self, outcome: &DeliveryOutcome, claimed: bool) {
-        let (sender, request) = (self.dispatcher.sender(self.ctx.node), self.ctx.request());
+        let sender = self.dispatcher.sender(self.ctx.node);
+        let request = self.ctx.request();
         loop {
             let record = self
                 .ctx

@@ -65,7 +65,9 @@ impl MessageDispatcher {
         if self.stop.is_cancelled() || !self.lanes.lock().try_acquire(&queue, message.row.priority(), &message.key) {
             return false;
         }
-        let (dispatcher, ctx, kind) = (Arc::clone(self), ctx.clone(), queue.kind);
+        let dispatcher = Arc::clone(self);
+        let ctx = ctx.clone();
+        let kind = queue.kind;
         self.attempts.spawn(async move {
             let outcome = DeliveryAttempt { dispatcher: &dispatcher, ctx: &ctx, key: &message.key, kind }.run().await;
             ctx.metrics.outbox.record_attempt(kind, &outcome);

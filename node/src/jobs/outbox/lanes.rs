@@ -66,7 +66,8 @@ impl DeliveryLane {
     fn record_failure(&mut self, started: Instant) {
         if !self.is_backing_off(started) {
             let backoff = MIN_BACKOFF.saturating_mul(2_u32.saturating_pow(self.failures)).min(MAX_BACKOFF);
-            (self.failures, self.backoff_until) = (self.failures.saturating_add(1), Some(Instant::now() + backoff));
+            self.failures = self.failures.saturating_add(1);
+            self.backoff_until = Some(Instant::now() + backoff);
         }
     }
 }
@@ -181,7 +182,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_destination_that_is_down_delays_no_other_server_or_realm() {
-        let (mut lanes, down) = (DeliveryLanes::new(32), webhooks("cms", "a"));
+        let mut lanes = DeliveryLanes::new(32);
+        let down = webhooks("cms", "a");
         assert_eq!(fill(&mut lanes, &down), 2);
         assert!(lanes.release(&down, &message(&down, 0), Some(false)));
         let queues = [down.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
@@ -192,7 +194,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
-        let (mut lanes, down) = (DeliveryLanes::new(32), webhooks("cms", "a"));
+        let mut lanes = DeliveryLanes::new(32);
+        let down = webhooks("cms", "a");
         fill(&mut lanes, &down);
         assert!(
             lanes.release(&down, &message(&down, 0), Some(false)) && !lanes.release(&down, &message(&down, 1), None)
@@ -204,7 +207,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn stalled_emails_free_their_slot_and_leave_connections_for_other_realms() {
-        let (mut lanes, mut started) = (DeliveryLanes::new(32), Vec::new());
+        let mut lanes = DeliveryLanes::new(32);
+        let mut started = Vec::new();
         for realm in ["cms", "cms", "cms", "atlas"] {
             started.push(fill(&mut lanes, &emails(realm)));
             (0..50).for_each(|number| lanes.record_smtp_reached(&message(&emails(realm), number)));
@@ -215,7 +219,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn silent_smtp_server_gets_no_additional_connections_and_one_step_of_backoff() {
-        let (mut lanes, queue) = (DeliveryLanes::new(32), emails("cms"));
+        let mut lanes = DeliveryLanes::new(32);
+        let queue = emails("cms");
         for started in [4, 0] {
             assert_eq!(fill(&mut lanes, &queue), started);
             advance(STALLED_AFTER).await;
@@ -227,7 +232,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn smtp_server_that_limits_connections_is_not_reported_as_down() {
-        let (mut lanes, queue) = (DeliveryLanes::new(32), emails("cms"));
+        let mut lanes = DeliveryLanes::new(32);
+        let queue = emails("cms");
         fill(&mut lanes, &queue);
         lanes.record_smtp_reached(&message(&queue, 0));
         assert!(!lanes.release(&queue, &message(&queue, 3), Some(false)));

@@ -55,7 +55,8 @@ impl Job for OutboxJob {
 
 impl OutboxJob {
     async fn dispatch_due(&mut self, ctx: &JobContext) -> Result<(), StoreError> {
-        let (sender, request) = (ctx.dispatcher.sender(ctx.node), ctx.request());
+        let sender = ctx.dispatcher.sender(ctx.node);
+        let request = ctx.request();
         // Rate-limited, because this function runs after every attempt, and finding interrupted attempts reads all that
         // are in progress.
         let should_resolve = self.last_resolved.is_none_or(|last| last.elapsed() >= Self::INTERVAL);
@@ -129,7 +130,8 @@ async fn resolve_interrupted(ctx: &JobContext, interrupted: &[MessageKey]) -> Re
 /// leader. Other nodes would have to wait until that process cannot possibly be sending any more.
 pub(super) async fn resolve_own_interrupted(ctx: JobContext) {
     const PAUSE: Duration = Duration::from_millis(200);
-    let (sender, request) = (ctx.dispatcher.sender(ctx.node), ctx.request());
+    let sender = ctx.dispatcher.sender(ctx.node);
+    let request = ctx.request();
     while !ctx.is_cancelled() {
         let result =
             ctx.store().view(&request, Freshness::Linearizable, |view| outbox::list_interrupted(view, &sender));
@@ -157,7 +159,9 @@ mod tests {
     fn store_with_email() -> (Arc<MemoryStore>, JobContext, MessageKey) {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let ctx = JobContext::for_test(&memory, OutboxJob::NAME);
-        let (to, subject, text) = ("ann@example.org".into(), "Hello".into(), "Hello".into());
+        let to = "ann@example.org".into();
+        let subject = "Hello".into();
+        let text = "Hello".into();
         let email = MessageContent::Email(EmailContent { to, subject, text, html: String::new() });
         let id = memory.run(|tx| outbox::enqueue_test_message(tx, &email, [1; 10], &ctx.caller())).unwrap().unwrap();
         (memory, ctx, (String::new(), id))

@@ -66,8 +66,8 @@ mod tests {
 
     #[test]
     fn each_realm_leaves_half_of_the_free_connections() {
-        let (mut pool, classes) =
-            (ConnectionPool::new(16), [1, 2, 3].map(|realm| class(realm, Priority::Urgent, false)));
+        let mut pool = ConnectionPool::new(16);
+        let classes = [1, 2, 3].map(|realm| class(realm, Priority::Urgent, false));
         let taken = classes.each_ref().map(|class| take_all(&mut pool, class));
         assert_eq!(taken, [8, 4, 2]);
         for (class, count) in classes.iter().zip(taken) {

@@ -73,10 +73,12 @@ mod tests {
 
     #[test]
     fn with_one_free_connection_realms_take_turns_and_each_sends_its_urgent_messages_first() {
-        let (urgent, bulk) = (2, 5);
+        let urgent = 2;
+        let bulk = 5;
         let emails = [("a", bulk), ("a", urgent), ("a", urgent), ("a", urgent), ("b", bulk), ("b", bulk)];
         let mut waiting: Vec<_> = (0..).zip(emails).map(email).collect();
-        let (mut rotation, mut sent) = (QueueRotation::default(), Vec::new());
+        let mut rotation = QueueRotation::default();
+        let mut sent = Vec::new();
         while !waiting.is_empty() {
             let number = send_one(&mut rotation, waiting.clone());
             waiting.retain(|message| message.key.1.0[0] != number);

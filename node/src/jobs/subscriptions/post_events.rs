@@ -43,7 +43,9 @@ pub(super) async fn run_turn(
     target: &DeliveryTarget,
     events: &[PublishedEvent],
 ) -> Result<DeliveryAttempt, StoreError> {
-    let (mut attempt, started, keys) = (DeliveryAttempt::start(target), Instant::now(), &ctx.services.keys);
+    let mut attempt = DeliveryAttempt::start(target);
+    let started = Instant::now();
+    let keys = &ctx.services.keys;
     for event in events {
         let message = ctx
             .store()

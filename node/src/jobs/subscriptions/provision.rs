@@ -88,7 +88,9 @@ pub(super) async fn run_turn(
     events: &[PublishedEvent],
     reconciliation: &mut ReconciliationState,
 ) -> Result<DeliveryAttempt, StoreError> {
-    let (client, mut attempt, started) = (ScimClient { ctx, target }, DeliveryAttempt::start(target), Instant::now());
+    let client = ScimClient { ctx, target };
+    let mut attempt = DeliveryAttempt::start(target);
+    let started = Instant::now();
     for event in events {
         if let Some(user) = event.affected_user() {
             let resend = reconciliation.must_resend(event, user);

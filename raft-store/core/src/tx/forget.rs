@@ -81,7 +81,8 @@ mod tests {
     #[test]
     fn only_an_empty_set_is_forgotten_and_no_key_refers_to_it_afterwards() {
         let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Items>()]);
-        let (mira, item) = ("mira".to_owned(), ("mira".to_owned(), 1));
+        let mira = "mira".to_owned();
+        let item = ("mira".to_owned(), 1);
         let holds = || store.kv().dump().iter().any(|(_, key, _)| key.windows(4).any(|part| part == b"mira"));
         let run = |f: &dyn Fn(&mut Tx<'_>)| {
             store

@@ -112,8 +112,10 @@ fn first_deleted_altered_or_moved_event_is_identified() {
             "numbers kept",
             |events| {
                 events.swap(2, 3);
-                let (third_number, fourth_number) = (events[2].number, events[3].number);
-                (events[2].number, events[3].number) = (fourth_number, third_number);
+                let third_number = events[2].number;
+                let fourth_number = events[3].number;
+                events[2].number = fourth_number;
+                events[3].number = third_number;
             },
             4,
         ),

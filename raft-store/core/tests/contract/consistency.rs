@@ -22,7 +22,8 @@ pub(crate) fn assert_consistent(replica: &Replica) {
             continue;
         }
         let typed = layout::typed_part(&physical);
-        let (key, row) = (AccountKey::from_bytes(typed).unwrap(), Account::decode_fields(value.fields).unwrap());
+        let key = AccountKey::from_bytes(typed).unwrap();
+        let row = Account::decode_fields(value.fields).unwrap();
         let mut entries = Vec::new();
         <Accounts as Table>::Indexes::entries(&key, &row, replica.position.level, &mut entries);
         for entry in entries {

@@ -143,7 +143,8 @@ fn sweep_runs_in_bounded_steps() {
             .0
             .unwrap();
     }
-    let (mut steps, mut swept) = (0, 0);
+    let mut steps = 0;
+    let mut swept = 0;
     while let Some(step) = sweep(&replica, 1_000 + steps, 3_000).unwrap() {
         assert!(prost::Message::encoded_len(&step) <= MAX_ENTRY_BYTES && step.mutations.len() <= SWEEP_STEP);
         swept += step.mutations.len();

@@ -108,7 +108,8 @@ fn populated_replica() -> Replica {
 /// Asserts that two replicas get the same result from the entry, and that a reopened replica continues like the other.
 /// Returns whether the entry was applied.
 fn assert_applied_identically(entry: &TxEntry) -> Result<bool, TestCaseError> {
-    let (mut one, mut two) = (populated_replica(), populated_replica());
+    let mut one = populated_replica();
+    let mut two = populated_replica();
     let results = [&mut one, &mut two].map(|replica| {
         let result = replica.apply(&[Some(entry.clone())]);
         result.map_err(|error| error.to_string())

@@ -59,7 +59,8 @@ fn simulated_runs_both_commit_and_conflict() {
     use proptest::strategy::ValueTree;
     use proptest::test_runner::TestRunner;
     let mut runner = TestRunner::deterministic();
-    let (mut commits, mut conflicts) = (0, 0);
+    let mut commits = 0;
+    let mut conflicts = 0;
     for _ in 0..50 {
         let mut cluster = SimulatedCluster::new();
         for step in steps().new_tree(&mut runner).unwrap().current() {

@@ -123,8 +123,8 @@ mod tests {
 
     #[test]
     fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
-        let (first_grant, second_grant) =
-            (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
+        let first_grant = RedemptionOutcome::Granted("1".to_owned());
+        let second_grant = RedemptionOutcome::Granted("2".to_owned());
         assert_eq!(
             check(
                 CredentialKind::AuthorizationCode,

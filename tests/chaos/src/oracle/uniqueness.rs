@@ -14,7 +14,8 @@ pub(crate) fn check(names: &BTreeMap<String, CreationAttempts>) -> Vec<Violation
     let mut violations = Vec::new();
     for (name, attempts) in names {
         let count = |outcome| attempts.iter().filter(|(_, actual, _)| *actual == outcome).count();
-        let (created, rejected) = (count(WriteOutcome::Succeeded), count(WriteOutcome::Rejected));
+        let created = count(WriteOutcome::Succeeded);
+        let rejected = count(WriteOutcome::Rejected);
         if created > 1 {
             violations.push(Violation::new("I9", format!("{created} users were created with the name {name}")));
         }

@@ -124,7 +124,8 @@ fn last_shipped_index(listing: &Value) -> Option<u64> {
 async fn restore_under_load(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
     let temp_dir = ctx.create_temp_dir()?;
-    let (dir, bundle) = (temp_dir.path().join("place"), temp_dir.path().join("bundle.json"));
+    let dir = temp_dir.path().join("place");
+    let bundle = temp_dir.path().join("bundle.json");
     fs::create_dir(&dir)?;
     ctx.schedule_backups(follower, &dir)?;
     ctx.wait_for_backup(follower, &dir).await?;
@@ -178,11 +179,13 @@ fn run_restore(node: &Node, data: Option<&Path>, from: &Path, bundle: &Path, ext
 /// Creates a recovery bundle with the cluster ID of the valid bundle but the key of another cluster, which is restored
 /// for this purpose.
 fn create_bundle_with_wrong_key(node: &Node, dir: &Path, from: &Path, original: &Path) -> Result<PathBuf> {
-    let (other, wrong) = (dir.join("other"), dir.join("wrong.json"));
+    let other = dir.join("other");
+    let wrong = dir.join("wrong.json");
     let output = run_restore(node, Some(&other), from, original, &["--new-bundle".as_ref(), wrong.as_ref()])?;
     ensure!(output.status.success(), "cannot restore the intact backup: {}", String::from_utf8_lossy(&output.stderr));
     let read = |path: &Path| anyhow::Ok(serde_json::from_slice::<Value>(&fs::read(path)?)?);
-    let (mut bundle, original) = (read(&wrong)?, read(original)?);
+    let mut bundle = read(&wrong)?;
+    let original = read(original)?;
     let fields = bundle.as_object_mut().context("the recovery bundle is not a JSON object")?;
     fields.remove("earlier_cluster_keys");
     fields.insert("cluster_id".to_owned(), original.get("cluster_id").context("no cluster ID")?.clone());

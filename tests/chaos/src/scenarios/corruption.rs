@@ -103,7 +103,8 @@ pub(super) fn copy_dir(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {
         let entry = entry?;
-        let (kind, target) = (entry.file_type()?, to.join(entry.file_name()));
+        let kind = entry.file_type()?;
+        let target = to.join(entry.file_name());
         if kind.is_dir() {
             copy_dir(&entry.path(), &target)?;
         } else if kind.is_file() {
@@ -272,7 +273,8 @@ fn record_missing_rejection(ctx: &mut ScenarioRun, is_violated: bool, message: &
 }
 
 async fn corrupted_wal_at_next_leader(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, successor) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let successor = ctx.fixture.follower().await?;
     let log = ctx.kill_when_wal_has_grown(successor).await?;
     flip_byte(&log, 1, 3)?;
     ctx.node_mut(leader)?.kill().await?;
@@ -365,7 +367,8 @@ async fn mixed_data_dirs(ctx: &mut ScenarioRun) -> Result<()> {
 
 async fn rolled_back_data_dir(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
-    let (data, saved_dir) = (ctx.node(follower)?.data_dir(), ctx.testbed.dir().join("kept"));
+    let data = ctx.node(follower)?.data_dir();
+    let saved_dir = ctx.testbed.dir().join("kept");
     ctx.node_mut(follower)?.terminate().await?;
     copy_dir(&data, &saved_dir)?;
     ctx.restart_node(follower).await?;
@@ -383,7 +386,8 @@ async fn rolled_back_data_dir(ctx: &mut ScenarioRun) -> Result<()> {
 
 async fn rolled_back_database(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
-    let (data, saved_dir) = (ctx.node(follower)?.data_dir(), ctx.testbed.dir().join("kept"));
+    let data = ctx.node(follower)?.data_dir();
+    let saved_dir = ctx.testbed.dir().join("kept");
     ctx.node_mut(follower)?.terminate().await?;
     copy_dir(&data.join("db"), &saved_dir)?;
     ctx.restart_node(follower).await?;

@@ -73,7 +73,8 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 ];
 
 async fn slow_disk(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
-    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let follower = ctx.fixture.follower().await?;
     let index = if at_leader { leader } else { follower };
     let tracer = SyscallTracer::attach(ctx.testbed.dir(), ctx.node(index)?.process_id()?, FLUSH_SYSCALLS, FLUSH_DELAY)?;
     let start = Instant::now();
@@ -98,7 +99,8 @@ enum AffectedNodes {
 
 /// Fills disks to the last block. Nodes that exit are restarted once there is free space again.
 async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()> {
-    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let follower = ctx.fixture.follower().await?;
     let indices = match affected {
         AffectedNodes::Follower => vec![follower],
         AffectedNodes::Leader => vec![leader],

@@ -80,7 +80,8 @@ async fn kill_follower(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn kill_leader(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let leader = ctx.fixture.leader().await?;
+    let running = ctx.fixture.running_nodes();
     let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     let killed_at = Instant::now();
     ctx.node_mut(leader)?.kill().await?;

@@ -31,7 +31,8 @@ impl ScenarioRun {
         // Entries reach the follower's socket buffer until the leader closes the connection, and it may append them
         // when it wakes.
         tokio::time::sleep(DISCONNECT_DELAY).await;
-        let (others, mut last) = (self.other_nodes(index), 0);
+        let others = self.other_nodes(index);
+        let mut last = 0;
         for other in &others {
             last = last.max(self.node(*other)?.status_number("last_log").await?);
         }

@@ -170,8 +170,10 @@ async fn open_idle_connections(at: std::net::SocketAddr, count: usize) -> Vec<Tc
 async fn connection_flood(ctx: &mut ScenarioRun) -> Result<()> {
     raise_open_file_limit()?;
     let leader = ctx.fixture.leader().await?;
-    let (https, peer) = (ctx.node(leader)?.https_address, ctx.node(leader)?.peer_address);
-    let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
+    let https = ctx.node(leader)?.https_address;
+    let peer = ctx.node(leader)?.peer_address;
+    let start = Instant::now();
+    let term = ctx.fixture.monitor.highest_term();
     let (https_streams, peer_streams) =
         tokio::join!(open_idle_connections(https, IDLE_CONNECTIONS), open_idle_connections(peer, IDLE_CONNECTIONS));
     ctx.add_note(format!(
@@ -182,7 +184,8 @@ async fn connection_flood(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.record_activations(https_streams.len() + peer_streams.len());
     ctx.run_for(FAULT_DURATION).await;
     let others = ctx.other_nodes(leader);
-    let (gap, new_terms) = (ctx.longest_write_gap(&others, start), ctx.fixture.monitor.highest_term() - term);
+    let gap = ctx.longest_write_gap(&others, start);
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
     ctx.add_note(format!("writes stalled for {gap:.2?} at the other nodes, {new_terms} new terms"));
     if new_terms > 0 {
         ctx.violations.push(Violation::new("F51", format!("idle connections caused {new_terms} new terms")));
@@ -225,13 +228,15 @@ async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let issuer = participants.realm.issuer.clone();
     let mut tasks = JoinSet::new();
     for _ in 0..CONCURRENT_LOGINS {
-        let (at, application) = (connected.https.clone(), participants.public_client.clone());
+        let at = connected.https.clone();
+        let application = participants.public_client.clone();
         let mut browser = woad_tests::Browser::for_node(&at, &issuer);
         let user = user.clone();
         tasks.spawn(async move { application.obtain_code(&mut browser, &user, crate::traffic::SCOPE).await.is_ok() });
     }
     let start = Instant::now();
-    let (mut succeeded, mut rejected) = (0, 0);
+    let mut succeeded = 0;
+    let mut rejected = 0;
     while let Some(result) = tasks.join_next().await {
         if result? { succeeded += 1 } else { rejected += 1 }
     }

@@ -49,11 +49,12 @@ async fn run_retrying_client(
     stop: CancellationToken,
     retries: Arc<AtomicUsize>,
 ) -> (usize, usize) {
-    let (mut sent, mut failed) = (0, 0);
+    let mut sent = 0;
+    let mut failed = 0;
     let count = participants.nodes.len();
     while !stop.is_cancelled() {
-        let (primary, fallback) =
-            (participants.nodes.get((first + sent) % count), participants.nodes.get((first + sent + 1) % count));
+        let primary = participants.nodes.get((first + sent) % count);
+        let fallback = participants.nodes.get((first + sent + 1) % count);
         let (Some(primary), Some(fallback)) = (primary, fallback) else { break };
         if primary.https.obtain_token(&participants.client).await.is_err() {
             retries.fetch_add(1, Ordering::Relaxed);
@@ -76,7 +77,8 @@ pub(super) struct RetryingClients {
 
 impl RetryingClients {
     pub(super) fn start(ctx: &ScenarioRun) -> Self {
-        let (stop, retries) = (CancellationToken::new(), Arc::new(AtomicUsize::new(0)));
+        let stop = CancellationToken::new();
+        let retries = Arc::new(AtomicUsize::new(0));
         let mut tasks = JoinSet::new();
         for number in 0..RETRYING_CLIENTS {
             tasks.spawn(run_retrying_client(ctx.participants(), number, stop.clone(), Arc::clone(&retries)));
@@ -87,7 +89,8 @@ impl RetryingClients {
     /// Stops the clients. A request that failed twice is recorded as a violation under the given fault ID.
     pub(super) async fn stop_and_check(mut self, ctx: &mut ScenarioRun, fault_id: &'static str) -> Result<()> {
         self.stop.cancel();
-        let (mut sent, mut failed) = (0, 0);
+        let mut sent = 0;
+        let mut failed = 0;
         while let Some(counts) = self.tasks.join_next().await {
             let counts = counts?;
             sent += counts.0;

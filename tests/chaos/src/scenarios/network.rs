@@ -97,7 +97,8 @@ impl ScenarioRun {
 /// I13: a follower that cannot send must not inflate the term, so that the leader stays in place when the follower is
 /// back.
 async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let follower = ctx.fixture.follower().await?;
     let term = ctx.fixture.monitor.highest_term();
     for other in ctx.other_nodes(follower) {
         ctx.testbed.drop_from(other, follower)?;
@@ -128,7 +129,8 @@ async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
 
 async fn flapping_link(ctx: &mut ScenarioRun) -> Result<()> {
     let follower = ctx.fixture.follower().await?;
-    let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
+    let start = Instant::now();
+    let term = ctx.fixture.monitor.highest_term();
     while start.elapsed() < Duration::from_secs(20) {
         ctx.testbed.isolate(follower)?;
         ctx.run_for(Duration::from_secs(1)).await;
@@ -163,7 +165,8 @@ async fn packet_loss(ctx: &mut ScenarioRun) -> Result<()> {
         for index in ctx.fixture.running_nodes() {
             ctx.testbed.add_packet_loss(index, percent)?;
         }
-        let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
+        let start = Instant::now();
+        let term = ctx.fixture.monitor.highest_term();
         ctx.run_for(Duration::from_secs(5)).await;
         ctx.record_dropped_packets()?;
         let writes = ctx.recorder().lock().acknowledged_at.iter().filter(|position| **position > start).count();
@@ -179,7 +182,8 @@ async fn packet_loss(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn slow_link(ctx: &mut ScenarioRun) -> Result<()> {
-    let (follower, leader) = (ctx.fixture.follower().await?, ctx.fixture.leader().await?);
+    let follower = ctx.fixture.follower().await?;
+    let leader = ctx.fixture.leader().await?;
     let installs = ctx.read_metric(follower, "woad_snapshot_installs_total").await?;
     ctx.pause_until_log_purged(follower).await?;
     let limit = BandwidthLimit::set(follower, SLOW_LINK_RATE)?;
@@ -216,7 +220,8 @@ async fn connection_resets(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn lost_responses(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let follower = ctx.fixture.follower().await?;
     let before = ctx.dedup_hits().await;
     for _ in 0..3 {
         ctx.testbed.drop_from(follower, leader)?;

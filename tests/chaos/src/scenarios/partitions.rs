@@ -107,7 +107,8 @@ impl ScenarioRun {
 }
 
 async fn isolate_leader(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let leader = ctx.fixture.leader().await?;
+    let running = ctx.fixture.running_nodes();
     let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     let partitioned_at = Instant::now();
     ctx.testbed.isolate(leader)?;
@@ -124,7 +125,8 @@ async fn isolate_leader(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn isolate_follower(ctx: &mut ScenarioRun) -> Result<()> {
-    let (follower, running) = (ctx.fixture.follower().await?, ctx.fixture.running_nodes());
+    let follower = ctx.fixture.follower().await?;
+    let running = ctx.fixture.running_nodes();
     let survivors: Vec<usize> = running.into_iter().filter(|index| *index != follower).collect();
     let partitioned_at = Instant::now();
     ctx.testbed.isolate(follower)?;
@@ -137,7 +139,8 @@ async fn isolate_follower(ctx: &mut ScenarioRun) -> Result<()> {
 }
 
 async fn leader_cannot_receive(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let leader = ctx.fixture.leader().await?;
+    let running = ctx.fixture.running_nodes();
     let others: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     for from in &others {
         ctx.testbed.drop_from(leader, *from)?;

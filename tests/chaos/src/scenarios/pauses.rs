@@ -22,7 +22,8 @@ pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
 
 async fn pause_leader(ctx: &mut ScenarioRun) -> Result<()> {
     for timeouts in [1, 5] {
-        let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+        let leader = ctx.fixture.leader().await?;
+        let running = ctx.fixture.running_nodes();
         let others: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
         ctx.node(leader)?.pause()?;
         ctx.run_for(MAX_ELECTION_TIMEOUT * timeouts).await;

@@ -37,7 +37,8 @@ fn encode_proposal(entry: &[u8]) -> Vec<u8> {
 }
 
 async fn propose_malformed_entries(ctx: &mut ScenarioRun) -> Result<()> {
-    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let leader = ctx.fixture.leader().await?;
+    let follower = ctx.fixture.follower().await?;
     let identity = PeerIdentity::from_data_dir(&ctx.node(follower)?.data_dir())?;
     let before = ctx.node(leader)?.status_number("last_log").await?;
     let nested = (0..5_000).fold(Vec::new(), |inner, _| encode_field(2, &inner));

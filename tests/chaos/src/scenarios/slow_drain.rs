@@ -94,7 +94,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     let leader = ctx.fixture.leader().await?;
     let followers = ctx.other_nodes(leader);
     let follower = *followers.first().context("no follower")?;
-    let (at_leader, at_follower) = (endpoint(ctx, leader)?, endpoint(ctx, follower)?);
+    let at_leader = endpoint(ctx, leader)?;
+    let at_follower = endpoint(ctx, follower)?;
     let client = ctx.fixture.client.clone();
     let issue = async || at_follower.obtain_token(&client).await.ok();
     let token =
@@ -109,7 +110,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     let mut writes = JoinSet::new();
     for filler in fillers {
         let before = ctx.node(leader)?.status_number("last_log").await?;
-        let (https, client) = (at_follower.clone(), client.clone());
+        let https = at_follower.clone();
+        let client = client.clone();
         writes.spawn(async move { drop(https.revoke(&client, &filler).await) });
         // One at a time, so that each gets a response of its own.
         let is_replicated =
@@ -143,9 +145,13 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     for follower in &followers {
         proxy(ctx, *follower)?.drain_responses(node_ip(leader).into(), DRAIN_GAP);
     }
-    let (mut reads, mut has_drained, mut has_appended) = (JoinSet::new(), false, false);
+    let mut reads = JoinSet::new();
+    let mut has_drained = false;
+    let mut has_appended = false;
     while !has_drained && reads.len() < MAX_READS {
-        let (https, client, token) = (at_leader.clone(), client.clone(), token.clone());
+        let https = at_leader.clone();
+        let client = client.clone();
+        let token = token.clone();
         reads.spawn(async move { timed(https.introspect(&client, &token)).await });
         ctx.run_for(READ_INTERVAL).await;
         let last_log = old_leader.status_number("last_log").await?;

@@ -20,7 +20,8 @@ pub(crate) struct BootIdOverride(());
 impl BootIdOverride {
     /// Writes a random ID to a file in `dir`, and mounts that file over the kernel's.
     pub(crate) fn mount(dir: &Path) -> Result<Self> {
-        let (file, id) = (dir.join("boot_id"), fs::read(RANDOM_UUID)?);
+        let file = dir.join("boot_id");
+        let id = fs::read(RANDOM_UUID)?;
         fs::write(&file, &id)?;
         run_line(&format!("mount --bind {} {BOOT_ID}", file.display()))?;
         let mounted = Self(());

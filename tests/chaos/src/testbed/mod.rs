@@ -84,7 +84,8 @@ impl Testbed {
         environment: &[(String, String)],
     ) -> Result<(Vec<NodeSpec>, Vec<LoopDisk>)> {
         let cluster = self.cluster_count.fetch_add(1, Ordering::Relaxed);
-        let (mut sites, mut disks) = (Vec::new(), Vec::new());
+        let mut sites = Vec::new();
+        let mut disks = Vec::new();
         for node_index in 0..nodes {
             let disk = LoopDisk::create(&self.dir, &format!("{cluster}-{}", node_index + 1))?;
             let at = |port: u16| SocketAddr::from((node_ip(node_index), port + cluster));

@@ -19,7 +19,8 @@ impl Worker {
         else {
             return;
         };
-        let (proof, client) = (&proof, &self.participants.client);
+        let proof = &proof;
+        let client = &self.participants.client;
         let [one, two] = [number, number + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
             let request = target.https.request(Method::POST, "/token").basic_auth(&client.id, Some(&client.secret));
@@ -47,7 +48,9 @@ impl Worker {
         let url =
             application.push_authorization_request(&self.node(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
         let form = browser.open(&url).await?.form("abort").context("no consent page")?.without("abort");
-        let (form, url, browser) = (&form, &url, &*browser);
+        let form = &form;
+        let url = &url;
+        let browser = &*browser;
         let [one, two] = [node, node + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
             let mut tab = browser.with_nodes(std::slice::from_ref(&target.https));

@@ -64,7 +64,9 @@ impl Worker {
 
     /// Presents each code at two nodes concurrently.
     pub(super) async fn present_mfa_codes(self, user: TestUser, app: AuthenticatorApp) {
-        let (mut one, mut other, mut codes) = (None, None, Vec::new());
+        let mut one = None;
+        let mut other = None;
+        let mut codes = Vec::new();
         for number in 0.. {
             if !self.sleep_unless_stopped(PAUSE).await {
                 return;

@@ -102,8 +102,9 @@ pub(crate) struct Traffic {
 impl Traffic {
     /// Starts all tasks of the workload against every node.
     pub(crate) fn start(participants: Participants) -> Self {
-        let (participants, recorder, stop) =
-            (Arc::new(participants), Arc::new(Recorder::default()), CancellationToken::new());
+        let participants = Arc::new(participants);
+        let recorder = Arc::new(Recorder::default());
+        let stop = CancellationToken::new();
         let worker = Worker {
             participants: Arc::clone(&participants),
             recorder: Arc::clone(&recorder),

@@ -18,7 +18,8 @@ impl Worker {
     }
 
     async fn issue_and_revoke_token(&self, node: usize) -> Result<()> {
-        let (client, target) = (&self.participants.client, self.node(node)?);
+        let client = &self.participants.client;
+        let target = self.node(node)?;
         let token = target.https.obtain_token(client).await?;
         let history = {
             let mut records = self.recorder.lock();

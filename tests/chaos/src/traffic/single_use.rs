@@ -168,7 +168,9 @@ impl Worker {
                 continue;
             }
             let Ok(code) = application.obtain_code(&mut browser, &user, SCOPE).await else { continue };
-            let (this, application, code) = (&self, &application, &code);
+            let this = &self;
+            let application = &application;
+            let code = &code;
             let requests = [number, number + 1].map(|node| async move {
                 let Ok(target) = this.node(node) else { return };
                 let (interval, response) = timed(application.redeem_code(&target.https, code)).await;

@@ -63,7 +63,8 @@ impl Worker {
     /// Uses the user's tokens at a node and records the results.
     async fn use_tokens(&self, tokens: &TokenSet, position: usize, node: usize) {
         let Ok(target) = self.node(node) else { return };
-        let (client, application) = (&self.participants.client, &self.participants.confidential_client);
+        let client = &self.participants.client;
+        let application = &self.participants.confidential_client;
         let (userinfo, introspection, refresh) = tokio::join!(
             timed(target.https.get_with_bearer("/userinfo", &tokens.access_token)),
             timed(target.https.introspect(client, &tokens.access_token)),

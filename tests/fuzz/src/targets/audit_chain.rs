@@ -32,7 +32,8 @@ fn build_chain(script: &mut InputScript<'_>) -> (Vec<(u64, Vec<u8>)>, ChainHead)
     let mut head = ChainHead::EMPTY;
     let mut events = Vec::new();
     for position in 0..u64::from(script.next_below(MAX_EVENTS)) {
-        let (index, stamp) = (Revision(10 + position * 3), Timestamp(1_000 + position));
+        let index = Revision(10 + position * 3);
+let stamp = Timestamp(1_000 + position);
         let body = script.next_bytes(12).to_vec();
         let digest_of_body = body_digest(&body);
         head = head.extend(index, event_digest(stamp, digest_of_body));

@@ -39,7 +39,8 @@ pub const TARGET: Target = Target {
 /// client and come from one source.
 pub fn target(data: &[u8]) {
     let at = data.iter().position(|byte| *byte == b'\n').unwrap_or(data.len());
-    let (header, body) = (&data[..at], data.get(at + 1..).unwrap_or_default());
+    let header = &data[..at];
+let body = data.get(at + 1..).unwrap_or_default();
     let Ok(form) = Form::parse(body) else { return };
     let mut headers = HeaderMap::new();
     if !header.is_empty() {

@@ -37,7 +37,8 @@ pub const TARGET: Target = Target {
 
 fn seeds() -> Vec<Vec<u8>> {
     let claims = r#"{"iss":"robot","sub":"robot","aud":["https://a.example/"],"jti":"1","iat":1,"nbf":1.5,"exp":300}"#;
-    let (es, rsa) = (include_str!("../../fixtures/es256.jwk"), include_str!("../../fixtures/rs256.jwk"));
+    let es = include_str!("../../fixtures/es256.jwk");
+let rsa = include_str!("../../fixtures/rs256.jwk");
     let seed = |header: &str, keys: &str| format!("{header}\n{claims}\n{}", keys.replace('\n', "")).into_bytes();
     vec![
         seed(r#"{"alg":"ES256","kid":"es1","typ":"JWT"}"#, es),

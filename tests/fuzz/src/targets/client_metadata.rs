@@ -85,10 +85,12 @@ fn check_client(client: &Client) {
 
 /// Checks that a dynamically registered client gets nothing that only an operator can grant.
 fn check_registration(metadata: &ClientMetadata) {
-    let (store, realm) = (&shared_fixture().store, &shared_fixture().realm);
+    let store = &shared_fixture().store;
+let realm = &shared_fixture().realm;
     let fresh =
         NewCredentials { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
-    let (id, anonymous) = (ClientId::from_random([1; 16]), Caller::anonymous(None, "r"));
+    let id = ClientId::from_random([1; 16]);
+let anonymous = Caller::anonymous(None, "r");
     let created = store.run(|tx| match registration::register(tx, realm, &id, metadata, &fresh, &anonymous)? {
         TxDecision::Commit(created) | TxDecision::NoWrite(created) => Ok(TxDecision::NoWrite(created)),
     });
@@ -109,7 +111,8 @@ pub fn target(data: &[u8]) {
         check_registration(&metadata);
     }
     let Ok(fields) = serde_json::from_slice::<ClientPatch>(data) else { return };
-    let (store, realm) = (&shared_fixture().store, &shared_fixture().realm);
+    let store = &shared_fixture().store;
+let realm = &shared_fixture().realm;
     let new = NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false };
     let secret = ClientSecret::from_random(&[1; 64]);
     // Run the creation but write nothing, so that the next input sees the same realm.

@@ -84,7 +84,8 @@ pub fn target(data: &[u8]) {
     if validate_entry(&entry, |table| table == TableId(7)).is_err() {
         return;
     }
-    let (mut replica, mut batch_replica) = (Replica::new(), Replica::new());
+    let mut replica = Replica::new();
+let mut batch_replica = Replica::new();
     replica.apply(&[initial_entry()]).unwrap();
     let together =
         batch_replica.apply(&[initial_entry(), entry.clone(), entry.clone()]).expect("a validated entry must apply");

@@ -151,7 +151,8 @@ fn check_sweep_terminates(replica: &mut Replica) {
 /// with a restart after each entry. All three must reach the same state and return the same results.
 pub fn target(data: &[u8]) {
     let mut script = InputScript::new(data);
-    let (mut entries, mut now) = (Vec::new(), 1_000_000_u64);
+    let mut entries = Vec::new();
+let mut now = 1_000_000_u64;
     while !script.is_exhausted() && entries.len() < MAX_ENTRIES {
         let entry = arbitrary_entry(&mut script, entries.len() as u64, &mut now);
         validate_entry(&entry, |table| table == TABLE).expect("a generated entry must be valid");
@@ -160,7 +161,9 @@ pub fn target(data: &[u8]) {
     if entries.is_empty() {
         return;
     }
-    let (mut batched, mut single, mut restarted) = (Replica::new(), Replica::new(), Replica::new());
+    let mut batched = Replica::new();
+let mut single = Replica::new();
+let mut restarted = Replica::new();
     let results = batched.apply(&entries).unwrap();
     let one_by_one: Vec<AppliedEntry> =
         entries.iter().flat_map(|entry| single.apply(std::slice::from_ref(entry)).unwrap()).collect();

@@ -60,7 +60,10 @@ pub fn target(data: &[u8]) {
 
 /// Counts the members of the outermost JSON object by its colons.
 fn count_top_level_members(data: &[u8]) -> usize {
-    let (mut depth, mut quoted, mut escaped, mut count) = (0_i32, false, false, 0);
+    let mut depth = 0_i32;
+let mut quoted = false;
+let mut escaped = false;
+let mut count = 0;
     for byte in data {
         match (quoted, byte) {
             (true, _) if escaped => escaped = false,

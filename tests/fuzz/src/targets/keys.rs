@@ -37,7 +37,8 @@ pub fn target(data: &[u8]) {
     while !reader.is_empty() && reader.read_variable().is_ok() {}
     let mut script = InputScript::new(data);
     let mut texts = || String::from_utf8_lossy(script.next_bytes(12)).into_owned();
-    let (left, right) = ((texts(), texts()), (texts(), texts()));
+    let left = (texts(), texts());
+let right = (texts(), texts());
     assert_eq!(
         left.cmp(&right),
         left.to_bytes().cmp(&right.to_bytes()),

@@ -38,7 +38,8 @@ fn resolve_path(path: &str, decode: bool) -> Vec<String> {
 
 pub(super) fn percent_decode(text: &str) -> String {
     let bytes = text.as_bytes();
-    let (mut out, mut at) = (Vec::new(), 0);
+    let mut out = Vec::new();
+let mut at = 0;
     while at < bytes.len() {
         let hex = (bytes[at] == b'%').then(|| text.get(at + 1..at + 3)).flatten();
         let byte = hex.and_then(|hex| u8::from_str_radix(hex, 16).ok());
@@ -58,7 +59,8 @@ pub fn target(data: &[u8]) {
     let Ok(scope) = Scope::parse(&format!("storage.read:{requested}")) else { return };
     if HeldScopes::new(&list, &[]).allows(&scope) {
         for decode in [false, true] {
-            let (outer, inner) = (resolve_path(held, decode), resolve_path(requested, decode));
+            let outer = resolve_path(held, decode);
+let inner = resolve_path(requested, decode);
             assert!(inner.starts_with(&outer), "{requested:?} is outside {held:?}");
         }
     }

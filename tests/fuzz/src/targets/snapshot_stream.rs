@@ -122,7 +122,9 @@ pub fn target(data: &[u8]) {
 }
 
 fn fix_checksums(parts: &mut [Part]) {
-    let (mut digest, mut pairs, mut runs) = (Vec::new(), 0, 0);
+    let mut digest = Vec::new();
+let mut pairs = 0;
+let mut runs = 0;
     for part in parts {
         match part {
             Part::Run(run) => {

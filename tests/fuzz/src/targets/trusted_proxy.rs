@@ -34,7 +34,8 @@ pub fn target(data: &[u8]) {
     let base: IpAddr = base.parse().expect("a network has an address");
     // An IPv4 address counts as IPv4 however it is written.
     let dropped_bits = to_bits(base).len() - to_bits(base.to_canonical()).len();
-    let (network_bits, address_bits) = (to_bits(base.to_canonical()), to_bits(address.to_canonical()));
+    let network_bits = to_bits(base.to_canonical());
+let address_bits = to_bits(address.to_canonical());
     let length = length.map_or(network_bits.len(), |length| length - dropped_bits);
     let is_inside = network_bits.len() == address_bits.len() && network_bits[..length] == address_bits[..length];
     assert_eq!(parsed.contains(address), is_inside, "{address} in {network}");

@@ -18,7 +18,8 @@ async fn race(nodes: &[HttpsEndpoint], token: &str, path: &str, bodies: Vec<Valu
     for (endpoint, body) in nodes.iter().cycle().zip(bodies) {
         let request =
             endpoint.request(Method::POST, path).bearer_auth(token).header("content-type", "application/scim+json");
-        let (endpoint, request) = (endpoint.clone(), request.body(body.to_string()));
+        let endpoint = endpoint.clone();
+        let request = request.body(body.to_string());
         tasks.spawn(async move { endpoint.send(request).await });
     }
     let mut statuses = BTreeMap::new();

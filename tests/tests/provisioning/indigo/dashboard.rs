@@ -62,7 +62,8 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
     });
     let created = dashboard.call((USERS, 201), "POST", "/scim/Users", RequestBody::Scim(new)).await?;
     let id = as_text(&created["id"])?;
-    let (user, account) = (format!("/scim/Users/{id}"), format!("/iam/account/{id}"));
+    let user = format!("/scim/Users/{id}");
+    let account = format!("/iam/account/{id}");
     for change in [
         json!({ "displayName": "Mira Test", "name": { "givenName": "Mira", "familyName": "Test", "middleName": "M" } }),
         json!({ "emails": [{ "type": "work", "value": "mira.test@example.org", "primary": true }] }),
@@ -125,8 +126,10 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         json!({ "displayName": "production", "schemas": [CORE_GROUP], GROUP_SCHEMA: { "parentGroup": parent_ref } });
     let child = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", RequestBody::Scim(new)).await?;
     ensure!(child["displayName"] == "cms/production", "{child}");
-    let (id, sub) = (as_text(&parent["id"])?, as_text(&child["id"])?);
-    let (group, rest) = (format!("/scim/Groups/{id}"), format!("/iam/group/{id}"));
+    let id = as_text(&parent["id"])?;
+    let sub = as_text(&child["id"])?;
+    let group = format!("/scim/Groups/{id}");
+    let rest = format!("/iam/group/{id}");
     let search = "api/account/search/GroupSearchController";
     let page = dashboard.get(search, "/iam/group/search?count=10&startIndex=1&filter=prod").await?;
     ensure!(page["totalResults"] == 1 && page["Resources"][0]["id"] == sub, "{page}");
@@ -185,7 +188,8 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         "token_endpoint_auth_method": "client_secret_basic", "contacts": ["ada@example.org"],
     });
     let created = dashboard.call((class, 201), "POST", "/iam/api/clients", RequestBody::Json(new)).await?;
-    let (id, old) = (as_text(&created["client_id"])?, as_text(&created["client_secret"])?);
+    let id = as_text(&created["client_id"])?;
+    let old = as_text(&created["client_secret"])?;
     let item = format!("/iam/api/clients/{id}");
     let read = dashboard.get(class, &item).await?;
     ensure!(read["client_name"] == "Analysis" && read.get("client_secret").is_none(), "{read}");
@@ -230,7 +234,8 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn new_dashboard_works_on_a_follower() -> Result<()> {
     let fixture = Fixture::new().await?;
-    let (client, ada) = (register_dashboard(&fixture).await?, create_administrator(&fixture).await?);
+    let client = register_dashboard(&fixture).await?;
+    let ada = create_administrator(&fixture).await?;
     let (dashboard, _) = sign_in_to_dashboard(&fixture, &client, &ada).await?;
     // The notification bell in the header requests these on every page.
     let pending = dashboard.get(REGISTRATIONS, "/registration/list/pending").await?;

@@ -34,7 +34,8 @@ pub(super) async fn run_scenario(fixture: &Fixture, client: &TestApplication) ->
 
 /// Sends the requests of the page layout, the start page with all its tabs, "My groups" and "My clients".
 async fn browse_pages(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
-    let (account, name) = (format!("/iam/account/{}", user.id), &user.user_name);
+    let account = format!("/iam/account/{}", user.id);
+    let name = &user.user_name;
     for (class, path) in [
         (ME, "/scim/Me".to_owned()),
         ("Spring Boot", "/actuator/info".to_owned()),
@@ -71,7 +72,8 @@ async fn edit_profile(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let body = RequestBody::Scim(json!({ "schemas": [schema], "operations": profile }));
     dashboard.call((ME, 204), "PATCH", "/scim/Me", body).await?;
     let key = json!({ "display": "laptop", "value": SSH_KEY });
-    let (path, value) = (format!("/scim/Users/{}", user.id), json!({ USER_SCHEMA: { "sshKeys": [key] } }));
+    let path = format!("/scim/Users/{}", user.id);
+    let value = json!({ USER_SCHEMA: { "sshKeys": [key] } });
     dashboard.call((USERS, 204), "PATCH", &path, patch_body(&json!({ "op": "add", "value": value }))).await?;
     let me = dashboard.get(ME, "/scim/Me").await?;
     let keys = me[USER_SCHEMA]["sshKeys"].as_array().with_context(|| format!("no key: {me}"))?;

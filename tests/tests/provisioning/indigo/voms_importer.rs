@@ -25,7 +25,8 @@ async fn find_or_create_group(importer: &ApiClient, name: &str) -> Result<String
         let mut body = json!({ "schemas": [CORE_GROUP, GROUP_SCHEMA], "displayName": leaf });
         if !parent_name.is_empty() {
             let parent = find_group(importer, parent_name).await?;
-            let (id, location) = (&parent["id"], &parent["meta"]["location"]);
+            let id = &parent["id"];
+            let location = &parent["meta"]["location"];
             body[GROUP_SCHEMA] = json!({ "parentGroup": { "value": id, "display": parent_name, "$ref": location } });
         }
         importer
@@ -60,7 +61,8 @@ async fn find_or_create_user(importer: &ApiClient, number: usize) -> Result<Valu
 
 async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_rerun: bool) -> Result<()> {
     let resource = find_or_create_user(importer, number).await?;
-    let (id, name) = (resource["id"].as_str().context("no id")?, &resource["displayName"]);
+    let id = resource["id"].as_str().context("no id")?;
+    let name = &resource["displayName"];
     let labels = format!("/iam/account/{id}/labels");
     let existing = importer.get("api/account/labels/AccountLabelsController", &labels).await?;
     let labelled = existing.as_array().context("no list")?.iter().any(|label| label["name"] == "voms.test.vo.id");
@@ -136,15 +138,16 @@ async fn voms_importer_can_run_twice() -> Result<()> {
     let aup = json!({ "url": "https://example.org/aup", "signatureValidityInDays": 0 });
     importer.call(("api/aup/AupController", 201), "POST", "/iam/aup", RequestBody::Json(aup)).await?;
     let user_count = quick_or_full(6, 1_000);
-    let (mut before, mut joined) = (Vec::new(), Value::Null);
+    let mut before = Vec::new();
+    let mut joined = Value::Null;
     for is_rerun in [false, true] {
         let mut groups = Vec::new();
         for name in GROUPS {
             let id = find_or_create_group(&importer, name).await?;
             if name.ends_with("production") {
                 for label in ["voms.role", "wlcg.optional-group"] {
-                    let (path, label) =
-                        (format!("/iam/group/{id}/labels"), RequestBody::Json(json!({ "name": label })));
+                    let path = format!("/iam/group/{id}/labels");
+                    let label = RequestBody::Json(json!({ "name": label }));
                     importer.call(("api/group/GroupLabelsController", 200), "PUT", &path, label).await?;
                 }
             }
@@ -164,7 +167,8 @@ async fn voms_importer_can_run_twice() -> Result<()> {
             ensure!(before == now, "the second run changed {before:?} to {now:?}");
             ensure!(last == joined && last.is_u64(), "a user joined again: event {last}, not {joined}");
         }
-        (before, joined) = (now, last);
+        before = now;
+        joined = last;
     }
     let first_user = &before[0];
     ensure!(first_user["groups"].as_array().map(Vec::len) == Some(GROUPS.len()), "{first_user}");

@@ -219,7 +219,8 @@ impl DecisionClient {
             return Ok((Vec::new(), None));
         };
         let after = after.map(|subject| unchecked::client::resolve_subject(view, &self.0, subject)).transpose()?;
-        let (users, mut found) = (unchecked::user::list(view, &self.key().0, after, USERS_PER_STEP)?, Vec::new());
+        let users = unchecked::user::list(view, &self.key().0, after, USERS_PER_STEP)?;
+        let mut found = Vec::new();
         for (index, user) in users.iter().enumerate() {
             found.extend(
                 PolicySubject::load_if_active(view, &self.0, user)?

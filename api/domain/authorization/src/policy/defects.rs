@@ -46,7 +46,8 @@ fn canonical_id(
     kind: &str,
     id: &str,
 ) -> Result<Option<String>, AbortError> {
-    let (view, (realm, application)) = (read.unguarded(), &client.key);
+    let view = read.unguarded();
+    let (realm, application) = &client.key;
     match kind {
         "Group" if find_exact_group(view, realm, id)?.is_some() => Ok(Some(id.to_owned())),
         "Group" => unchecked::references::resolve_group(view, realm, id)?
@@ -76,12 +77,14 @@ pub(super) fn find_unknown_entities(
     kinds: &[&str],
 ) -> Result<Vec<PolicyDefect>, AbortError> {
     const MAX_REPORTED: usize = 20;
-    let (mut checked, mut defects) = (BTreeSet::new(), Vec::new());
+    let mut checked = BTreeSet::new();
+    let mut defects = Vec::new();
     for literal in entity_literals(file, text)
         .into_iter()
         .filter(|item| file.ends_with(POLICY_EXTENSION) && kinds.contains(&item.kind))
     {
-        let (kind, id) = (literal.kind, literal.id);
+        let kind = literal.kind;
+        let id = literal.id;
         if defects.len() == MAX_REPORTED || !checked.insert((kind, id.clone())) {
             continue;
         }

@@ -84,7 +84,9 @@ impl MembershipPolicies {
         if view.level() < PolicySets::SINCE {
             return Ok(result);
         }
-        let (mut catalogues, mut names, mut roles) = (CatalogueCache::new(view, realm), Vec::new(), Vec::new());
+        let mut catalogues = CatalogueCache::new(view, realm);
+        let mut names = Vec::new();
+        let mut roles = Vec::new();
         for group in result.groups.iter().copied() {
             names.extend(
                 unchecked::group::full_name(view, realm, group)?.map(|name| (("Group".to_owned(), name), group)),

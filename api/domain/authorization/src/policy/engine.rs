@@ -94,17 +94,15 @@ impl PolicyEngine {
         }
         let (schema, cedar) = PolicySchema::parse(text)
             .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.to_owned(), reason))?;
-        let (validator, mut engine) = (
-            Validator::new(cedar),
-            Self {
-                schema,
-                index: PolicyIndex::default(),
-                policies: BTreeMap::new(),
-                user_literals: BTreeSet::new(),
-                read_users: BTreeSet::new(),
-                defects: Vec::new(),
-            },
-        );
+        let validator = Validator::new(cedar);
+        let mut engine = Self {
+            schema,
+            index: PolicyIndex::default(),
+            policies: BTreeMap::new(),
+            user_literals: BTreeSet::new(),
+            read_users: BTreeSet::new(),
+            defects: Vec::new(),
+        };
         for (name, text) in files.iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION)) {
             engine
                 .user_literals
@@ -150,7 +148,8 @@ impl PolicyEngine {
             other.iter().flat_map(|other| other.policies.values()).map(ToString::to_string).collect();
         let mut denying = BTreeSet::new();
         for policy in self.policies.values().filter(|policy| !texts.contains(&policy.to_string())) {
-            let (scoped, resource) = (scope_actions(policy), scope_resource(policy));
+            let scoped = scope_actions(policy);
+            let resource = scope_resource(policy);
             for (name, action) in self.schema.actions.iter().filter(|(_, action)| action.is_among(&scoped)) {
                 let resource =
                     resource.as_ref().map(|uid| (uid.type_name().to_string(), uid.id().unescaped().to_owned()));
@@ -223,13 +222,12 @@ impl PolicyEngine {
         if [&self.schema.group, &self.schema.role].contains(&kind) && !parents.is_empty() {
             return Err(PolicyDenial::invalid_value("groups and roles have no parents".to_owned()));
         }
-        let (own_uid, mut users) = (resolve_uid(kind, &resource.id, aliases), HashMap::new());
+        let own_uid = resolve_uid(kind, &resource.id, aliases);
+        let mut users = HashMap::new();
         for subject in subjects {
-            let (id, stored, memberships) = (
-                entity_uid(&self.schema.user, &subject.id),
-                self.user_attributes(subject)?,
-                self.user_parents(subject),
-            );
+            let id = entity_uid(&self.schema.user, &subject.id);
+            let stored = self.user_attributes(subject)?;
+            let memberships = self.user_parents(subject);
             if id == own_uid {
                 // Stored attributes replace the request's properties of the same name.
                 properties.extend(stored);
@@ -295,7 +293,8 @@ impl PreparedRequest<'_> {
         subject: &PolicySubject,
         extra_parent: Option<&EntityUid>,
     ) -> Result<(Entity, Vec<EntityUid>), PolicyDenial> {
-        let (values, mut parents) = (self.engine.user_attributes(subject)?, self.engine.user_parents(subject));
+        let values = self.engine.user_attributes(subject)?;
+        let mut parents = self.engine.user_parents(subject);
         parents.extend(extra_parent.cloned());
         let own_uid = entity_uid(&self.engine.schema.user, &subject.id);
         let anchors = parents.iter().chain([&own_uid]).cloned().collect();
@@ -307,7 +306,8 @@ impl PreparedRequest<'_> {
 
     fn decide_with(&self, subject: &PolicySubject, extra_parent: Option<&EntityUid>) -> Result<(), PolicyDenial> {
         let (principal, anchors) = self.build_principal(subject, extra_parent)?;
-        let (principal_uid, resource_uid) = (principal.uid(), self.resource.uid());
+        let principal_uid = principal.uid();
+        let resource_uid = self.resource.uid();
         // If the user is also the resource, the resource has the user's stored attributes and groups.
         let own_buckets =
             (principal_uid == resource_uid).then(|| self.engine.index.find_buckets(&anchors, &self.action.anchors));
@@ -323,9 +323,11 @@ impl PreparedRequest<'_> {
         let entities = Entities::from_entities(entities.chain(others), None)
             .map_err(|error| PolicyDenial::invalid_value(error.to_string()))?;
         let request = Request::new(principal_uid, self.action.entity.uid(), resource_uid, self.context.clone(), None);
-        let (request, authorizer) =
-            (request.map_err(|error| PolicyDenial::invalid_value(error.to_string()))?, Authorizer::new());
-        let (mut permitted, mut forbids, mut failed) = (false, BTreeSet::new(), BTreeSet::new());
+        let request = request.map_err(|error| PolicyDenial::invalid_value(error.to_string()))?;
+        let authorizer = Authorizer::new();
+        let mut permitted = false;
+        let mut forbids = BTreeSet::new();
+        let mut failed = BTreeSet::new();
         for set in sets {
             let response = authorizer.is_authorized(&request, set, &entities);
             let name = |id: &PolicyId| AsRef::<str>::as_ref(id).to_owned();

@@ -156,7 +156,8 @@ impl EntityLookups {
         if !policy.has_non_scope_constraint() {
             return Ok(lookups);
         }
-        let (json, scoped) = (policy.to_json().map_err(|error| error.to_string())?, scope_actions(policy));
+        let json = policy.to_json().map_err(|error| error.to_string())?;
+        let scoped = scope_actions(policy);
         let only_type = match policy.resource_constraint() {
             ResourceConstraint::Is(kind) | ResourceConstraint::IsIn(kind, _) => Some(kind.to_string()),
             ResourceConstraint::Eq(uid) => Some(uid.type_name().to_string()),

@@ -255,7 +255,8 @@ pub fn save(
     caller: &Caller,
 ) -> AuthorizationResult<u64> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let (client, ValidatedPolicyChange { before, after, .. }) = (find::client(tx, realm, client)?.key.1, validated);
+    let client = find::client(tx, realm, client)?.key.1;
+    let ValidatedPolicyChange { before, after, .. } = validated;
     let old = active_version(tx, realm, &client)?;
     // The version number is not enough: it does not change when a group is renamed, and may recur when the client is
     // deleted and created again.
@@ -271,7 +272,8 @@ pub fn save(
     validated.validate_entities(tx, realm, client.as_str())?;
     cedar_policies::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
-    let (version, mut files) = (old + 1, after.written.clone());
+    let version = old + 1;
+    let mut files = after.written.clone();
     // None of these can fail with `DuplicateKeyError`: the tables have no unique index.
     for (name, text) in after.files.iter().filter(|(name, _)| !after.written.contains_key(*name)) {
         let _ = tx.put::<PolicyFiles>(
@@ -280,7 +282,8 @@ pub fn save(
         )?;
         files.insert(name.clone(), version);
     }
-    let (policies, tests) = (validated.engine.policy_count() as u64, validated.test_requests.len() as u64);
+    let policies = validated.engine.policy_count() as u64;
+    let tests = validated.test_requests.len() as u64;
     let stored_version = PolicyVersion { files, saved_at_ms: tx.now().0, policies, tests, bindings };
     let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), stored_version)?;
     let _ = tx.put::<PolicySets>((realm.clone(), client.clone()), PolicySet { version })?;

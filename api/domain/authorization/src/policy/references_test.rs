@@ -30,7 +30,8 @@ impl Fixture {
 
     /// Stores policies as release 0.3 did: without validation and without bindings.
     fn save_legacy(&self, policies: &str) {
-        let (version, wiki) = (self.save_policies(SCHEMA, PERMIT_ALL).unwrap(), ClientId::parse("wiki").unwrap());
+        let version = self.save_policies(SCHEMA, PERMIT_ALL).unwrap();
+        let wiki = ClientId::parse("wiki").unwrap();
         self.commit(|tx| {
             let mut stored = tx.get::<PolicyVersions>(&(vo(), wiki.clone(), version)).unwrap().unwrap();
             stored.row.bindings.clear();
@@ -113,7 +114,8 @@ fn a_policy_that_could_not_work_is_rejected_but_a_stored_one_loads_and_is_report
 fn only_an_administrator_gives_a_group_a_name_that_a_stored_policy_leaves_unresolved() {
     let fixture = Fixture::new();
     fixture.save_legacy(r#"permit (principal in Group::"lab/leads", action, resource);"#);
-    let (helen, other) = (fixture.caller("helen"), fixture.create_group(1, "other", None));
+    let helen = fixture.caller("helen");
+    let other = fixture.create_group(1, "other", None);
     fixture.create_group(2, "leads", Some(1));
     assert_rejected(fixture.rename_group(other, "lab", &helen), "name-reserved");
     let lab = fixture.create_group(3, "lab", None);
@@ -180,11 +182,9 @@ fn a_user_name_that_is_the_id_of_another_user_gets_no_decision() {
 #[test]
 fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
     let fixture = Fixture::new();
-    let (lab, guests, other) = (
-        fixture.create_group(1, "lab", None),
-        fixture.create_group(2, "guests", Some(1)),
-        fixture.create_group(3, "other", None),
-    );
+    let lab = fixture.create_group(1, "lab", None);
+    let guests = fixture.create_group(2, "guests", Some(1));
+    let other = fixture.create_group(3, "other", None);
     fixture.save_policies(SCHEMA, &forbid_when(r#"principal in Group::"lab/guests""#)).unwrap();
     let helen = fixture.caller("helen");
     for id in [lab, guests] {
@@ -200,8 +200,9 @@ fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
 #[test]
 fn the_full_name_of_a_group_is_never_the_id_of_another() {
     let fixture = Fixture::new();
-    let (admins, members, unused) =
-        (fixture.create_group(1, "admins", None), fixture.create_group(2, "members", None), GroupId([9; 16]));
+    let admins = fixture.create_group(1, "admins", None);
+    let members = fixture.create_group(2, "members", None);
+    let unused = GroupId([9; 16]);
     let create = |name: String| {
         let new = NewGroup { id: unused, name, ..NewGroup::default() };
         fixture.run(|tx| group::create(tx, &vo(), &new, &root()).into_result())

@@ -119,13 +119,14 @@ impl PolicySchema {
             Some(SchemaType::Record(shape)) => Ok::<_, String>(shape),
             _ => Ok(RecordShape::new()),
         };
-        let (mut entities, mut types_with_parents) = (BTreeMap::new(), BTreeSet::new());
+        let mut entities = BTreeMap::new();
+        let mut types_with_parents = BTreeSet::new();
         for (name, declared) in object_members(json, "entityTypes") {
             entities.insert(name.clone(), (parse_type_name(name)?, shape(declared.get("shape"))?));
             types_with_parents.extend(declared.pointer("/memberOfTypes/0").map(|_| name.clone()));
         }
-        let (action_entities, kind) =
-            (cedar.action_entities().map_err(|error| error.to_string())?, parse_type_name("Action")?);
+        let action_entities = cedar.action_entities().map_err(|error| error.to_string())?;
+        let kind = parse_type_name("Action")?;
         let mut actions = BTreeMap::new();
         for (name, declared) in object_members(json, "actions") {
             let action_uid = entity_uid(&kind, name);
@@ -136,8 +137,8 @@ impl PolicySchema {
             };
             let anchors =
                 action_entities.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
-            let (resource_types, context) =
-                (types.map(ToString::to_string).collect(), shape(declared.pointer("/appliesTo/context"))?);
+            let resource_types = types.map(ToString::to_string).collect();
+            let context = shape(declared.pointer("/appliesTo/context"))?;
             actions.insert(name.clone(), SchemaAction { entity: entity.clone(), anchors, resource_types, context });
         }
         Ok((

@@ -39,7 +39,8 @@ impl PolicySubject {
         client: &StoredRecord<Clients>,
         user: &StoredRecord<Users>,
     ) -> Result<Self, AbortError> {
-        let ((realm, id), row) = (&user.key, &user.row);
+        let (realm, id) = &user.key;
+        let row = &user.row;
         // Values that users set themselves grant no access, and no attribute can override the user name or email
         // address.
         let self_asserted = Provenance::SelfService.to_stored();

@@ -21,7 +21,8 @@ fn build_rows(
     user: StoredRecord<Users>,
     filter: &AccessFilter,
 ) -> Result<Vec<ReportRow>, AbortError> {
-    let (id, mut all) = (user.key.1, Vec::new());
+    let id = user.key.1;
+    let mut all = Vec::new();
     let name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| unchecked::group::full_name(view, &realm.key, group));
     if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
@@ -34,8 +35,8 @@ fn build_rows(
         let effective_roles = CatalogueCache::new(view, &realm.key)
             .effective_roles(id, &|application| filter.matches_application(application))?;
         for assignment in effective_roles.into_iter().filter(|assignment| filter.matches_role(&assignment.role)) {
-            let (by_group, through) =
-                (name(assignment.via_group)?, assignment.included_by.map(|role| role.to_string()));
+            let by_group = name(assignment.via_group)?;
+            let through = assignment.included_by.map(|role| role.to_string());
             all.push(AccessEntry {
                 by_group,
                 through,
@@ -58,7 +59,8 @@ fn build_rows(
         AccessFilter::Scope(scope) => [scope.clone()].into_iter().collect(),
         _ => ScopeList::default(),
     };
-    let (user_name, active) = (user.row.user_name.clone(), unchecked::user::can_act(view, &user)?);
+    let user_name = user.row.user_name.clone();
+    let active = unchecked::user::can_act(view, &user)?;
     if !scopes.is_empty() {
         for (scope, by) in token::list_permitted_scopes(view, realm, user, &scopes)? {
             all.push(AccessEntry {

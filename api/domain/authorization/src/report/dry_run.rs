@@ -65,7 +65,9 @@ impl PolicySimulation {
     /// Prepares the simulation. If no requests are given, it uses those of the test cases and those derived from the
     /// scopes of the changed policies. This is slow: do not call it on a thread that serves requests.
     pub fn new(validated: ValidatedPolicyChange, supplied: &[EvaluationRequest]) -> Result<Self, AuthorizationError> {
-        let (before, after, mut requests) = (validated.before.compile()?, validated.engine, Vec::new());
+        let before = validated.before.compile()?;
+        let after = validated.engine;
+        let mut requests = Vec::new();
         let derive_requests = || {
             [
                 validated.test_requests,
@@ -96,7 +98,8 @@ impl PolicySimulation {
             let client = id.as_ref().map(|id| unchecked::client::get(view, &realm.key, id)).transpose()?;
             let Some(client) = client.flatten() else { return Ok(Vec::new()) };
             let Some(subject) = PolicySubject::load_if_active(view, &client, &user)? else { return Ok(Vec::new()) };
-            let (mut gains, mut loses) = (Vec::new(), Vec::new());
+            let mut gains = Vec::new();
+            let mut loses = Vec::new();
             for request in &self.requests {
                 let describe = || format!("{} {}:{}", request.action, request.resource.kind, request.resource.id);
                 let permits = |engine: &PolicyEngine| {

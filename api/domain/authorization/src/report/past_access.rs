@@ -89,12 +89,12 @@ impl ReplayedState {
         let texts =
             |name| body.changes.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
         let time = |name| body.changes.get(name).and_then(Value::as_u64).unwrap_or_default();
-        let (user, group) = (|| UserId::parse(&body.object).ok(), || GroupId::parse(&body.object).ok());
-        let (member, role) = (|| UserId::parse(text("user")?).ok(), || RoleName::parse(text("role")?).ok());
-        let (validity, parent) = (
-            MembershipPeriod { starts_ms: time("starts_ms"), ends_ms: time("ends_ms") },
-            text("parent").and_then(|id| GroupId::parse(id).ok()),
-        );
+        let user = || UserId::parse(&body.object).ok();
+        let group = || GroupId::parse(&body.object).ok();
+        let member = || UserId::parse(text("user")?).ok();
+        let role = || RoleName::parse(text("role")?).ok();
+        let validity = MembershipPeriod { starts_ms: time("starts_ms"), ends_ms: time("ends_ms") };
+        let parent = text("parent").and_then(|id| GroupId::parse(id).ok());
         // A change that a restore has repeated is identified by its `kind`.
         let event_name = if body.what == "restore.repeat" { text("kind")? } else { &body.what };
         let holder = || {
@@ -151,7 +151,8 @@ impl ReplayedState {
     }
 
     fn expand_role(&self, role: &RoleName) -> BTreeSet<RoleName> {
-        let (mut found, mut next) = (BTreeSet::new(), vec![role]);
+        let mut found = BTreeSet::new();
+        let mut next = vec![role];
         while let Some(role) = next.pop() {
             if found.insert(role.clone()) {
                 next.extend(self.roles.get(role).into_iter().flatten());
@@ -161,7 +162,8 @@ impl ReplayedState {
     }
 
     fn list_accesses(&self, user: UserId, filter: &AccessFilter, at: u64) -> Vec<AccessEntry> {
-        let (user_memberships, mut all) = (self.memberships.get(&user).cloned().unwrap_or_default(), Vec::new());
+        let user_memberships = self.memberships.get(&user).cloned().unwrap_or_default();
+        let mut all = Vec::new();
         let is_in = |group: &GroupId| user_memberships.get(group).is_some_and(|validity| is_active_at(*validity, at));
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
         for (group, validity) in
@@ -179,7 +181,8 @@ impl ReplayedState {
                 self.assignments.get(&holder).into_iter().flatten().filter(|(_, validity)| is_active_at(**validity, at))
             {
                 for role in self.expand_role(assigned).into_iter().filter(|role| filter.matches_role(role)) {
-                    let (by_group, through) = (by_group.clone(), (role != *assigned).then(|| assigned.to_string()));
+                    let by_group = by_group.clone();
+                    let through = (role != *assigned).then(|| assigned.to_string());
                     all.push(AccessEntry {
                         by_group,
                         through,
@@ -201,7 +204,8 @@ impl ReplayedState {
     ) -> Result<bool, AbortError> {
         let pruned = view.audit_base(realm.as_str())?.head.count;
         if *replayed < pruned {
-            (*replayed, table.missing) = (pruned, Some(PRUNED));
+            *replayed = pruned;
+            table.missing = Some(PRUNED);
         }
         let mut events = view.audit_events(realm.as_str(), *replayed + 1, EVENTS_PER_STEP)?;
         events.retain(|event| event.timestamp.0 <= until);
@@ -247,7 +251,9 @@ impl ReplayedState {
 }
 
 pub(super) fn build_step(filter: AccessFilter, at: u64) -> ReportStep {
-    let (mut state, mut replayed, mut is_replaying) = (ReplayedState::default(), 0, true);
+    let mut state = ReplayedState::default();
+    let mut replayed = 0;
+    let mut is_replaying = true;
     Box::new(move |view, realm, table| {
         // This report cannot be resumed from a cursor.
         table.next = None;

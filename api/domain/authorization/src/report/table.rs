@@ -73,7 +73,8 @@ impl RunningReport {
         let realm = realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm of a report"))?;
         let has_more = (self.step)(view, &realm, &mut self.table)?;
         if !has_more {
-            (self.table.next, self.table.complete) = (None, self.table.missing.is_none());
+            self.table.next = None;
+            self.table.complete = self.table.missing.is_none();
         }
         Ok(has_more && (self.table.rows.len() < max_rows || self.table.next.is_none()))
     }

@@ -24,7 +24,9 @@ fn report_is_complete_or_has_a_cursor() {
     for user in fixture.create_users(120) {
         fixture.join(user, group);
     }
-    let (mut after, mut pages, mut names) = (String::new(), 0, std::collections::BTreeSet::new());
+    let mut after = String::new();
+    let mut pages = 0;
+    let mut names = std::collections::BTreeSet::new();
     loop {
         let page = fixture.run_report(
             fixture.begin_report("access", &[("role", "wiki/reader"), ("after", &after)], &root()).unwrap(),
@@ -129,11 +131,13 @@ fn the_weak_report_lists_open_parents_exempt_clients_and_local_passwords_across_
     let wiki = "wiki".parse().unwrap();
     fixture.run_operation(|tx| woad_identity::clients::client::registration::add_owner(tx, &vo(), &wiki, BEN, &root()));
     for path in ["storage.read:/secret", "storage.modify:/"] {
-        let (matching, scopes) = (scope_policy::MatchingPolicy::Path, Some(vec![path.to_owned()]));
+        let matching = scope_policy::MatchingPolicy::Path;
+        let scopes = Some(vec![path.to_owned()]);
         let denial = PolicyFields { rule: PolicyRule::Deny, matching, scopes, ..PolicyFields::permit_all() };
         fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &denial, &root()));
     }
-    let (mut rows, mut after) = (Vec::new(), None::<String>);
+    let mut rows = Vec::new();
+    let mut after = None::<String>;
     loop {
         let parameters: Vec<_> = after.iter().map(|after| ("after", after.as_str())).collect();
         let page = fixture.run_report(fixture.begin_report("weak", &parameters, &root()).unwrap(), 1);
@@ -155,7 +159,8 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
         let fields = serde_json::json!({
             "client_name": id, "grant_types": ["authorization_code"], "redirect_uris": [uri], "pairwise_sector": "shop.example",
         });
-        let (id, fields) = (id.parse().unwrap(), serde_json::from_value(fields).unwrap());
+        let id = id.parse().unwrap();
+        let fields = serde_json::from_value(fields).unwrap();
         fixture.insert_client(
             "vo",
             &woad_identity::clients::client::NewClient { id, fields, dynamically_registered: true },
@@ -170,10 +175,12 @@ const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Attempts a change, which may be rejected.
 fn try_change(fixture: &Fixture, now: u64, (operation, one, other, hours): (u8, u8, u8, [u64; 2])) {
-    let (user, group, role) = ([MIRA, BEN][usize::from(one % 2)], gid(other + 1), role_name(ROLES[usize::from(other)]));
+    let user = [MIRA, BEN][usize::from(one % 2)];
+    let group = gid(other + 1);
+    let role = role_name(ROLES[usize::from(other)]);
     let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now + (hours - 1) * HOUR_MS });
-    let (validity, holder) =
-        (MembershipPeriod { starts_ms, ends_ms }, if operation % 2 == 0 { User(user) } else { Group(gid(one + 1)) });
+    let validity = MembershipPeriod { starts_ms, ends_ms };
+    let holder = if operation % 2 == 0 { User(user) } else { Group(gid(one + 1)) };
     let _ = match operation {
         0..=2 => fixture.run(|tx| {
             group::add_member(tx, &vo(), user, group, Some(validity), Provenance::Administrator, &root())

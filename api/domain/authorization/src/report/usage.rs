@@ -67,7 +67,8 @@ pub(super) fn start_tokens(
     parameters: &ReportParameters,
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let first = *parse_period(view, parameters)?.start();
-    let (mut after, mut sums) = ((first, String::new()), BTreeMap::<String, (u64, u32)>::new());
+    let mut after = (first, String::new());
+    let mut sums = BTreeMap::<String, (u64, u32)>::new();
     let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
         let page = view.scan::<ClientStats>(
@@ -128,7 +129,8 @@ pub(super) fn start_unused_clients(
 ) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let since = unused_since(view, parameters)?;
     let step = scan_records::<Clients>(realm.clone(), move |_, _, client| {
-        let (id, row) = (client.key.1.to_string(), client.row);
+        let id = client.key.1.to_string();
+        let row = client.row;
         let is_unused = row.active && row.last_used_ms.max(row.created_ms) < since;
         Ok(is_unused
             .then(|| {

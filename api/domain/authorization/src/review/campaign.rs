@@ -47,7 +47,8 @@ pub fn create(
     caller: &Caller,
 ) -> AuthorizationResult<u64> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let (name, now) = (text::trim(&new.name).to_owned(), tx.now().0);
+    let name = text::trim(&new.name).to_owned();
+    let now = tx.now().0;
     text::validate(&name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
     if !(now + 1..=now + MAX_DAYS * DAY_MS).contains(&new.ends_ms) {
         return AuthorizationError::invalid_field(
@@ -72,7 +73,8 @@ pub fn create(
     if others.len() >= MAX_REVIEWS {
         return AuthorizationError::LimitExceeded(MAX_REVIEWS, "campaigns").into_result();
     }
-    let (review_id, ends_ms) = (others.last().map_or(1, |last| last.key.1 + 1), new.ends_ms);
+    let review_id = others.last().map_or(1, |last| last.key.1 + 1);
+    let ends_ms = new.ends_ms;
     let withdraws_unanswered = new.withdraw_unanswered;
     let row = AccessReview {
         name,

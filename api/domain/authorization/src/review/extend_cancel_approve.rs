@@ -55,7 +55,9 @@ pub fn extend(
             );
             return Err(AuthorizationError::invalid_field("ends_ms", limit));
         }
-        (review.ends_ms, review.held_item_count, review.approved) = (ends_ms, 0, false);
+        review.ends_ms = ends_ms;
+        review.held_item_count = 0;
+        review.approved = false;
         Ok(json!({ "ends_ms": ends_ms }))
     })
 }
@@ -65,7 +67,9 @@ pub fn extend(
 pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<()> {
     let now = tx.now().0;
     update_review(tx, (realm, review_id), ("review.cancel", caller), |review| {
-        (review.closed_ms, review.cancelled, review.held_item_count) = (now, true, 0);
+        review.closed_ms = now;
+        review.cancelled = true;
+        review.held_item_count = 0;
         Ok(Value::Null)
     })
 }

@@ -82,11 +82,9 @@ fn read_accesses(
         return Ok((accesses, next));
     }
     let after = after.and_then(|(holder, role)| Some((realm.clone(), *holder, RoleName::parse(role).ok()?)));
-    let (page, mut catalogues, mut accesses) = (
-        view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?,
-        CatalogueCache::new(view, realm),
-        Vec::new(),
-    );
+    let page = view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?;
+    let mut catalogues = CatalogueCache::new(view, realm);
+    let mut accesses = Vec::new();
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
         if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
             accesses.push((assignment.key.1, assignment.key.2.to_string()));
@@ -153,7 +151,8 @@ fn renew_retention(
     review: StoredRecord<AccessReviews>,
     after: Option<&ItemCursor>,
 ) -> Result<Option<ReviewPhase>, AbortError> {
-    let (page, kept_until_ms) = (read_items(tx, &review, after)?, review.row.closed_ms + RETENTION_MS);
+    let page = read_items(tx, &review, after)?;
+    let kept_until_ms = review.row.closed_ms + RETENTION_MS;
     retain_items(tx, &page, kept_until_ms)?;
     if let Some(last) = page.last().filter(|_| page.len() == RECORDS_PER_STEP) {
         return Ok(Some(ReviewPhase::Retain(item_cursor(last))));
@@ -170,7 +169,8 @@ fn count_unanswered(
     review: &StoredRecord<AccessReviews>,
     (after, mut unanswered): (Option<&ItemCursor>, UnansweredCount),
 ) -> Result<Option<ReviewPhase>, AbortError> {
-    let (page, kept_until_ms) = (read_items(tx, review, after)?, review.row.ends_ms + RETENTION_MS);
+    let page = read_items(tx, review, after)?;
+    let kept_until_ms = review.row.ends_ms + RETENTION_MS;
     for item in &page {
         unanswered.add(item);
     }
@@ -195,7 +195,8 @@ fn count_members(
     if !unanswered.read_members(EvaluatedTx::new(tx).before(), &key.0, RECORDS_PER_STEP)? {
         return Ok(Some(ReviewPhase::CountMembers(unanswered)));
     }
-    let (held_items, held_users) = (unanswered.items.affected as u64, unanswered.affected_users() as u64);
+    let held_items = unanswered.items.affected as u64;
+    let held_users = unanswered.affected_users() as u64;
     let needs_approval = unanswered.is_too_many() || (row.restored && held_items != 0);
     if row.approved || !needs_approval {
         return Ok(Some(ReviewPhase::Revoke(None)));
@@ -251,7 +252,8 @@ fn close(
             return Ok(Some(ReviewPhase::Revoke(Some(item_cursor(last)))));
         }
     }
-    let ((realm, review_id), closed_ms) = (review.key.clone(), tx.now().0);
+    let (realm, review_id) = review.key.clone();
+    let closed_ms = tx.now().0;
     let kept_until_ms = review.row.ends_ms + RETENTION_MS;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx

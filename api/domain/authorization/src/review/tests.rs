@@ -16,7 +16,8 @@ use crate::testing::{ADA, BEN, DENIED, Fixture, MIRA, assert_rejected, cells, gi
 
 impl Fixture {
     fn create_review(&self, application: Option<&str>, group: Option<&str>) {
-        let (application, group) = (application.map(str::to_owned), group.map(str::to_owned));
+        let application = application.map(str::to_owned);
+        let group = group.map(str::to_owned);
         let new = CreateAccessReviewRequest {
             name: "2027".into(),
             application,
@@ -42,7 +43,8 @@ impl Fixture {
     /// Creates a review of the group `cms` with `count` members. The review is open for an hour.
     fn with_members(count: u8) -> (Self, Vec<UserId>) {
         let fixture = Self::new();
-        let (group, members) = (fixture.create_group(1, "cms", None), fixture.create_users(count));
+        let group = fixture.create_group(1, "cms", None);
+        let members = fixture.create_users(count);
         for member in &members {
             fixture.join(*member, group);
         }
@@ -174,8 +176,8 @@ fn one_unanswered_role_of_a_group_with_more_than_ten_members_holds_a_review() {
 fn held_review_counts_each_affected_user_once() {
     let fixture = Fixture::new();
     // More members than one step reads.
-    let (groups, members) =
-        ([fixture.create_group(1, "cms", None), fixture.create_group(2, "atlas", None)], fixture.create_users(201));
+    let groups = [fixture.create_group(1, "cms", None), fixture.create_group(2, "atlas", None)];
+    let members = fixture.create_users(201);
     for member in &members {
         fixture.join(*member, groups[0]);
     }
@@ -244,10 +246,9 @@ fn review_from_before_a_restore_revokes_nothing_until_it_is_approved() {
 #[test]
 fn no_new_field_is_written_before_the_upgrade_is_finalised() {
     let (fixture, _) = Fixture::with_members(11);
-    let (before, kv) = (
-        ApplyPosition { level: ClusterLevel::RELEASE_0_3, applied: fixture.revision(), ..ApplyPosition::default() },
-        fixture.memory.kv(),
-    );
+    let before =
+        ApplyPosition { level: ClusterLevel::RELEASE_0_3, applied: fixture.revision(), ..ApplyPosition::default() };
+    let kv = fixture.memory.kv();
     kv.write(Batch { writes: vec![before.to_write_op()] }).unwrap();
     let state = kv.snapshot();
     let mut tx = Tx::new(View::open(&state, &PlainSealer, Timestamp(hour(1))).unwrap());

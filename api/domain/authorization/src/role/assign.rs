@@ -114,7 +114,8 @@ pub fn grant(
         .find_role(role)?
         .cloned()
         .ok_or_else(|| AuthorizationError::RoleNotFound(role.to_string()))?;
-    let (key, created_revision) = ((realm.clone(), holder, role.clone()), definition.created_revision);
+    let key = (realm.clone(), holder, role.clone());
+    let created_revision = definition.created_revision;
     validate_assignment(tx, &key, validity)?;
     let is_same = |old: &RoleAssignment| {
         (old.created_revision, old.starts_ms, old.ends_ms) == (created_revision, validity.starts_ms, validity.ends_ms)

@@ -69,7 +69,8 @@ fn require_individual_assignment(
     {
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
-    let (mut catalogues, name) = (CatalogueCache::new(tx, realm), role.to_string());
+    let mut catalogues = CatalogueCache::new(tx, realm);
+    let name = role.to_string();
     for application in [role.application(), ""] {
         let bypasses_approval =
             |other: &RoleDefinition| !other.needs_approval && other.includes.get(&name) == Some(&created_revision);

@@ -22,7 +22,9 @@ pub fn list_direct_holders(
 ) -> AuthorizationResult<(usize, Vec<String>)> {
     find::authorize(view, realm, caller, Permission::Administer)?;
     let created_revision = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
-    let (mut count, mut names, mut after) = (0, Vec::new(), None);
+    let mut count = 0;
+    let mut names = Vec::new();
+    let mut after = None;
     loop {
         let mut page = view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?;
         let role_assignments = page.iter().filter(|assignment| {

@@ -40,7 +40,8 @@ pub fn list(
             view.get::<RoleCatalogues>(&(realm.clone(), id.to_owned()))?.into_iter().collect()
         }
     };
-    let (mut catalogues, mut roles) = (CatalogueCache::new(view, realm), Vec::new());
+    let mut catalogues = CatalogueCache::new(view, realm);
+    let mut roles = Vec::new();
     for catalogue in stored_catalogues {
         for (name, definition) in catalogue.row.roles {
             let mut includes = Vec::new();
@@ -103,9 +104,11 @@ pub struct RoleProposalView {
 /// Lists all pending proposals.
 pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<RoleProposalView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
-    let (mut catalogues, mut all) = (CatalogueCache::new(view, realm), Vec::new());
+    let mut catalogues = CatalogueCache::new(view, realm);
+    let mut all = Vec::new();
     for proposal in view.scan::<RoleProposals>(realm, None, usize::MAX)? {
-        let ((_, holder, role), row) = (proposal.key, proposal.row);
+        let (_, holder, role) = proposal.key;
+        let row = proposal.row;
         let (Some(user_name), Some(_)) =
             (find::holder_name(view, realm, holder)?, catalogues.find_live_role(&role, row.role_revision)?)
         else {

@@ -76,8 +76,10 @@ fn application_role_grants_no_woad_permission_regardless_of_its_name() {
 #[test]
 fn user_administrator_cannot_confer_a_role_that_they_lack() {
     let fixture = Fixture::new();
-    let (helen, desk) = (fixture.caller("helen"), fixture.create_group(1, "desk", None));
-    let (strong, below) = (fixture.create_group(2, "owners", None), fixture.create_group(3, "deputies", Some(2)));
+    let helen = fixture.caller("helen");
+    let desk = fixture.create_group(1, "desk", None);
+    let strong = fixture.create_group(2, "owners", None);
+    let below = fixture.create_group(3, "deputies", Some(2));
     fixture.join(HELEN, desk);
     fixture.define_role("wiki/owner", &[]);
     fixture.define_role("staff", &["wiki/owner"]);
@@ -111,7 +113,8 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
     let fixture = Fixture::new();
     fixture.define_role_as("wiki/owner", &[], true, &root()).unwrap();
     fixture.grant_role("wiki/owner", User(MIRA));
-    let (helen, hash) = (fixture.caller("helen"), cheap_password_hash());
+    let helen = fixture.caller("helen");
+    let hash = cheap_password_hash();
     let email = Email { value: "helen@elsewhere.example".into(), primary: true, ..Email::default() };
     let patch = UserPatch { emails: Some(vec![email]), ..UserPatch::default() };
     let once = (OpaqueToken::from_random(&[9; 32]).hash(), Duration::from_secs(600));
@@ -138,7 +141,9 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
 #[test]
 fn role_that_needs_approval_always_requires_two_administrators() {
     let fixture = Fixture::new();
-    let (ada, olaf, owner) = (fixture.caller("ada"), fixture.caller("olaf"), testing::role_name("wiki/owner"));
+    let ada = fixture.caller("ada");
+    let olaf = fixture.caller("olaf");
+    let owner = testing::role_name("wiki/owner");
     fixture.define_role_as("wiki/owner", &[], true, &ada).unwrap();
     let propose = |holder| fixture.run(|tx| grant(tx, &vo(), (&owner, holder), UNLIMITED, &ada));
     let agree = |user, by| fixture.run(|tx| approve(tx, &vo(), (&owner, User(user)), None, by));
@@ -166,7 +171,8 @@ fn an_administrator_cannot_extend_their_own_application_role() {
     let fixture = Fixture::new();
     fixture.define_role("wiki/editor", &[]);
     let grant_until = |hours, by: &str| {
-        let (role, caller) = (testing::role_name("wiki/editor"), fixture.caller(by));
+        let role = testing::role_name("wiki/editor");
+        let caller = fixture.caller(by);
         fixture.run(|tx| {
             grant(tx, &vo(), (&role, User(ADA)), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
         })

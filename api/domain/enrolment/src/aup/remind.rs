@@ -47,7 +47,8 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminder
     let previous_progress = view.get::<AupReminders>(realm)?.map(|stored| stored.row);
     let Some(run) = current_run(&aup, previous_progress.as_ref(), view.now().0) else { return Ok(None) };
     let mut after = <[u8; 16]>::try_from(run.last_user.as_slice()).ok().map(UserId);
-    let (mut users, mut scanned) = (Vec::new(), 0);
+    let mut users = Vec::new();
+    let mut scanned = 0;
     while scanned < MAX_SCANNED && users.len() < MAX_NOTIFIED {
         let page = user::list(view, realm, after, PAGE_SIZE)?;
         if page.is_empty() {
@@ -115,7 +116,8 @@ pub fn send_reminders(
     if previous_progress != batch.previous_progress {
         return Ok(TxDecision::NoWrite(Ok(0)));
     }
-    let (mut notified, mut last) = (0, None);
+    let mut notified = 0;
+    let mut last = None;
     for id in &batch.users {
         if let Some(user) = user::get(tx, &realm.key, *id)?
             && let Some(notice) = find_due_notice(tx, &aup, &user.row, &batch.run)

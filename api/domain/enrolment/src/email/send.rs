@@ -89,7 +89,8 @@ pub(crate) fn send_with_priority(
     let EmailRequest { kind, recipient: to, values, topic, valid_until } = request;
     let values = complete_variables(*kind, realm, &to.name, values);
     let rendered = localise::render_localised(tx, realm, *kind, &to.language, &values)?;
-    let (to, html) = (mailbox::normalise(&to.address), String::new());
+    let to = mailbox::normalise(&to.address);
+    let html = String::new();
     let content = MessageContent::Email(EmailContent { to, subject: rendered.subject, text: rendered.text, html });
     let new = NewMessage { about: kind.name(), content: &content, priority, topic, valid_until: *valid_until };
     Ok(outbox::enqueue(tx, Some(&realm.key), &new, random)?.into_inner())

@@ -78,7 +78,8 @@ pub fn confirm(
     };
     let patch = UserPatch { emails: Some(replace_primary(&before.row, &change.new_email)), ..UserPatch::default() };
     // The user has verified the address. This is the only way in which they can change it.
-    let (provenance, entrusted) = (Provenance::SelfService, unchecked::elevated_caller(caller));
+    let provenance = Provenance::SelfService;
+    let entrusted = unchecked::elevated_caller(caller);
     let changed = match user::update(tx, realm, change.user_id, &patch, None, provenance, &entrusted)?.into_inner() {
         Ok(changed) => changed,
         Err(UpdateUserError::EmailTaken) => return reject(ConfirmEmailChangeError::EmailTaken),

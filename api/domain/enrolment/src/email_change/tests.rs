@@ -15,12 +15,16 @@ const NEW_ADDRESS: &str = "mira@new.example";
 
 impl Fixture {
     fn request_email_change(&self, user_id: UserId, address: &str) -> Result<(), RequestEmailChangeError> {
-        let (realm, random, caller) = (self.realm_row(), self.random(), self.session_caller(user_id));
+        let realm = self.realm_row();
+        let random = self.random();
+        let caller = self.session_caller(user_id);
         self.memory.run(|tx| request_change(tx, &realm, address, random, &caller)).unwrap()
     }
 
     fn confirm_email_change(&self, actor: UserId, secret: &str) -> Result<(), ConfirmEmailChangeError> {
-        let (realm, random, caller) = (self.realm_row(), self.random(), self.session_caller(actor));
+        let realm = self.realm_row();
+        let random = self.random();
+        let caller = self.session_caller(actor);
         self.memory.run(|tx| confirm(tx, &realm, secret, random, &caller)).unwrap().map(drop)
     }
 
@@ -105,7 +109,8 @@ fn realm_settings_control_whether_users_can_change_their_address() {
     let fixture = Fixture::new();
     assert_eq!(fixture.request_email_change(MIRA, "mira"), Err(RequestEmailChangeError::InvalidEmail));
     for (fields, language) in [("name", "en"), ("", ""), ("none", "en")] {
-        let (editable_fields, mail_language) = (Some(fields.into()), Some(language.into()));
+        let editable_fields = Some(fields.into());
+        let mail_language = Some(language.into());
         fixture.update_settings(SettingsPatch { editable_fields, mail_language, ..SettingsPatch::default() });
         assert_eq!(
             fixture.request_email_change(MIRA, NEW_ADDRESS),

@@ -103,10 +103,12 @@ pub fn decide(
         access::authorize(tx, &realm.key, caller, Permission::Provision)?;
         return reject(GroupRequestNotFoundError.into());
     };
-    let (user, group) = (stored_request.row.user()?, stored_request.row.group()?);
+    let user = stored_request.row.user()?;
+    let group = stored_request.row.group()?;
     let join_path = find_join_path(tx, &realm.key, user, group)?;
     let write_access = authorize_decision(tx, &realm.key, (group, join_path), caller)?;
-    let (from, to) = (stored_request.row.state()?, decision.state());
+    let from = stored_request.row.state()?;
+    let to = decision.state();
     // A user who has joined the group by other means no longer needs a decision.
     let is_closed = from != GroupRequestState::Pending
         || (join_path == JoinPath::AlreadyMember && to == GroupRequestState::Rejected);

@@ -74,7 +74,8 @@ pub fn build_view(
     realm: &RealmId,
     stored: StoredRecord<GroupRequests>,
 ) -> Result<Option<ResolvedGroupRequest>, AbortError> {
-    let (id, row) = (stored.key.1, stored.row);
+    let id = stored.key.1;
+    let row = stored.row;
     let (Some(user), group) = (user::get(read, realm, row.user()?)?, row.group()?) else { return Ok(None) };
     let Some(group_name) = group::full_name(read, realm, group)? else { return Ok(None) };
     let mut state = row.state()?;
@@ -245,7 +246,8 @@ fn filter_visible(
     if granted.first() == Some(&true) {
         return Ok(requests);
     }
-    let (caller_id, sees_own) = (caller.user_id(), granted.get(1) == Some(&true));
+    let caller_id = caller.user_id();
+    let sees_own = granted.get(1) == Some(&true);
     let can_read_group =
         check_permissions(view, realm, caller, requests.iter().map(|request| request.group), Permission::ReadGroup)?;
     let can_see = |request: &ResolvedGroupRequest| {

@@ -39,12 +39,14 @@ const fn to_millis(duration: Duration) -> u64 {
 /// # Errors
 /// When storage fails.
 pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<RequestId>, AbortError> {
-    let (now, pending) = (view.now().0, group_request::list_pending(view, &realm.key)?);
+    let now = view.now().0;
+    let pending = group_request::list_pending(view, &realm.key)?;
     let can_remind = is_available(&realm.row)
         && !pending
             .iter()
             .any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
-    let (mut due, mut overdue) = (Vec::new(), Vec::new());
+    let mut due = Vec::new();
+    let mut overdue = Vec::new();
     for request in pending {
         let since = request.row.created_ms.max(request.row.reminded_ms);
         if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_))
@@ -84,14 +86,16 @@ pub fn send_reminders(
         if request.row.state()? != GroupRequestState::Pending {
             continue;
         }
-        let (user, group) = (request.row.user()?, request.row.group()?);
+        let user = request.row.user()?;
+        let group = request.row.group()?;
         let row = match find_join_path(tx, &realm.key, user, group)? {
             JoinPath::GroupNotFound => {
                 tx.delete::<GroupRequests>(&request.key)?;
                 continue;
             }
             JoinPath::AlreadyMember => {
-                let (state, kept_until_ms) = (GroupRequestState::Approved.stored(), now + to_millis(REMINDER_AGE));
+                let state = GroupRequestState::Approved.stored();
+                let kept_until_ms = now + to_millis(REMINDER_AGE);
                 GroupRequest { state, changed_ms: now, kept_until_ms, ..request.row }
             }
             JoinPath::Through(_) => {

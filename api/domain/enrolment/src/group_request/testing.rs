@@ -50,7 +50,8 @@ impl Fixture {
 
     /// Creates the fixture in a realm that sends no email.
     pub(crate) fn without_email() -> Self {
-        let (realm, system) = (TestRealm::new(woad_identity::tables()), Caller::system());
+        let realm = TestRealm::new(woad_identity::tables());
+        let system = Caller::system();
         for (id, name) in USERS {
             realm.insert_user(id, name, "", Some(&cheap_password_hash()));
         }

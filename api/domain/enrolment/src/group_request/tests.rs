@@ -15,11 +15,9 @@ const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { ends_ms: N
 
 impl Fixture {
     fn request_membership(&self, user: UserId, group: GroupId) -> Result<RequestId, CreateGroupRequestError> {
-        let (realm, caller, id) = (
-            self.realm_row(),
-            self.session_caller(user),
-            RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap()),
-        );
+        let realm = self.realm_row();
+        let caller = self.session_caller(user);
+        let id = RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap());
         self.memory
             .run(|tx| create_request(tx, &realm, group, "I work there.", id, &caller))
             .unwrap()
@@ -32,13 +30,16 @@ impl Fixture {
         id: RequestId,
         decision: &GroupRequestDecision,
     ) -> Result<Result<GroupRequestState, DecideGroupRequestError>, StoreError> {
-        let (realm, caller, random) = (self.realm_row(), self.session_caller(actor), self.random());
+        let realm = self.realm_row();
+        let caller = self.session_caller(actor);
+        let random = self.random();
         let result = self.memory.run(|tx| decide(tx, &realm, id, decision, random, &caller))?;
         Ok(result.map(|stored| stored.row.state().unwrap()))
     }
 
     fn pending_for(&self, actor: UserId) -> Vec<RequestId> {
-        let (realm, caller) = (self.realm_row(), self.session_caller(actor));
+        let realm = self.realm_row();
+        let caller = self.session_caller(actor);
         let requests: Vec<StoredRecord<GroupRequests>> =
             self.memory.with_view(|view| super::list_pending(view, &realm, &caller)).unwrap();
         requests.into_iter().map(|request| request.key.1).collect()
@@ -68,7 +69,8 @@ impl Fixture {
 
     fn run_reminders(&self) -> usize {
         let before = self.email_summaries().len();
-        let (realm, random) = (self.realm_row(), self.random());
+        let realm = self.realm_row();
+        let random = self.random();
         let due = self.memory.with_view(|view| list_due(view, &realm)).unwrap();
         self.memory.run(|tx| send_reminders(tx, &realm, &due, random)).unwrap();
         self.email_summaries().len() - before
@@ -198,7 +200,8 @@ fn members_see_their_own_requests_and_managers_those_for_their_groups() {
 #[test]
 fn members_can_withdraw_only_their_pending_requests() {
     let fixture = Fixture::new();
-    let (mira, pat) = (fixture.session_caller(MIRA), fixture.session_caller(PAT));
+    let mira = fixture.session_caller(MIRA);
+    let pat = fixture.session_caller(PAT);
     let id = fixture.request_membership(MIRA, CMS).unwrap();
     let withdraw_as = |id, actor: &Caller| fixture.memory.run(|tx| withdraw(tx, &vo(), id, actor));
     assert!(withdraw_as(id, &pat).is_err());
@@ -251,7 +254,8 @@ fn one_reminder_covers_all_pending_requests() {
 fn every_request_in_a_large_backlog_gets_a_reminder() {
     let fixture = Fixture::new();
     for n in 0..160_u8 {
-        let (user, group) = (vec![n; 16], CMS.0.to_vec());
+        let user = vec![n; 16];
+        let group = CMS.0.to_vec();
         let state = GroupRequestState::Pending.stored();
         let row = GroupRequest { user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
         fixture.commit(|tx| {

@@ -25,7 +25,8 @@ pub fn withdraw(
         access::authorize(tx, realm, caller, Permission::Provision)?;
         return reject(GroupRequestNotFoundError);
     };
-    let (user_id, group) = (request.row.user()?, request.row.group()?);
+    let user_id = request.row.user()?;
+    let group = request.row.group()?;
     let is_own = caller.user_id() == Some(user_id) && request.row.state()? == GroupRequestState::Pending;
     let write_access = if is_own {
         access::authorize(tx, realm, caller, Permission::ManageSessions(user_id))?

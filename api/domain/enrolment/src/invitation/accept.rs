@@ -58,7 +58,8 @@ pub fn accept(
     let Some(id) = caller.user_id() else { return not_found() };
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(tx, &realm.key, id)? else { return not_found() };
-    let (invitation_id, changes) = (stored.key.1.to_string(), json!({ "user": id.to_string() }));
+    let invitation_id = stored.key.1.to_string();
+    let changes = json!({ "user": id.to_string() });
     let is_invited = has_email(&user.row, &stored.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, Some(id))? {
         fulfil(tx, &stored, id, caller)?;

@@ -31,7 +31,8 @@ pub(super) fn groups_to_join(
     invitation: &StoredRecord<Invitations>,
     member: UserId,
 ) -> Result<Vec<String>, AbortError> {
-    let (realm, mut names) = (&invitation.key.0, BTreeSet::new());
+    let realm = &invitation.key.0;
+    let mut names = BTreeSet::new();
     let memberships = unchecked::group::list_memberships(read, realm, member)?;
     for id in invitation.row.groups()? {
         for group in unchecked::group::load_ancestry(read, realm, id)?.unwrap_or_default() {

@@ -35,7 +35,8 @@ pub struct ResolvedInvitation {
 
 impl ResolvedInvitation {
     fn new(read: &impl Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
-        let (realm, row) = (&invitation.key.0, &invitation.row);
+        let realm = &invitation.key.0;
+        let row = &invitation.row;
         let user = |id: Option<UserId>| match id {
             Some(id) => Ok::<_, AbortError>(user::get(read, realm, id)?.map(|user| user.row)),
             None => Ok(None),

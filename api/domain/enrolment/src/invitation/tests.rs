@@ -40,7 +40,8 @@ impl Fixture {
         email: &str,
         groups: &[GroupId],
     ) -> Result<Result<(StoredRecord<Invitations>, LinkRandomness), InviteError>, StoreError> {
-        let (realm, link) = (self.realm_row(), self.link_randomness());
+        let realm = self.realm_row();
+        let link = self.link_randomness();
         let id = InvitationId([&self.random()[..], &[9; 6]].concat().try_into().unwrap());
         let new = NewInvitation { email: email.into(), groups: groups.to_vec(), ..NewInvitation::default() };
         let created = self.memory.run(|tx| create(tx, &realm, &new, id, &link, actor))?;
@@ -48,7 +49,9 @@ impl Fixture {
     }
 
     fn accept(&self, link: &LinkRandomness, actor: UserId) -> Result<AcceptOutcome, InvitationNotFoundError> {
-        let (realm, caller, random) = (self.realm_row(), self.session_caller(actor), self.random());
+        let realm = self.realm_row();
+        let caller = self.session_caller(actor);
+        let random = self.random();
         self.memory.run(|tx| accept(tx, &realm, &link.token.hash(), random, &caller)).unwrap()
     }
 
@@ -74,7 +77,8 @@ impl Fixture {
     }
 
     fn count_invitations_visible_to(&self, actor: UserId) -> usize {
-        let (realm, caller) = (self.realm_row(), self.session_caller(actor));
+        let realm = self.realm_row();
+        let caller = self.session_caller(actor);
         self.memory.with_view(|view| list(view, &realm, &caller)).unwrap().len()
     }
 }
@@ -102,7 +106,8 @@ fn member_with_a_forwarded_invitation_joins_after_the_inviter_approves() {
     }
     assert_eq!(fixture.groups(MIRA), [""; 0]);
     assert_eq!(fixture.sent_emails(), ["bert@example.org invitation", "max@example.org invitation-claimed"]);
-    let (realm, random) = (fixture.realm_row(), fixture.random());
+    let realm = fixture.realm_row();
+    let random = fixture.random();
     let allowed = |actor| {
         let caller = fixture.session_caller(actor);
         fixture.memory.run(|tx| approve_claim(tx, &realm, id, random, &caller))
@@ -152,7 +157,9 @@ fn invitation_is_valid_for_seven_days_and_opening_it_changes_nothing() {
     }
     assert_eq!(fixture.revision(), revision);
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
-    let (realm, caller, again) = (fixture.realm_row(), fixture.session_caller(MAX), fixture.link_randomness());
+    let realm = fixture.realm_row();
+    let caller = fixture.session_caller(MAX);
+    let again = fixture.link_randomness();
     fixture.run_operation(|tx| resend(tx, &realm, stored.key.1, &again, &caller));
     assert!(fixture.open_invitation_link(&link).is_none(), "the earlier link is no longer valid");
     fixture.advance_time(Duration::from_secs(7 * 86_400 - 1));
@@ -186,7 +193,8 @@ fn managers_can_invite_to_the_groups_offered_at_registration() {
         (3, 1, 0)
     );
     let offered = |actor| {
-        let (realm, caller) = (fixture.realm_row(), fixture.session_caller(actor));
+        let realm = fixture.realm_row();
+        let caller = fixture.session_caller(actor);
         fixture.memory.with_view(|view| list_invitable_groups(view, &realm, &caller)).unwrap().len()
     };
     assert_eq!((offered(ADA), offered(MAX), offered(PETRA)), (1, 1, 0));
@@ -236,7 +244,9 @@ fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
         email: "lena@strasse.example".into(),
         ..crate::registration::testing::lena_registration()
     };
-    let (realm, link, stranger) = (fixture.realm_row(), fixture.link_randomness(), Caller::anonymous(None, "r"));
+    let realm = fixture.realm_row();
+    let link = fixture.link_randomness();
+    let stranger = Caller::anonymous(None, "r");
     let ids = (woad_identity::RequestId([7; 16]), UserId([7; 16]));
     let registered =
         fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &stranger));
@@ -251,12 +261,15 @@ fn the_manager_of_a_subgroup_cannot_invite_a_member_into_its_parent() {
     assert_eq!(fixture.accept(&link, MIRA), Ok(AcceptOutcome::ApprovalRequested));
     assert_eq!(fixture.sent_emails(), ["mira@example.org invitation", "max@example.org invitation-claimed"]);
     for (actor, expected) in [(PETRA, None), (MAX, Some("cms cms/prod"))] {
-        let (realm, caller) = (fixture.realm_row(), fixture.session_caller(actor));
+        let realm = fixture.realm_row();
+        let caller = fixture.session_caller(actor);
         let open = fixture.memory.with_view(|view| list(view, &realm, &caller)).unwrap().remove(0);
         assert_eq!(open.approvable_groups.map(|groups| groups.join(" ")).as_deref(), expected);
     }
     let approve = |actor| {
-        let (realm, random, caller) = (fixture.realm_row(), fixture.random(), fixture.session_caller(actor));
+        let realm = fixture.realm_row();
+        let random = fixture.random();
+        let caller = fixture.session_caller(actor);
         fixture.memory.run(|tx| approve_claim(tx, &realm, stored.key.1, random, &caller))
     };
     assert!(matches!(approve(PETRA), Err(StoreError::Denied(_))));

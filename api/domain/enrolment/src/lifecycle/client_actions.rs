@@ -53,7 +53,8 @@ pub(super) fn apply(
     if state.next_action() != Some(action) {
         return Ok(Ok(false));
     }
-    let (now, subject) = (tx.now().0, LifecycleSubject::Client(id.clone()));
+    let now = tx.now().0;
+    let subject = LifecycleSubject::Client(id.clone());
     let removal = Some(state.days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
     let name = if client.row.client_name.is_empty() { id.as_str() } else { &client.row.client_name };
     let (mut stage, cause, mut until_ms, content) = match action {
@@ -87,7 +88,10 @@ pub(super) fn apply(
             )? {
                 Ok(id) => message = message.or(id),
                 // The days until removal start with a later action, which queues the emails.
-                Err(_) if action.is_destructive() => (stage, until_ms) = (ExpiryStage::Suspended, 0),
+                Err(_) if action.is_destructive() => {
+                    stage = ExpiryStage::Suspended;
+                    until_ms = 0;
+                }
                 Err(error) => return Ok(Err(error.into())),
             }
         }

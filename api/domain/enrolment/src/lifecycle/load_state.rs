@@ -44,7 +44,9 @@ pub(super) fn for_user(
     realm: &StoredRecord<Realms>,
     user: &StoredRecord<Users>,
 ) -> Result<LifecycleState, AbortError> {
-    let (row, id, now) = (&user.row, user.key.1, read.now());
+    let row = &user.row;
+    let id = user.key.1;
+    let now = read.now();
     let days = LifecycleDays::for_users(&realm.row);
     let is_usable =
         row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
@@ -77,7 +79,9 @@ pub(super) fn for_client(
     caller: &Caller,
 ) -> Result<LifecycleState, AbortError> {
     let last_seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
-    let (row, id, days) = (&client.row, &client.key.1, LifecycleDays::for_clients(&realm.row));
+    let row = &client.row;
+    let id = &client.key.1;
+    let days = LifecycleDays::for_clients(&realm.row);
     let known_since = if days.unused == 0 {
         read.now()
     } else {

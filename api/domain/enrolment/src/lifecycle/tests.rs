@@ -38,7 +38,8 @@ fn realm_row(fixture: &TestRealm) -> StoredRecord<Realms> {
 
 /// Runs the job once and returns the new emails, oldest first.
 fn run_job(fixture: &TestRealm) -> Vec<String> {
-    let (previous_count, realm) = (email_summaries(fixture).len(), realm_row(fixture));
+    let previous_count = email_summaries(fixture).len();
+    let realm = realm_row(fixture);
     let users = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap();
     let clients = fixture.memory.with_view(|view| scan_clients(view, &realm, None, &job_caller())).unwrap();
     assert!(!users.tally.needs_approval() && !clients.tally.needs_approval());
@@ -129,7 +130,8 @@ fn removal_is_postponed_by_the_delay_of_its_email() {
     assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
     fixture.advance_time(DAY * 2);
     let waiting = |view: &View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &job_caller());
-    let (sender, sent) = (SenderProcess { node: 1, process: 1 }, DeliveryOutcome::Sent("250 queued".into()));
+    let sender = SenderProcess { node: 1, process: 1 };
+    let sent = DeliveryOutcome::Sent("250 queued".into());
     for email in fixture.memory.with_view(waiting).unwrap() {
         fixture.memory.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
     }

@@ -33,7 +33,8 @@ fn plan_stage(
     realm: &StoredRecord<Realms>,
     account: &StoredRecord<Users>,
 ) -> Option<NextStage> {
-    let (user, end_ms) = (&account.row.user_name, account.row.end_time_ms);
+    let user = &account.row.user_name;
+    let end_ms = account.row.end_time_ms;
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let values = |until: String| json!({ "user": user, "until": until, "help": help });
     Some(match action {
@@ -49,7 +50,8 @@ fn plan_stage(
             let content = match cause {
                 ExpiryCause::EndDate => (EmailKind::AccountInGrace, values(until)),
                 ExpiryCause::Unused => {
-                    let (days, link) = (days.unused, email::absolute_url(&realm.row, "/account"));
+                    let days = days.unused;
+                    let link = email::absolute_url(&realm.row, "/account");
                     let values = json!({ "user": user, "days": days, "until": until, "help": help, "link": link });
                     (EmailKind::AccountUnused, values)
                 }
@@ -97,7 +99,9 @@ pub(super) fn apply(
         update_stage_labels(tx, realm, &account, expiry.as_ref(), caller)?;
         return Ok(Ok(true));
     }
-    let (now, recipient, topic) = (tx.now().0, EmailRecipient::from_user(&account.row), format!("end {id}"));
+    let now = tx.now().0;
+    let recipient = EmailRecipient::from_user(&account.row);
+    let topic = format!("end {id}");
     let Some(mut next_stage) = plan_stage(action, state.days, now, realm, &account) else {
         if action == LifecycleAction::Cancel {
             expiry::delete(tx, &realm.key, LifecycleSubject::User(id))?;
@@ -117,7 +121,8 @@ pub(super) fn apply(
             Ok(message) => message,
             // The days until removal start with a later action, which queues the email.
             Err(_) if action.is_destructive() => {
-                (next_stage.stage, next_stage.until_ms) = (ExpiryStage::Suspended, 0);
+                next_stage.stage = ExpiryStage::Suspended;
+                next_stage.until_ms = 0;
                 None
             }
             Err(error) => return Ok(Err(error.into())),

@@ -69,8 +69,10 @@ pub fn list_expiring(
 ) -> Result<Option<ExpiringMemberships>, AbortError> {
     access::authorize(view, realm, caller, Permission::ManageGroup(group))?;
     let Some(group_name) = groups::full_name(view, realm, group)? else { return Ok(None) };
-    let (now, lookahead_ms) = (view.now().0, LOOKAHEAD.as_secs() * 1000);
-    let (mut found, mut after) = (Vec::new(), None);
+    let now = view.now().0;
+    let lookahead_ms = LOOKAHEAD.as_secs() * 1000;
+    let mut found = Vec::new();
+    let mut after = None;
     loop {
         let page = groups::list_members(view, realm, group, after, PAGE_SIZE)?;
         let Some(last) = page.last() else { break };

@@ -90,7 +90,8 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     join(&fixture, PAT, CMS, 30);
     join(&fixture, PAT, PROD, 30);
     join(&fixture, MIRA, CMS, 90);
-    let (max, petra) = (fixture.session_caller(MAX), fixture.session_caller(PETRA));
+    let max = fixture.session_caller(MAX);
+    let petra = fixture.session_caller(PETRA);
     let list_cms = |caller: &Caller| fixture.memory.with_view(|view| list_expiring(view, &vo(), CMS, 9, caller));
     assert!(list_cms(&petra).is_err(), "Petra manages only the subgroup");
     let expiring = list_cms(&max).unwrap().unwrap();

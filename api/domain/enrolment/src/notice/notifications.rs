@@ -64,7 +64,8 @@ fn build_user_notice(
     account: &StoredRecord<Users>,
     event: &NoticeEvent,
 ) -> NoticeContent {
-    let (user, id) = (&account.row.user_name, account.key.1);
+    let user = &account.row.user_name;
+    let id = account.key.1;
     let url = |path| absolute_url(&realm.row, path);
     let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
     let (kind, values, topic_prefix) = match event {
@@ -105,7 +106,8 @@ fn build_client_notice(
 ) -> Result<(NoticeContent, Vec<EmailRecipient>), AbortError> {
     let caller = Caller::system();
     let read_access = access::authorize_read(tx, &realm.key, &caller, Permission::ReadRealm)?;
-    let (mut name, mut recipients) = (id.to_string(), Vec::new());
+    let mut name = id.to_string();
+    let mut recipients = Vec::new();
     if let Some(client) = read_access.client(id)? {
         for owner in read_access.owners(id)? {
             recipients.extend(read_access.user(owner)?.and_then(|account| EmailRecipient::from_user(&account.row)));

@@ -156,7 +156,8 @@ fn users_are_notified_of_changes_to_their_second_factors() {
     run_job(&fixture);
     for event_name in ["user.add_factor", "user.remove_factor", "user.use_recovery_code"] {
         fixture.commit(|tx| {
-            let (realm, caller) = (vo(), operator());
+            let realm = vo();
+            let caller = operator();
             woad_identity::unchecked::record_event(
                 tx,
                 &woad_identity::unchecked::unchecked_access(&realm, &caller),

@@ -66,7 +66,8 @@ pub(super) fn create_account(
     row: &RegistrationRequest,
     caller: &Caller,
 ) -> Result<Result<StoredRecord<Users>, CreateAccountError>, AbortError> {
-    let (id, actor) = (row.account()?, unchecked::elevated_caller(caller));
+    let id = row.account()?;
+    let actor = unchecked::elevated_caller(caller);
     let certificate = row.certificate.as_ref().map(to_certificate_identity).transpose()?;
     if let Some(certificate) = &certificate
         && domain_user::find_by_certificate(tx, &realm.key, certificate)?.is_some()

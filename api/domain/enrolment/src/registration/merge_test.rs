@@ -15,10 +15,12 @@ fn certificate(subject: &str, issuer: &str) -> CertificateIdentity {
 
 /// Creates a fixture in which Mira Vogt is a member with a certificate.
 fn new_fixture() -> Fixture {
-    let (fixture, system) = (Fixture::with_registration(), Caller::system());
+    let fixture = Fixture::with_registration();
+    let system = Caller::system();
     let name = NameParts { given: "Mira".into(), family: "Vogt".into(), ..NameParts::default() };
     let patch = UserPatch { name: Some(name), ..UserPatch::default() };
-    let (realm, provenance) = (fixture.realm_row(), Provenance::Administrator);
+    let realm = fixture.realm_row();
+    let provenance = Provenance::Administrator;
     fixture.run_operation(|tx| user::update(tx, &realm, MIRA, &patch, None, provenance, &system));
     let identity = certificate("CN=Mira Vogt,O=Lab", "CN=Old CA");
     let new = NewCertificate { identity, label: "old".into(), primary: true };
@@ -61,7 +63,9 @@ fn approver_sees_possible_duplicate_members() {
 fn second_registration_becomes_a_second_login_once_the_member_confirms() {
     let fixture = new_fixture();
     let id = register_again(&fixture, certificate("CN=Mira Vogt,O=Lab", "CN=New CA"));
-    let (realm, link, ada) = (fixture.realm_row(), fixture.new_link(), fixture.session_caller(ADA));
+    let realm = fixture.realm_row();
+    let link = fixture.new_link();
+    let ada = fixture.session_caller(ADA);
     fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &ada));
     assert!(fixture.queued_emails().pop().unwrap().2.contains(link.token.reveal()));
     assert_eq!(
@@ -93,8 +97,10 @@ fn a_merge_needs_the_permissions_that_its_author_has_now() {
     let fixture = new_fixture();
     fixture.update_settings(SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() });
     let (id, _) = fixture.confirmed_applicant(&NewRegistration { group: Some(CMS), ..lena_registration() });
-    let (realm, link, max, mira) =
-        (fixture.realm_row(), fixture.new_link(), fixture.session_caller(MAX), fixture.session_caller(MIRA));
+    let realm = fixture.realm_row();
+    let link = fixture.new_link();
+    let max = fixture.session_caller(MAX);
+    let mira = fixture.session_caller(MIRA);
     fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &max));
     fixture.run_operation(|tx| {
         admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system())

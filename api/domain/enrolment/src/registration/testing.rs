@@ -60,9 +60,11 @@ impl Fixture {
         new: &NewRegistration,
         caller: &Caller,
     ) -> Result<(StoredRecord<RegistrationRequests>, LinkRandomness), SubmitRegistrationError> {
-        let (realm, randomness, seed) = (self.realm_row(), self.new_link(), self.revision().0.to_be_bytes());
-        let (id, user) =
-            (RequestId([seed; 2].concat().try_into().unwrap()), UserId([seed, [7; 8]].concat().try_into().unwrap()));
+        let realm = self.realm_row();
+        let randomness = self.new_link();
+        let seed = self.revision().0.to_be_bytes();
+        let id = RequestId([seed; 2].concat().try_into().unwrap());
+        let user = UserId([seed, [7; 8]].concat().try_into().unwrap());
         let result = self.memory.run(|tx| submit(tx, &realm, new, id, user, &randomness, caller)).unwrap();
         result.map(|request| (request, randomness))
     }
@@ -71,7 +73,8 @@ impl Fixture {
         &self,
         link: &LinkRandomness,
     ) -> Result<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
-        let (realm, random) = (self.realm_row(), self.random());
+        let realm = self.realm_row();
+        let random = self.random();
         self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &anonymous_caller())).unwrap()
     }
 
@@ -88,7 +91,8 @@ impl Fixture {
         decision: &RegistrationDecision,
         caller: &Caller,
     ) -> Result<Result<(StoredRecord<RegistrationRequests>, LinkRandomness), DecideRegistrationError>, StoreError> {
-        let (realm, randomness) = (self.realm_row(), self.new_link());
+        let realm = self.realm_row();
+        let randomness = self.new_link();
         let decided = self.memory.run(|tx| decide(tx, &realm, id, decision, &randomness, caller))?;
         Ok(decided.map(|request| (request, randomness)))
     }

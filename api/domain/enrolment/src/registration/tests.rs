@@ -92,7 +92,8 @@ fn applicants_cannot_label_themselves() {
         .unwrap();
     assert_eq!(fixture.user_named("cora").unwrap().labels, [], "a group manager's approval sets no labels");
 
-    let (role, system) = (Role::UserAdministrator, Caller::system());
+    let role = Role::UserAdministrator;
+    let system = Caller::system();
     fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, RoleHolder::User(PAT), None, &system));
     let dana = NewRegistration { user_name: "dana".into(), email: "d@example.org".into(), ..labelled };
     let (request, _) = fixture.submit_registration(&dana, &fixture.session_caller(PAT)).unwrap();
@@ -101,7 +102,8 @@ fn applicants_cannot_label_themselves() {
 
 /// Removes the remaining data of an erased user, as the cluster's job does.
 fn finish_erasing(fixture: &Fixture, pseudonym: UserId) {
-    let (at, job) = ((vo(), pseudonym), Caller::job("erasures"));
+    let at = (vo(), pseudonym);
+    let job = Caller::job("erasures");
     let mut erasing = ErasureScan::new(at.clone());
     loop {
         match fixture.memory.with_view(|view| erasing.scan_next(view)).unwrap() {
@@ -118,7 +120,9 @@ fn finish_erasing(fixture: &Fixture, pseudonym: UserId) {
 
 #[test]
 fn applicant_does_not_get_the_user_name_of_an_erased_user() {
-    let (fixture, system, pseudonym) = (Fixture::with_registration(), Caller::system(), UserId([0xee; 16]));
+    let fixture = Fixture::with_registration();
+    let system = Caller::system();
+    let pseudonym = UserId([0xee; 16]);
     fixture.run_operation(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &system));
     finish_erasing(&fixture, pseudonym);
     let (id, _) = fixture.confirmed_applicant(&NewRegistration { user_name: "mira".into(), ..lena_registration() });
@@ -149,7 +153,8 @@ fn confirming_after_approval_only_verifies_the_address() {
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
     assert_eq!(fixture.queued_emails(), emails, "approvers are not notified again");
     let again = fixture.decide_registration(request.key.1, &rejection("", true), &fixture.session_caller(ADA)).unwrap();
-    let (from, to) = (RequestStatus::Approved, RequestStatus::Rejected);
+    let from = RequestStatus::Approved;
+    let to = RequestStatus::Rejected;
     assert_eq!(again.unwrap_err(), DecideRegistrationError::AlreadyDecided { from, to });
     assert!(fixture.user_named("lena").is_some());
 }
@@ -216,12 +221,14 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     let fixture = Fixture::with_registration();
     let wrong = NewRegistration { email: "lena@exmple.org".into(), ..lena_registration() };
     let (request, first) = fixture.submit_registration(&wrong, &anonymous_caller()).unwrap();
-    let (id, sender) = (request.key.1, SenderProcess { node: 1, process: 1 });
+    let id = request.key.1;
+    let sender = SenderProcess { node: 1, process: 1 };
     let at = (vo().to_string(), request.row.message_id().unwrap().unwrap());
     let error = DeliveryOutcome::Rejected("550 no such domain".into());
     fixture.memory.run(|tx| outbox::claim(tx, &at, &sender)).unwrap().unwrap();
     fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, true, &error)).unwrap();
-    let (realm, ada) = (fixture.realm_row(), fixture.session_caller(ADA));
+    let realm = fixture.realm_row();
+    let ada = fixture.session_caller(ADA);
     let request_view = fixture.memory.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
     assert_eq!(request_view.unwrap().last_email.unwrap().answer, "550 no such domain");
 
@@ -241,7 +248,8 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
 fn a_lost_link_to_the_first_password_is_sent_again() {
     let fixture = Fixture::with_registration();
     let (id, _) = fixture.confirmed_applicant(&lena_registration());
-    let (realm, ada) = (fixture.realm_row(), fixture.session_caller(ADA));
+    let realm = fixture.realm_row();
+    let ada = fixture.session_caller(ADA);
     let again = || {
         let fresh = fixture.new_link();
         fixture.memory.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(|_| fresh)
@@ -256,7 +264,9 @@ fn the_link_to_the_first_password_goes_to_the_address_that_the_account_has_now()
     let fixture = Fixture::with_registration();
     let wrong = NewRegistration { email: "lena@exmple.org".into(), ..lena_registration() };
     let (request, _) = fixture.submit_registration(&wrong, &anonymous_caller()).unwrap();
-    let (id, realm, ada) = (request.key.1, fixture.realm_row(), fixture.session_caller(ADA));
+    let id = request.key.1;
+    let realm = fixture.realm_row();
+    let ada = fixture.session_caller(ADA);
     let account = fixture.approve_registration(id, &ada).unwrap().0.row.account().unwrap();
     let right = vec![Email { value: LENA.into(), primary: true, ..Email::default() }];
     let patch = UserPatch { emails: Some(right), ..UserPatch::default() };
@@ -278,7 +288,8 @@ fn managers_decide_only_requests_for_their_group() {
         let email = format!("{name}@lab.example");
         fixture.confirmed_applicant(&NewRegistration { user_name: name.into(), email, group, ..lena_registration() }).0
     };
-    let (ours, others) = (to(Some(CMS), "nora"), to(None, "otto"));
+    let ours = to(Some(CMS), "nora");
+    let others = to(None, "otto");
     let waiting_for = |by: &Caller| -> Vec<RequestId> {
         let requests = fixture.memory.with_view(|view| list_pending(view, &fixture.realm_row(), by)).unwrap();
         requests.into_iter().map(|request| request.key.1).collect()

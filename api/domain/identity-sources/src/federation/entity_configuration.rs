@@ -47,7 +47,8 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
         |name: &str, value: &str| if name == "max_age" { json!(value.parse::<u32>().ok()) } else { json!(value) };
     let pairs = form_urlencoded::parse(query.as_bytes());
     let mut claims: JsonObject = pairs.map(|(name, text)| (name.to_string(), value(&name, &text))).collect();
-    let (client_id, issuer) = (source.text(identity_source::CLIENT_ID), source.text(identity_source::ISSUER));
+    let client_id = source.text(identity_source::CLIENT_ID);
+    let issuer = source.text(identity_source::ISSUER);
     let jwt_claims = [
         ("iss", json!(client_id)),
         ("aud", json!(issuer)),
@@ -93,7 +94,8 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
 /// # Errors
 /// When storage fails, or this node is sealed.
 pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &EntityKey) -> Result<Value, AbortError> {
-    let (row, now) = (&realm.row, read.now().seconds());
+    let row = &realm.row;
+    let now = read.now().seconds();
     let mut metadata =
         JsonObject::from_iter([("federation_entity".to_owned(), json!({ "organization_name": row.display_name }))]);
     if !row.federation_anchors.is_empty()

@@ -100,8 +100,9 @@ impl ParameterPolicy {
         let within = |subset: Option<&[Value]>, superset: Option<&[Value]>| {
             subset.zip(superset).is_none_or(|(subset, superset)| is_subset(subset, superset))
         };
-        let (add, subset_of, superset_of) =
-            (self.add.as_deref(), self.subset_of.as_deref(), self.superset_of.as_deref());
+        let add = self.add.as_deref();
+        let subset_of = self.subset_of.as_deref();
+        let superset_of = self.superset_of.as_deref();
         let is_about_lists = add.or(subset_of).or(superset_of).is_some();
         let values = self.value.as_ref().map(|value| value.as_array().map_or(&[][..], Vec::as_slice));
         let is_single = self.value.as_ref().is_some_and(|value| !value.is_array() && !value.is_null());

@@ -8,7 +8,8 @@ const ABSENT: Value = Value::Null;
 
 /// Applies these policies, the trust anchor's first, to a parameter and returns the result.
 fn apply_policies(parameter: &str, original: Value, superiors: &[Value]) -> Result<Value, String> {
-    let (mut policy, name) = (MetadataPolicy::default(), parameter.to_owned());
+    let mut policy = MetadataPolicy::default();
+    let name = parameter.to_owned();
     for operators in superiors {
         policy.merge([(&name, operators.as_object().unwrap())], &[])?;
     }

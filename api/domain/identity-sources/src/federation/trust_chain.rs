@@ -55,7 +55,8 @@ impl TrustChain {
             lower.verify_signature(&upper.keys)?;
         }
         for (intermediates, statement) in subordinate_statements.iter().enumerate() {
-            let (issuer, constraints) = (&statement.claims.iss, &statement.claims.constraints);
+            let issuer = &statement.claims.iss;
+            let constraints = &statement.claims.constraints;
             if constraints.max_path_length.is_some_and(|max| intermediates > max) {
                 return Err(format!("{issuer} allows fewer intermediates below it"));
             }

@@ -54,7 +54,8 @@ impl TrustChain {
                 .map_or(claims.iss == anchor.sub, |list| list.is_empty() || list.contains(&claims.iss))
                 .then_some(())?;
             if let Some(owner) = anchor.trust_mark_owners.get(mark_type) {
-                let (jwt, keys) = (claims.delegation.as_ref()?, KeySet::parse(&owner.get("jwks")?.to_string()).ok()?);
+                let jwt = claims.delegation.as_ref()?;
+                let keys = KeySet::parse(&owner.get("jwks")?.to_string()).ok()?;
                 let (delegation, delegation_expires_at) = parse_current_claims(jwt, (mark_type, &claims.iss), now)?;
                 (*owner.get("sub")? == delegation.iss && is_signed_by(&keys, jwt, "trust-mark-delegation+jwt"))
                     .then_some(())?;

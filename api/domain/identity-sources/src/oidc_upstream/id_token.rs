@@ -108,10 +108,12 @@ pub fn verify_id_token(
     if !is_accepted_issuer(source, issuer) {
         return Err(UpstreamIdTokenError::UnexpectedIssuer(to_single_line(issuer, 200)));
     }
-    let (client, claimed) = (source.text(identity_source::CLIENT_ID), Claims::from_json(&claims));
+    let client = source.text(identity_source::CLIENT_ID);
+    let claimed = Claims::from_json(&claims);
     let audiences = claimed.get_all("aud").unwrap_or_default();
     let seconds = |at: u64| f64::from(u32::try_from(at).unwrap_or(u32::MAX));
-    let (now, min_auth_time) = (seconds(now), login_state.proved_after.map(seconds));
+    let now = seconds(now);
+    let min_auth_time = login_state.proved_after.map(seconds);
     let checks = [
         ("aud", audiences.iter().any(|audience| audience == client)),
         ("azp", text("azp").map_or(audiences.len() == 1, |party| party == client)),

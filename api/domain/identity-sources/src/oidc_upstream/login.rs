@@ -101,7 +101,8 @@ pub fn record_missing_groups(
         return Ok(TxDecision::NoWrite(()));
     };
     let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
-    let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string(), "result": result }));
+    let actor = source.as_caller(caller);
+    let changes = json!({ "user": user.key.1.to_string(), "result": result });
     unchecked::record_event(
         tx,
         &unchecked::unchecked_access(&source.realm, &actor),

@@ -218,7 +218,8 @@ impl UpstreamLoginState {
             query
                 .extend_pairs(self.proved_after.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten());
         }
-        let (endpoint, mut query) = (&metadata.authorization_endpoint, query.finish());
+        let endpoint = &metadata.authorization_endpoint;
+        let mut query = query.finish();
         if entity_configuration::is_federated(source) {
             query = entity_configuration::build_signed_request(source, &query, &self.derive("request"), now);
         }

@@ -39,8 +39,8 @@ impl UnlinkedIdentity {
     /// Creates the value for a user whom a provider has just authenticated.
     #[must_use]
     pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
-        let (LinkedIdentity { kind, issuer, subject, .. }, (name, email)) =
-            (identity.account.clone(), user.name_and_email());
+        let LinkedIdentity { kind, issuer, subject, .. } = identity.account.clone();
+        let (name, email) = user.name_and_email();
         let may_apply = source.text(identity_source::NEWCOMERS) != "refuse" && !source.is_on(identity_source::SCIM);
         Self {
             provider: source.display_name().to_owned(),
@@ -63,7 +63,8 @@ impl UnlinkedIdentity {
     /// Returns the upstream account in the form in which it is linked to a user.
     #[must_use]
     pub fn to_linked_identity(&self) -> LinkedIdentity {
-        let (issuer, subject) = (self.issuer.clone(), self.subject.clone());
+        let issuer = self.issuer.clone();
+        let subject = self.subject.clone();
         let kind = if self.is_saml { LinkedIdentity::SAML } else { LinkedIdentity::OIDC };
         LinkedIdentity { kind, issuer, subject, ..LinkedIdentity::default() }
     }

@@ -39,7 +39,8 @@ pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
 /// When a line is invalid. Saved settings are always valid.
 pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, InvalidSettingError> {
     let all_certificates = certificate::parse_pem(source.text(identity_source::METADATA_CERTIFICATES));
-    let (mut lines, mut feeds) = (source.text(identity_source::METADATA_URLS).lines(), Vec::<FeedSetting>::new());
+    let mut lines = source.text(identity_source::METADATA_URLS).lines();
+    let mut feeds = Vec::<FeedSetting>::new();
     for url in list_urls(source) {
         let invalid_setting =
             |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));

@@ -124,7 +124,8 @@ pub fn select(
     source: &SourceConfig,
     identity: &UpstreamIdentity,
 ) -> Result<Result<LinkedIdentity, BTreeSet<UserId>>, AbortError> {
-    let (mut users, mut chosen) = (BTreeSet::new(), None);
+    let mut users = BTreeSet::new();
+    let mut chosen = None;
     for (position, identifier) in identity.identifiers.iter().enumerate() {
         if let Some(user) = unchecked::user::find_by_identity(read, &source.realm, identifier.identity_key())? {
             users.insert(user.key.1);

@@ -61,10 +61,8 @@ pub fn parse_pinned(source: &SourceConfig) -> Option<SamlIdp> {
 /// # Errors
 /// When storage fails.
 pub fn find(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<Option<SamlIdp>, AbortError> {
-    let (state, mut found) = (
-        sync_runs::load_state(read, source)?,
-        parse_pinned(source).filter(|candidate| candidate.entity_id == entity_id),
-    );
+    let state = sync_runs::load_state(read, source)?;
+    let mut found = parse_pinned(source).filter(|candidate| candidate.entity_id == entity_id);
     for feed in feeds::list_valid(source, &state, read.now().0) {
         if found.is_none() {
             let key = (source.realm.clone(), source.id.clone(), hash(&feed.url), hash(entity_id));
@@ -99,7 +97,8 @@ pub fn find_in_all_sources(
 /// When storage fails.
 pub fn for_each(view: &View<'_>, source: &SourceConfig, mut visit: impl FnMut(SamlIdp)) -> Result<(), AbortError> {
     const PAGE_SIZE: usize = 256;
-    let (state, now_ms) = (sync_runs::load_state(view, source)?, view.now().0);
+    let state = sync_runs::load_state(view, source)?;
+    let now_ms = view.now().0;
     let mut visit_if_eligible = |candidate: SamlIdp| {
         if is_eligible(source, &candidate, now_ms / 1000) {
             visit(candidate);
@@ -107,7 +106,8 @@ pub fn for_each(view: &View<'_>, source: &SourceConfig, mut visit: impl FnMut(Sa
     };
     parse_pinned(source).into_iter().for_each(&mut visit_if_eligible);
     for feed in feeds::list_valid(source, &state, now_ms) {
-        let (prefix, mut after) = ((source.realm.clone(), source.id.clone(), hash(&feed.url)), None);
+        let prefix = (source.realm.clone(), source.id.clone(), hash(&feed.url));
+        let mut after = None;
         loop {
             let page = view.scan::<SamlIdps>(&prefix, after.as_ref(), PAGE_SIZE)?;
             let Some(last) = page.last() else { break };

@@ -41,8 +41,8 @@ pub fn find_due(
     if let Some(requested) = SyncPlan::requested(source, &state) {
         return Ok(Some(requested));
     }
-    let (interval, has_failed) =
-        (source.duration(identity_source::SYNC_EVERY), state.feeds.iter().any(|feed| !feed.fault.is_empty()));
+    let interval = source.duration(identity_source::SYNC_EVERY);
+    let has_failed = state.feeds.iter().any(|feed| !feed.fault.is_empty());
     let delay = if has_failed { interval.min(MAX_RETRY_DELAY) } else { interval };
     let is_due = state.settings_revision != source.revision.0
         || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
@@ -76,9 +76,11 @@ pub fn upsert_idps(
     url: &str,
     batch: &[SamlIdp],
 ) -> Result<(u64, u64), AbortError> {
-    let (mut created, mut changed) = (0, 0);
+    let mut created = 0;
+    let mut changed = 0;
     for idp in batch {
-        let (key, row) = (build_key(source, url, &idp.entity_id), to_record(idp.clone()));
+        let key = build_key(source, url, &idp.entity_id);
+        let row = to_record(idp.clone());
         match tx.get::<SamlIdps>(&key)? {
             Some(old) if old.row == row => continue,
             Some(_) => changed += 1,
@@ -135,7 +137,8 @@ pub fn finish(
             None => feed.clone(),
         };
     if !report.dry_run {
-        (new.feeds, new.settings_revision) = (outcomes.iter().map(merged).collect(), source.revision.0);
+        new.feeds = outcomes.iter().map(merged).collect();
+        new.settings_revision = source.revision.0;
         new.certificate_ends_ms = if report.fault.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
     }
     let has_written = !report.dry_run && report.created + report.changed + report.removed > 0;

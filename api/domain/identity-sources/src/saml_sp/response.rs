@@ -84,7 +84,8 @@ impl VerifiedResponse {
     /// # Errors
     /// See [`CallbackError`].
     pub fn validate(&self, source: &SourceConfig, login_state: &UpstreamLoginState) -> Result<(), CallbackError> {
-        let (assertion, contexts) = (&self.assertion, source.text(identity_source::AUTHN_CONTEXTS));
+        let assertion = &self.assertion;
+        let contexts = source.text(identity_source::AUTHN_CONTEXTS);
         if !bool::from(assertion.request.as_bytes().ct_eq(login_state.request_id(&assertion.issuer).as_bytes())) {
             Err(CallbackError::StateMismatch)
         } else if login_state.proved_after.is_some_and(|time| !assertion.is_authenticated_since(time)) {

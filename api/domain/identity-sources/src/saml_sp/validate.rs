@@ -28,7 +28,8 @@ pub(crate) fn validate_metadata(document: &str, now: u64) -> Result<(), InvalidS
 }
 
 fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
-    let (feeds, is_federation) = (feeds::parse_settings(source)?, source.is_on(identity_source::FEDERATION));
+    let feeds = feeds::parse_settings(source)?;
+    let is_federation = source.is_on(identity_source::FEDERATION);
     let has_document = !source.text(identity_source::METADATA).is_empty();
     let (setting, reason) = match feeds.len() + usize::from(has_document) {
         _ if !source.text(identity_source::MDQ_URL).is_empty() && source.text(identity_source::IDPS).is_empty() => {

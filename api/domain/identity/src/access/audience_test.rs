@@ -45,7 +45,8 @@ fn roles_for_wiki(flow: &FlowFixture) -> Value {
 
 fn set_role_audiences(flow: &FlowFixture, audiences: &[&str], caller: &Caller) -> Result<bool, StoreError> {
     let role_audiences = Some(audiences.iter().map(|&audience| audience.to_owned()).collect());
-    let (realm, patch) = (flow.fixture.realm(), ClientPatch { role_audiences, ..ClientPatch::default() });
+    let realm = flow.fixture.realm();
+    let patch = ClientPatch { role_audiences, ..ClientPatch::default() };
     flow.fixture.store.run(|tx| client::update(tx, &realm, &id("web"), &patch, caller)).map(|result| result.is_ok())
 }
 
@@ -71,8 +72,8 @@ fn a_client_administrator_neither_grants_role_audiences_nor_controls_a_client_th
         .unwrap();
     let anna =
         Caller::session(&flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(), None, "r");
-    let (secret, outranked) =
-        (ClientSecret::from_random(&[9; 64]), Err(StoreError::Denied(PermissionDenial::Outranked)));
+    let secret = ClientSecret::from_random(&[9; 64]);
+    let outranked = Err(StoreError::Denied(PermissionDenial::Outranked));
     let rotate_secret = || {
         let rotated = flow
             .fixture
@@ -92,7 +93,8 @@ fn only_0_3_clients_created_by_administrators_keep_all_roles() {
     for (is_registered, roles) in [(true, Value::Null), (false, json!(["admin"]))] {
         let written = flow.fixture.store.run(|tx| {
             let mut web = client::get(tx, &vo(), &id("web"))?.unwrap();
-            (web.row.has_role_audiences, web.row.dynamically_registered) = (false, is_registered);
+            web.row.has_role_audiences = false;
+            web.row.dynamically_registered = is_registered;
             tx.put::<Clients>(web.key, web.row).map(TxDecision::Commit)
         });
         written.unwrap().unwrap();
@@ -110,7 +112,8 @@ fn only_0_3_clients_created_by_administrators_keep_all_roles() {
 
 #[test]
 fn an_audience_that_requires_a_second_factor_requires_it_of_every_client() {
-    let (flow, request) = (setup(), format!("{WEB_QUERY}&audience=storage+wiki"));
+    let flow = setup();
+    let request = format!("{WEB_QUERY}&audience=storage+wiki");
     let code = flow.issue_code(&request);
     flow.patch_client("wiki", &ClientPatch { require_second_factor: Some(true), ..ClientPatch::default() });
     assert!(matches!(flow.evaluate(&request), AuthorizeDecision::SecondFactor));

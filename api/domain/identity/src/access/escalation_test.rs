@@ -29,7 +29,8 @@ fn grant_action(role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> TestAct
 }
 
 fn join_until_action(user: UserId, group: GroupId, ends_ms: u64) -> TestAction<'static> {
-    let (period, provenance) = (Some(MembershipPeriod { starts_ms: 0, ends_ms }), Provenance::Administrator);
+    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
+    let provenance = Provenance::Administrator;
     Box::new(move |tx, caller| {
         group::add_member(tx, &vo(), user, group, period, provenance, caller).into_result().map(drop)
     })
@@ -122,8 +123,8 @@ fn a_user_name_is_never_another_users_id() {
 #[test]
 fn only_an_administrator_adds_the_password_grant() {
     let fixture = setup();
-    let (realm, patch) =
-        (fixture.realm(), ClientPatch { grant_types: Some(vec!["password".into()]), ..ClientPatch::default() });
+    let realm = fixture.realm();
+    let patch = ClientPatch { grant_types: Some(vec!["password".into()]), ..ClientPatch::default() };
     let add: TestAction<'_> =
         Box::new(|tx, caller| client::update(tx, &realm, &id("wiki"), &patch, caller).into_result().map(drop));
     assert_eq!([CLEO, ADA].map(|user| succeeds(&fixture, user, &add)), [false, true]);

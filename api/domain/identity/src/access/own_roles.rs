@@ -98,8 +98,8 @@ pub fn extends_own_role(
         }
     };
     let Some(holder_ends_ms) = holder_ends_ms else { return Ok(false) };
-    let (current, new_expiry) =
-        (CurrentRoles::load(read, realm, id)?, comparable_end_time(ends_ms).min(comparable_end_time(holder_ends_ms)));
+    let current = CurrentRoles::load(read, realm, id)?;
+    let new_expiry = comparable_end_time(ends_ms).min(comparable_end_time(holder_ends_ms));
     // A permanent administrator must be able to manage the roles of a group that they happen to be in.
     let is_permanent = current.role_expiry(&AnyRole::Administrative(Role::Administrator)) == Some(u64::MAX);
     Ok(!(is_permanent && matches!(holder, RoleHolder::Group(_))) && current.is_extended_by(role, new_expiry))

@@ -61,7 +61,8 @@ pub(crate) fn authorize_group_rename(
     if AccessContext::resolve(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
         return Ok(());
     }
-    let (mut subtree, mut unvisited) = (Vec::new(), vec![id]);
+    let mut subtree = Vec::new();
+    let mut unvisited = vec![id];
     while let Some(group) = unvisited.pop() {
         if subtree.len() > MAX_RENAMED_GROUPS {
             return Err(AbortError::denied(PermissionDenial::Outranked));

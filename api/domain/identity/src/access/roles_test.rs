@@ -103,7 +103,8 @@ pub(super) fn join_action(user: UserId, group: GroupId) -> TestAction<'static> {
 }
 
 pub(super) fn update_user_action(fixture: &TokenFixture, user: UserId, patch: UserPatch) -> TestAction<'_> {
-    let (realm, by) = (fixture.realm(), Provenance::Administrator);
+    let realm = fixture.realm();
+    let by = Provenance::Administrator;
     Box::new(move |tx, caller| user::update(tx, &realm, user, &patch, None, by, caller).into_result().map(drop))
 }
 
@@ -130,7 +131,8 @@ fn create_client_action<'a>(fixture: &'a TokenFixture, scope: &'a str) -> TestAc
 }
 
 fn set_scope_action<'a>(fixture: &'a TokenFixture, client: &'a str, scope: &'a str) -> TestAction<'a> {
-    let (realm, patch) = (fixture.realm(), ClientPatch { scope: Some(scope.into()), ..ClientPatch::default() });
+    let realm = fixture.realm();
+    let patch = ClientPatch { scope: Some(scope.into()), ..ClientPatch::default() };
     Box::new(move |tx, by| client::update(tx, &realm, &id(client), &patch, by).into_result().map(drop))
 }
 
@@ -231,7 +233,8 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
         fields: UserPatch { user_name: Some("new".into()), ..UserPatch::default() },
         provenance: Provenance::Administrator,
     };
-    let (realm, owned) = (fixture.realm(), OpaqueToken::from_random(&[3; 32]));
+    let realm = fixture.realm();
+    let owned = OpaqueToken::from_random(&[3; 32]);
     let ends = |user| -> TestAction<'_> {
         let end = Some(START.0 + 1_000_000);
         Box::new(move |tx, by| user::set_end_time(tx, &vo(), user, end, by).into_result().map(drop))
@@ -381,8 +384,9 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(OTHER_GROUP), None);
     fixture.join(1, 6);
     let may_help = |by: &Caller| try_action(&fixture, by, "password", &set_password_action(uid(8)));
-    let (ben, alice, pia) =
-        (session_caller(&fixture, BEN), session_caller(&fixture, uid(1)), session_caller(&fixture, PIA));
+    let ben = session_caller(&fixture, BEN);
+    let alice = session_caller(&fixture, uid(1));
+    let pia = session_caller(&fixture, PIA);
     let tokens = [2, 1, 5].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
     let outcomes = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(may_help);
     assert_eq!(outcomes(), ['+'; 6]);
@@ -400,7 +404,8 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
 #[test]
 fn losing_a_role_conflicts_with_using_it() {
     let fixture = setup();
-    let (pia, greta) = (session_caller(&fixture, PIA), session_caller(&fixture, GRETA));
+    let pia = session_caller(&fixture, PIA);
+    let greta = session_caller(&fixture, GRETA);
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
     let suspend = |by: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &by);
     let take = |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());

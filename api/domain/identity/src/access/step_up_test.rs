@@ -74,7 +74,8 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
 fn the_owner_of_an_administrative_client_is_a_privileged_user() {
     let flow = FlowFixture::new();
     require_mfa(&flow.fixture, "roles", "").unwrap();
-    let (anna, secret) = (session_caller(&flow), ClientSecret::from_random(&[9; 64]));
+    let anna = session_caller(&flow);
+    let secret = ClientSecret::from_random(&[9; 64]);
     for (name, scope, expected) in [("sync", "iam:admin.write", STEP_UP), ("jobs", "storage.read:/", Ok(()))] {
         flow.fixture.add_client(name, scope, ClientPatch::default());
         flow.fixture.transact(|tx| registration::add_owner(tx, &vo(), &id(name), ANNA, &root())).unwrap();
@@ -86,7 +87,8 @@ fn the_owner_of_an_administrative_client_is_a_privileged_user() {
 #[test]
 fn a_token_adds_a_first_factor_only_soon_after_the_sign_in() {
     let flow = FlowFixture::new();
-    let (realm, caller) = (flow.fixture.realm(), token_caller(&flow, "iam:self.write"));
+    let realm = flow.fixture.realm();
+    let caller = token_caller(&flow, "iam:self.write");
     assert_eq!(flow.fixture.store.with_view(|view| has_recent_login(view, &vo(), &caller)), Ok(true));
     flow.fixture.store.set_now(START.plus_ms(16 * 60_000));
     assert_eq!(
@@ -105,7 +107,8 @@ fn an_old_session_cannot_add_an_ssh_key() {
         [(29, Ok(true)), (31, Err(StoreError::Denied(PermissionDenial::MissingPermission("a recent sign-in"))))]
     {
         let flow = FlowFixture::new();
-        let (anna, realm) = (session_caller(&flow), flow.fixture.realm());
+        let anna = session_caller(&flow);
+        let realm = flow.fixture.realm();
         flow.fixture.store.set_now(START.plus_ms(20 * 60_000));
         flow.fixture
             .transact(|tx| crate::authentication::session::touch(tx, &realm, anna.session_hash().unwrap()))

@@ -271,7 +271,8 @@ fn assert_matrix(fixture: &TestRealm, table: &str, callers: &[(&str, Caller)]) {
     let mut lines = table.lines().map(str::trim).filter(|line| !line.is_empty());
     let head: Vec<&str> = lines.next().unwrap().split_whitespace().collect();
     assert!(head.iter().copied().eq(callers.iter().map(|(name, _)| *name)), "{head:?}");
-    let (mut mismatches, mut checked) = (Vec::new(), 0);
+    let mut mismatches = Vec::new();
+    let mut checked = 0;
     for (name, permission) in PERMISSIONS {
         let line = lines.next().unwrap();
         let marks = line.strip_prefix(name).unwrap_or_else(|| panic!("{name} is not next: {line}"));
@@ -343,8 +344,8 @@ fn clients_have_the_permissions_of_their_scopes() {
 #[test]
 fn labels_and_attributes_of_a_new_group_require_an_administrator() {
     let fixture = setup();
-    let (sync, ops) =
-        (client_token_caller(&fixture, "sync", "scim:write"), client_token_caller(&fixture, "ops", "iam:admin.write"));
+    let sync = client_token_caller(&fixture, "sync", "scim:write");
+    let ops = client_token_caller(&fixture, "ops", "iam:admin.write");
     let label = Label { name: "wlcg.optional-group".into(), ..Label::default() };
     let attribute = Attribute { name: "rank".into(), value: "1".into(), ..Attribute::default() };
     let mut number = 10;
@@ -353,7 +354,8 @@ fn labels_and_attributes_of_a_new_group_require_an_administrator() {
     {
         for (caller, may) in [(&sync, may), (&ops, true)] {
             number += 1;
-            let (labels, attributes) = (labels.clone(), attributes.clone());
+            let labels = labels.clone();
+            let attributes = attributes.clone();
             let new =
                 NewGroup { id: gid(number), name: format!("g{number}"), labels, attributes, ..NewGroup::default() };
             let created = fixture.store.run(|tx| crate::users::group::create(tx, &vo(), &new, caller));
@@ -377,7 +379,8 @@ fn permissions_do_not_apply_in_another_realm() {
 #[test]
 fn an_invalidated_credential_grants_no_permission() {
     let fixture = setup();
-    let (ada, ops) = (session_caller(&fixture, ADA), client_token_caller(&fixture, "ops", "iam:admin.write"));
+    let ada = session_caller(&fixture, ADA);
+    let ops = client_token_caller(&fixture, "ops", "iam:admin.write");
     fixture.add_user(9, "eve");
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
     fixture.transact(|tx| user::set_status(tx, &vo(), ADA, false, &root())).unwrap();
@@ -396,11 +399,9 @@ fn losing_a_permission_conflicts_with_using_it() {
     let fixture = setup();
     fixture.add_user(9, "eve");
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
-    let (ada, alice, ops) = (
-        session_caller(&fixture, ADA),
-        session_caller(&fixture, ALICE),
-        client_token_caller(&fixture, "ops", "scim:write"),
-    );
+    let ada = session_caller(&fixture, ADA);
+    let alice = session_caller(&fixture, ALICE);
+    let ops = client_token_caller(&fixture, "ops", "scim:write");
     let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
     let join = |tx: &mut Tx<'_>| {
         let by = user::Provenance::Administrator;

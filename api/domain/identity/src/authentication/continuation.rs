@@ -173,7 +173,8 @@ mod tests {
 
     #[test]
     fn continuation_of_another_kind_or_realm_is_rejected() {
-        let (fixture, other) = (TestRealm::new(), TestRealm::from_realm(&new_realm("other")));
+        let fixture = TestRealm::new();
+        let other = TestRealm::from_realm(&new_realm("other"));
         let text = sign_payload(&fixture, ContinuationKind::Csrf, b"x");
         for kind in [
             ContinuationKind::Authorization,

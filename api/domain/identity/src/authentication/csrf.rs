@@ -40,7 +40,8 @@ mod tests {
     #[test]
     fn token_is_valid_only_for_its_browser_and_until_it_expires() {
         let fixture = TestRealm::new();
-        let (mine, yours) = (TokenHash::digest(b"mine"), TokenHash::digest(b"yours"));
+        let mine = TokenHash::digest(b"mine");
+        let yours = TokenHash::digest(b"yours");
         let csrf_token = fixture.store.with_view(|view| issue_token(view, &vo(), &mine)).unwrap();
         let is_valid =
             |browser| fixture.store.with_view(|view| verify_token(view, &vo(), browser, &csrf_token)).unwrap();

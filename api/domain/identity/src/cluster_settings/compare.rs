@@ -24,7 +24,8 @@ pub struct SettingDifference {
 /// Returns the fields that differ, in the order of the settings.
 #[must_use]
 pub fn diff(old: &ClusterSettings, new: &ClusterSettings) -> Vec<SettingDifference> {
-    let (old, new) = (flatten_fields(old), flatten_fields(new));
+    let old = flatten_fields(old);
+    let new = flatten_fields(new);
     let removed = old.keys().filter(|name| !new.contains_key(*name));
     let value = |fields: &Map<String, Value>, name: &str| fields.get(name).cloned().unwrap_or_default();
     let names = new.keys().chain(removed);

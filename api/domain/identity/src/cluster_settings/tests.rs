@@ -224,7 +224,8 @@ fn settings_require_a_higher_cluster_level() {
 /// Simulates a newer release, which writes a schedule field and a settings section that this release does not know.
 #[test]
 fn unknown_fields_of_a_newer_release_are_preserved() {
-    let (in_schedule, part) = (b"\xa0\x06\x07", b"\xa2\x06\x01x");
+    let in_schedule = b"\xa0\x06\x07";
+    let part = b"\xa2\x06\x01x";
     let fixture = SettingsFixture::with_schedule();
     let newer = |tx: &mut Tx<'_>| {
         let mut row = load_latest_version(tx)?.unwrap().row;

@@ -86,7 +86,8 @@ mod tests {
     fn bytes_of_the_records() {
         let text = EmailTemplate { source: "Subject: a\n\nb\n".into(), changed_ms: 1 };
         let count = EmailCount { count: 2, counted_ms: 3, expires_ms: 4, cursor_position: 5 };
-        let (text, count) = (hex(&text.encode_to_vec()), hex(&count.encode_to_vec()));
+        let text = hex(&text.encode_to_vec());
+        let count = hex(&count.encode_to_vec());
         compare("letters.txt", &format!("text: {text}\nmail count: {count}\n"));
     }
 }

@@ -207,7 +207,8 @@ impl<'a> RowFields<'a> {
 
 fn decode_next<'a>(fields: &mut &'a [u8]) -> Option<(ListField, &'a [u8])> {
     let (number, mut rest) = fields.split_first()?;
-    let (mut length, mut shift) = (0, 0);
+    let mut length = 0;
+    let mut shift = 0;
     loop {
         let (byte, remaining) = rest.split_first()?;
         rest = remaining;

@@ -42,7 +42,9 @@ impl GroupNameIndex {
 
     /// Returns the groups whose full names contain `text`.
     pub(super) fn find_containing(&self, text: &[u8]) -> RowSelection {
-        let (finder, mut found, mut from) = (Finder::new(text), RowSelection::default(), 0);
+        let finder = Finder::new(text);
+        let mut found = RowSelection::default();
+        let mut from = 0;
         while let Some(position) = self.text.get(from..).and_then(|rest| finder.find(rest)) {
             let at = self.ends.partition_point(|end| *end <= from + position);
             let (Some(slot), Some(end)) = (self.slots.get(at), self.ends.get(at)) else { break };
@@ -65,7 +67,8 @@ impl GroupNameIndex {
 
     /// Returns the position of the first name that does not sort before `text`.
     pub(super) fn lower_bound(&self, text: &[u8]) -> usize {
-        let (mut from, mut to) = (0, self.slots.len());
+        let mut from = 0;
+        let mut to = self.slots.len();
         while from < to {
             let middle = from.midpoint(to);
             if self.name(middle).is_some_and(|name| name < text) {
@@ -114,7 +117,8 @@ fn parent(row: RowFields<'_>) -> Option<ResourceId> {
 
 /// Returns a group's full name in its original spelling.
 pub(super) fn original_full_name(groups: &ResourceList, id: &ResourceId) -> Option<String> {
-    let (mut names, mut next) = (Vec::new(), Some(*id));
+    let mut names = Vec::new();
+    let mut next = Some(*id);
     while let Some(id) = next {
         let row = groups.get(&id).filter(|_| names.len() < MAX_DEPTH)?;
         names.push(String::from_utf8_lossy(row.first(ListField::LeafName)?));

@@ -147,9 +147,12 @@ impl ResourceList {
     /// Selects the rows that match a filter, but stops and returns `None` once more than `limit` are found.
     #[must_use]
     pub fn select_at_most(&self, name: &[u8], filter: &RowFilter<'_>, limit: usize) -> Option<RowSelection> {
-        let (cached, hints) = (self.search_cache.get(name), self.rows.prioritize_hints(&filter.hints));
+        let cached = self.search_cache.get(name);
+        let hints = self.rows.prioritize_hints(&filter.hints);
         let mut chunks = self.rows.candidates(&hints);
-        let (mut scanned, mut count, mut done) = (0, 0, 0);
+        let mut scanned = 0;
+        let mut count = 0;
+        let mut done = 0;
         for (chunk, matched) in self.rows.chunk_views().zip(&mut chunks) {
             if let Some(cached) = cached.as_ref().and_then(|cached| cached.matches_in(done, chunk)) {
                 *matched = cached;
@@ -162,7 +165,8 @@ impl ResourceList {
                     }
                 }
             }
-            (count, done) = (count + matched.len(), done + 1);
+            count = count + matched.len();
+            done = done + 1;
             if count > limit {
                 break;
             }

@@ -75,7 +75,8 @@ impl SearchHints {
     /// at which each ends.
     pub(super) fn narrow(&self, candidates: &mut ChunkBitSet, bytes: &[u8], ends: &[u32]) {
         let Some(short) = &self.short_text else { return };
-        let (mut matching, mut from) = (ChunkBitSet::default(), 0);
+        let mut matching = ChunkBitSet::default();
+        let mut from = 0;
         while let Some(offset) = bytes.get(from..).and_then(|rest| short.find(rest)) {
             let at = ends.partition_point(|end| *end as usize <= from + offset);
             let Some(end) = ends.get(at) else { break };
@@ -88,7 +89,8 @@ impl SearchHints {
 
 /// Calls `f` with each bucket of a row.
 fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
-    let (mut given, mut family) = (&[][..], &[][..]);
+    let mut given = &[][..];
+    let mut family = &[][..];
     for (field, value) in row.entries() {
         match field {
             ListField::FamilyName => family = value,

@@ -86,7 +86,8 @@ impl TextMatcher {
 
     /// Returns whether the text occurs in "given family", the user name, or another searched field.
     fn matches_user(&self, row: RowFields<'_>, searched: SearchedFields) -> bool {
-        let (mut given, mut family) = (&[][..], &[][..]);
+        let mut given = &[][..];
+        let mut family = &[][..];
         for (field, value) in row.entries() {
             match field {
                 ListField::FamilyName => family = value,
@@ -196,7 +197,8 @@ impl RealmLists {
     /// email address. Returns them sorted by user name. Unknown IDs are ignored.
     #[must_use]
     pub fn search_users_among(&self, ids: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
-        let (text, mut found) = (TextMatcher::new(text), RowSelection::default());
+        let text = TextMatcher::new(text);
+        let mut found = RowSelection::default();
         for id in ids {
             if let Some((slot, row)) = self.users.slot_and_row(id)
                 && text.matches_user(row, SearchedFields::Emails)
@@ -264,7 +266,8 @@ impl RealmLists {
 impl SearchResults {
     fn from_view(order: &SortedView<'_>, descending: bool, positions: Range<usize>) -> Self {
         let total = order.len();
-        let (start, end) = (positions.start.min(total), positions.end.min(total));
+        let start = positions.start.min(total);
+        let end = positions.end.min(total);
         if !descending {
             return Self { total, ids: order.ids(start..end) };
         }

@@ -152,7 +152,8 @@ fn users_are_found_by_label_authority_or_within_a_group() {
 /// Fetches all pages, one user per page, and returns those users and the total count.
 fn collect_pages(users: &ResourceList, mut query: users::UserListQuery) -> (Vec<u8>, usize) {
     query.page_size = 1;
-    let (mut all, number) = (Vec::new(), query.count_matches(users));
+    let mut all = Vec::new();
+    let number = query.count_matches(users);
     loop {
         let page = query.fetch_page(users);
         all.extend(page.ids.iter().map(|id| id[0]));

@@ -30,7 +30,8 @@ struct SortValues<'a> {
 impl<'a> SortValues<'a> {
     fn from_row(by: SortFields, row: RowFields<'a>) -> Self {
         let value = |at: usize| by.get(at).and_then(|by| row.first(*by));
-        let (first, second) = (value(0), value(1));
+        let first = value(0);
+        let second = value(1);
         let is_none = first.or(second).is_none();
         Self { is_none, first: first.unwrap_or_default(), second: second.unwrap_or_default() }
     }
@@ -47,9 +48,11 @@ impl<'a> SortValues<'a> {
             // Everything before the offset is in the first value, or is the zero byte after it.
             rest.nth(skipped);
         }
-        let (mut bytes, mut length) = ([0; 8], 0);
+        let mut bytes = [0; 8];
+        let mut length = 0;
         for (to, byte) in bytes.iter_mut().take(PREFIX_BYTES).zip(rest.by_ref()) {
-            (*to, length) = (*byte, length + 1);
+            *to = *byte;
+            length = length + 1;
         }
         // The length goes last, so that `a` sorts before `a\0`. It is one greater if more bytes follow.
         u64::from_be_bytes(bytes) | (length + u64::from(rest.next().is_some()))

@@ -79,7 +79,8 @@ fn check(store: &MemoryStore, synced: &ListCache) {
         let lists = |list_cache: &ListCache| {
             store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &realm)))).unwrap().users
         };
-        let (list, fresh) = (lists(synced), lists(&fresh));
+        let list = lists(synced);
+        let fresh = lists(&fresh);
         let rows = rows(&list);
         assert_eq!(rows, self::rows(&fresh));
         assert_eq!(list.len(), rows.len());
@@ -87,7 +88,8 @@ fn check(store: &MemoryStore, synced: &ListCache) {
         assert!(ids.is_sorted());
         assert_eq!(list.by_id().ids(0..list.len()), ids);
         for position in (0..ids.len()).step_by(37) {
-            let (id, end) = (&ids[position], (position + 5).min(ids.len()));
+            let id = &ids[position];
+            let end = (position + 5).min(ids.len());
             let before = |inclusive| list.by_id().count_before(None, *id, inclusive);
             assert_eq!((before(false), before(true)), (position, position + 1));
             assert_eq!(list.by_id().ids(position..end), ids[position..end]);
@@ -105,7 +107,8 @@ fn check_order(list: &ResourceList, by: ListField, ids: &[ResourceId]) {
     sorted.sort_by_key(|id| (value(id).is_none(), value(id), *id));
     assert_eq!(order.ids(0..ids.len()), sorted, "{by:?}");
     for position in (0..ids.len()).step_by(37) {
-        let (id, end) = (&sorted[position], (position + 5).min(ids.len()));
+        let id = &sorted[position];
+        let end = (position + 5).min(ids.len());
         let before = |inclusive| order.count_before(value(id), *id, inclusive);
         assert_eq!((before(false), before(true)), (position, position + 1), "{by:?}");
         assert_eq!(order.ids(position..end), sorted[position..end], "{by:?}");

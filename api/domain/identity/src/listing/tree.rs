@@ -23,7 +23,8 @@ impl GroupNameIndex {
         let mut next = self.lower_bound(parent);
         iter::from_fn(move || {
             loop {
-                let (position, leaf) = (next, self.name(next)?.strip_prefix(parent)?);
+                let position = next;
+                let leaf = self.name(next)?.strip_prefix(parent)?;
                 let Some(slash) = leaf.iter().position(|byte| *byte == b'/') else {
                     next += 1;
                     return Some(position);
@@ -60,7 +61,8 @@ impl RealmLists {
     /// Searches like [`search_groups`](Self::search_groups), but only among these groups and their descendants.
     #[must_use]
     pub fn search_groups_among(&self, roots: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
-        let (names, mut in_subtrees) = (self.groups.full_names(), BTreeSet::new());
+        let names = self.groups.full_names();
+        let mut in_subtrees = BTreeSet::new();
         for name in roots.iter().filter_map(|top| folded_full_name(&self.groups, top)) {
             in_subtrees.insert(names.lower_bound(name.as_bytes()));
             in_subtrees.extend(names.descendants(name.as_bytes()));
@@ -81,7 +83,8 @@ impl RealmLists {
 
     /// Counts the groups at these positions in the order of full names, and returns one page of them.
     fn page_of_groups(&self, group_positions: impl Iterator<Item = usize>, positions: &Range<usize>) -> SearchResults {
-        let (names, mut results) = (self.groups.full_names(), SearchResults::default());
+        let names = self.groups.full_names();
+        let mut results = SearchResults::default();
         for position in group_positions {
             if positions.contains(&results.total) {
                 results.ids.extend(names.slot(position).and_then(|slot| self.groups.id(slot)));

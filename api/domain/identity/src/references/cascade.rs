@@ -35,7 +35,8 @@ fn remove_reference(
     reference: &Reference,
     caller: &Caller,
 ) -> Result<(), AbortError> {
-    let (name, allowed) = (&reference.name, WriteAccess::from_verified_secret(realm, caller));
+    let name = &reference.name;
+    let allowed = WriteAccess::from_verified_secret(realm, caller);
     let number = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
     // No write here adds a key to a unique index, so none fails with `DuplicateKeyError`.
     match (reference.kind, &reference.target) {

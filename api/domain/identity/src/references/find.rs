@@ -116,7 +116,8 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
 fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     for version in cedar_policies::current_versions(read, realm)? {
-        let (client, files) = (&version.key.1, cedar_policies::load_bindings(read.unguarded(), &version)?);
+        let client = &version.key.1;
+        let files = cedar_policies::load_bindings(read.unguarded(), &version)?;
         for (file, bindings) in files.iter().filter(|(file, _)| file.ends_with(POLICY_EXTENSION)) {
             let group = |name: &String| {
                 bindings.group(name).map_or_else(|| ReferenceTarget::GroupName(name.clone()), ReferenceTarget::Group)
@@ -175,7 +176,8 @@ fn find_files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Resul
 
 /// Finds the references that can be looked up by their target.
 fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -> ReferencesResult {
-    let (view, mut references) = (read.unguarded(), Vec::new());
+    let view = read.unguarded();
+    let mut references = Vec::new();
     let mut add = |kind, name: String, field: &str| references.push(Reference::new(kind, &name, field, target.clone()));
     match target {
         _ if read.level() < ClusterLevel::RELEASE_0_3 => {}

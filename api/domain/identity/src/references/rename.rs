@@ -106,14 +106,16 @@ pub(crate) fn prepare_rename(
     new: &Group,
     caller: &Caller,
 ) -> Result<Result<(), GroupNameError>, AbortError> {
-    let ((realm, id), view) = (&old.key, tx.unguarded());
+    let (realm, id) = &old.key;
+    let view = tx.unguarded();
     if is_reserved(tx, realm, new, caller)? {
         return Ok(Err(GroupNameError::Reserved));
     }
     if is_other_groups_id(tx, realm, *id, new)? {
         return Ok(Err(GroupNameError::SameAsId));
     }
-    let (mut unbound, mut clients) = (Vec::new(), BTreeSet::new());
+    let mut unbound = Vec::new();
+    let mut clients = BTreeSet::new();
     let mut locks = Vec::from_iter(find_naming_source(tx, old)?);
     let old_path = fold_segments(&group::full_name(view, realm, *id)?.unwrap_or_default());
     for reference in find_by_kind(tx, realm, TargetKind::Group)? {

@@ -14,7 +14,8 @@ const PAGE_SIZE: usize = 1000;
 /// Returns the events of one chain after the restore point, and whether some of them have been pruned.
 fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(Vec<StoredEvent>, bool), AbortError> {
     let name = chain.name();
-    let (from, end) = (past.audit_head(name)?.count, last.audit_head(name)?.count);
+    let from = past.audit_head(name)?.count;
+    let end = last.audit_head(name)?.count;
     let mut events = Vec::new();
     let kept_after = last.audit_base(name)?.head.count;
     let mut next = from.max(kept_after) + 1;
@@ -36,7 +37,8 @@ fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(
 pub fn revocations_since(past: &View<'_>, last: &View<'_>) -> Result<Revocations, AbortError> {
     let realms = realm::list(past)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
     let chains: Vec<AuditChain> = [AuditChain::Cluster].into_iter().chain(realms).collect();
-    let (mut all, mut incomplete) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut incomplete = Vec::new();
     for chain in &chains {
         let (events, is_pruned) = load_events(past, last, chain)?;
         all.extend(events.into_iter().map(|event| (chain.name(), event)));

@@ -86,7 +86,9 @@ impl<'a> RevocationCollector<'a> {
     /// Creates a collector that works like [`collect_revocations`], for events that arrive incrementally.
     #[must_use]
     pub fn new(past: &'a View<'a>, last: &'a View<'a>) -> Self {
-        let (realms, authors, pruned_chains) = (BTreeMap::new(), BTreeSet::new(), BTreeSet::new());
+        let realms = BTreeMap::new();
+        let authors = BTreeSet::new();
+        let pruned_chains = BTreeSet::new();
         Self {
             restore_point: past,
             last_state: last,
@@ -185,7 +187,8 @@ impl<'a> RevocationCollector<'a> {
         realm: Option<&RealmId>,
         event: &AuditEventBody<'_>,
     ) -> Result<bool, AbortError> {
-        let (past, last) = (self.restore_point, self.last_state);
+        let past = self.restore_point;
+        let last = self.last_state;
         if let RevocationTarget::Event(number) = revocation.target {
             return Ok(number <= past.audit_head(&revocation.realm)?.count);
         }
@@ -264,7 +267,8 @@ impl<'a> RevocationCollector<'a> {
             return Ok((Arc::clone(name), id.clone()));
         }
         let id = RealmId::parse(chain).ok().map(|id| realm::get(self.restore_point, &id)).transpose()?.flatten();
-        let (name, id) = (Arc::<str>::from(chain), id.map(|realm| realm.key));
+        let name = Arc::<str>::from(chain);
+        let id = id.map(|realm| realm.key);
         self.realms.insert(Arc::clone(&name), id.clone());
         Ok((name, id))
     }
@@ -328,7 +332,8 @@ impl<'a> RevocationCollector<'a> {
         realm: &RealmId,
         LostAccess { kind, target: object, end_ms }: LostAccess,
     ) -> Result<(), AbortError> {
-        let (realm, author) = (self.resolve_realm(realm.as_str())?.0, self.intern_author("unknown"));
+        let realm = self.resolve_realm(realm.as_str())?.0;
+        let author = self.intern_author("unknown");
         self.revocations.push(Revocation {
             kind,
             realm,
@@ -388,7 +393,8 @@ impl<'a> RevocationCollector<'a> {
             }
         }
         let mut revocations = Revocations::from_events(self.revocations);
-        (revocations.histories, revocations.password_resets) = (self.histories, self.password_resets);
+        revocations.histories = self.histories;
+        revocations.password_resets = self.password_resets;
         Ok(revocations)
     }
 }

@@ -129,7 +129,8 @@ fn latest_refresh_token_keeps_working() {
     let last = std::mem::replace(&mut flow.fixture, new);
     let taken = past.store.with_view(|past| {
         let steps = last.store.with_view(|last| {
-            let (mut families, mut taken) = (UsedFamilyScanner::new(past, last), 0);
+            let mut families = UsedFamilyScanner::new(past, last);
+            let mut taken = 0;
             while let Some(step) = families.next_step()? {
                 let take = |tx: &mut Tx<'_>| copy_refresh_families(tx, last, &step).map(TxDecision::Commit);
                 taken += flow.fixture.store.run(take).unwrap();
@@ -180,7 +181,8 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("old")));
     let past = fork_restore_point(&last);
-    let (hash, lifetime) = (TokenHash::digest(b"link"), std::time::Duration::from_secs(60));
+    let hash = TokenHash::digest(b"link");
+    let lifetime = std::time::Duration::from_secs(60);
     last.transact(|tx| {
         one_time_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync_operator())
     })
@@ -208,7 +210,8 @@ fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() 
     let last = setup();
     create_user(&last, ANNA, "anna", Some(&hash_password("old")));
     let past = fork_restore_point(&last);
-    let (issuer, subject) = ("https://idp.example".to_owned(), "intruder".to_owned());
+    let issuer = "https://idp.example".to_owned();
+    let subject = "intruder".to_owned();
     let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
     last.transact(|tx| user::link_identity(tx, &vo(), ANNA, &account, Provenance::Administrator, &sync_operator()))
         .unwrap();

@@ -52,7 +52,8 @@ pub(super) fn for_each_change<T: Table>(
     if past.revision() == last.revision() {
         return Ok(());
     }
-    let (mut old, mut new) = (PeekableTable::<T>::new(past), PeekableTable::<T>::new(last));
+    let mut old = PeekableTable::<T>::new(past);
+    let mut new = PeekableTable::<T>::new(last);
     loop {
         let order = match (old.peek_key()?, new.peek_key()?) {
             (None, None) => return Ok(()),

@@ -106,7 +106,8 @@ impl<'a> EndDateScanner<'a> {
     /// # Errors
     /// When storage fails.
     pub fn next_step(&mut self) -> Result<Option<Vec<FutureEndDate>>, AbortError> {
-        let (mut step, mut mutations) = (Vec::new(), 0);
+        let mut step = Vec::new();
+        let mut mutations = 0;
         loop {
             while let Some(date) = self.pending.pop_front() {
                 if mutations + date.mutation_count() > MAX_MUTATIONS && !step.is_empty() {

@@ -52,7 +52,9 @@ pub fn apply_held_end_date(
     key: &(RealmId, UserId, GroupId),
     caller: &Caller,
 ) -> TxResult<bool, HeldEndDateError> {
-    let (realm, user, group) = (&key.0, key.1, key.2);
+    let realm = &key.0;
+    let user = key.1;
+    let group = key.2;
     access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
     let applied = !held_end_date_status(tx, &held)?.is_superseded;

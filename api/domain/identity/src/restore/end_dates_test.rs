@@ -56,7 +56,8 @@ fn restore_and_hold(past: &TestRealm, days: u64) -> TestRealm {
     let hold =
         |step: Vec<FutureEndDate>| new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
     let moved = past.store.with_view(|past| {
-        let (mut dates, mut moved) = (EndDateScanner::new(past), 0);
+        let mut dates = EndDateScanner::new(past);
+        let mut moved = 0;
         while let Some(step) = dates.next_step()? {
             moved += hold(step);
         }
@@ -327,7 +328,8 @@ fn many_dates_are_held_in_bounded_steps() {
 fn restore_and_hold_in_steps(past: &TestRealm) -> TestRealm {
     let new = begin_restore(past, 1);
     let steps = past.store.with_view(|past| {
-        let (mut dates, mut steps) = (EndDateScanner::new(past), Vec::new());
+        let mut dates = EndDateScanner::new(past);
+        let mut steps = Vec::new();
         while let Some(step) = dates.next_step()? {
             steps.push(step);
         }

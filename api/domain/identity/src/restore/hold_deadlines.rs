@@ -97,7 +97,8 @@ pub(crate) const LAST_USES: &str = "the inactivity period of accounts and client
 fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -> Result<HoldPlan, AbortError> {
     let mut holds = HoldPlan::default();
     while let Some(batch) = dates.next_step()? {
-        let (mut step, mut expired) = (Vec::new(), Vec::new());
+        let mut step = Vec::new();
+        let mut expired = Vec::new();
         for date in batch {
             if !has_role(states.restore_point, date.user())? {
                 holds.restrictions.extend(report_expiry(states, &date)?);
@@ -157,7 +158,8 @@ fn find_expired_account(last: &View<'_>, date: &FutureEndDate) -> Result<Option<
 
 /// Reports an end date that had taken effect in the last state.
 fn report_expiry(states: &StateComparison<'_>, date: &FutureEndDate) -> Result<Option<Restriction>, AbortError> {
-    let (last, now) = (states.last_state, states.last_state.now().0);
+    let last = states.last_state;
+    let now = states.last_state.now().0;
     match &date.record {
         ExpiringRecord::Account { user: (realm, id), end_ms, .. } if *end_ms <= now => {
             let has_expired =

@@ -71,7 +71,8 @@ fn each_of_several_restores_invalidates_the_tokens_it_lost() {
 fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
     const START: u64 = (1 << 44) + 4_000;
     let old = setup();
-    let (original, past) = (old.issue_token("robot"), fork_restore_point(&old));
+    let original = old.issue_token("robot");
+    let past = fork_restore_point(&old);
     let superseded = [1, 2].map(|incarnation| begin_restore(&past, incarnation).issue_token("robot"));
     let new = TestRealm { store: past.store.fork(Revision(START)), keys: KeyCache::new() };
     new.commit(|tx| begin_incarnation(tx, &RestoreInfo { tag: tag(2), ..restore_params(&past, 1) }).unwrap());
@@ -120,7 +121,8 @@ fn a_recovery_during_an_upgrade_has_no_tag_and_compares_revisions() {
         new.commit(|tx| tag_incarnation(tx, 1, &tag(1)).unwrap());
         new
     };
-    let (earlier, later) = (recover(0), recover(20_000));
+    let earlier = recover(0);
+    let later = recover(20_000);
     let before_finalising = earlier.issue_token("robot");
     earlier.store.set_level(ClusterLevel::RELEASE_0_4);
     assert!(earlier.is_active(&before_finalising) && earlier.is_active(&earlier.issue_token("robot")));

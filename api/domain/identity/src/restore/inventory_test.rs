@@ -52,7 +52,8 @@ fn signing_key_that_differs_from_the_published_key_is_reported() {
 #[test]
 fn dangling_references_are_reported() {
     let fixture = setup();
-    let (missing_user, missing_group) = (UserId([8; 16]), GroupId([9; 16]));
+    let missing_user = UserId([8; 16]);
+    let missing_group = GroupId([9; 16]);
     fixture.commit(|tx| {
         let _ = tx.put::<Memberships>((vo(), missing_user, missing_group), Membership::default()).unwrap();
         for key in keys::list(tx, &vo()).unwrap() {

@@ -41,7 +41,8 @@ pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreSt
 
 /// Copies the records that were written after the restore point, in the realms that exist at that point.
 pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let (realms, mut records) = (realm_ids(past)?, Vec::new());
+    let realms = realm_ids(past)?;
+    let mut records = Vec::new();
     for_each_change::<T>(past, last, |change| {
         if realm_of(&change.key.to_bytes()).is_some_and(|realm| realms.contains(&realm)) {
             records.extend(change.after.map(|row| (change.key, row)));
@@ -94,7 +95,8 @@ pub(crate) fn plan_retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsR
 
 /// Returns the [`copy_refresh_families`] steps for the families that were used after the restore point.
 pub(crate) fn plan_refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let (mut families, mut steps) = (UsedFamilyScanner::new(past, last), Vec::<RestoreStep<'a>>::new());
+    let mut families = UsedFamilyScanner::new(past, last);
+    let mut steps = Vec::<RestoreStep<'a>>::new();
     while let Some(keys) = families.next_step()? {
         steps.push(Box::new(move |tx| copy_refresh_families(tx, last, &keys).map(drop)));
     }

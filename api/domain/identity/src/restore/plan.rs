@@ -46,8 +46,10 @@ impl RestorePlan {
         reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
         reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
         reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
-        let (mut held, mut kept_latest, mut invalidated, mut hold_steps) =
-            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut held = Vec::new();
+        let mut kept_latest = Vec::new();
+        let mut invalidated = Vec::new();
+        let mut hold_steps = Vec::new();
         for table in LIFECYCLES {
             reverted.extend(table.restrictions(&comparison)?);
             for action in table.on_restore() {

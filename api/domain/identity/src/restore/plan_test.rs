@@ -83,7 +83,8 @@ fn keys_that_partners_hold_come_from_the_last_state() {
 
 #[test]
 fn a_self_registered_client_that_was_used_since_is_not_removed_as_unused() {
-    let (last, key) = (setup(), (vo(), id("robot")));
+    let last = setup();
+    let key = (vo(), id("robot"));
     put::<Registrations>(&last, &key, &ClientRegistration { registered_by: Vec::new(), expires_at_ms: START.0 + 1000 });
     let past = fork_restore_point(&last);
     let realm = last.realm();
@@ -211,8 +212,8 @@ fn tokens_stay_revoked_whatever_revoked_them() {
 fn an_extension_that_is_lost_because_an_author_is_excluded_is_listed() {
     let last = setup_with_anna();
     let extend_to = |end_ms: u64| {
-        let (role, holder) =
-            (crate::users::admin_role::Role::Auditor, crate::users::admin_role::RoleHolder::User(ANNA));
+        let role = crate::users::admin_role::Role::Auditor;
+        let holder = crate::users::admin_role::RoleHolder::User(ANNA);
         last.transact(|tx| crate::users::admin_role::grant(tx, &vo(), role, holder, Some(end_ms), &sync_operator()))
             .unwrap();
         set_account_end(&last, ANNA, Some(end_ms), &root());
@@ -249,7 +250,8 @@ fn a_revocation_whose_author_is_excluded_is_listed_once() {
 
 #[test]
 fn a_removed_owner_and_the_link_of_a_used_or_resent_invitation_do_not_return() {
-    let (last, owner) = (setup_with_anna(), (vo(), id("robot"), ANNA));
+    let last = setup_with_anna();
+    let owner = (vo(), id("robot"), ANNA);
     let [used, resent, open] = [1, 2, 3].map(|number| (vo(), InvitationId([number; 16])));
     let invitation =
         |token: u8| Invitation { token_hash: vec![token; 32], expires_ms: u64::MAX, ..Invitation::default() };
@@ -335,7 +337,8 @@ fn a_rejected_role_proposal_or_group_request_is_listed() {
         state: state.stored(),
         ..GroupRequest::default()
     };
-    let (key, pending) = ((vo(), RequestId([1; 16])), request(GroupRequestState::Pending));
+    let key = (vo(), RequestId([1; 16]));
+    let pending = request(GroupRequestState::Pending);
     let listed = |state| restrictions_for_change::<GroupRequests>(&key, &pending, Some(&request(state)));
     assert!(listed(GroupRequestState::Rejected)[0].ends_with("was rejected"));
     assert_eq!(listed(GroupRequestState::Approved), [""; 0]);

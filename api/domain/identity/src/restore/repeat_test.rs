@@ -139,7 +139,8 @@ const CASES: &[RevocationCase] = &[
     ),
     (
         |last| {
-            let (fixture, client) = (&last.flow.fixture, last.flow.authenticate_client("web"));
+            let fixture = &last.flow.fixture;
+            let client = last.flow.authenticate_client("web");
             let realm = fixture.realm();
             fixture
                 .store
@@ -250,7 +251,8 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
         flow.fixture
             .transact(|tx| admin_role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root()))
             .unwrap();
-        let (issued_token, past) = (flow.issue_refresh_token("web"), fork_restore_point(&flow.fixture));
+        let issued_token = flow.issue_refresh_token("web");
+        let past = fork_restore_point(&flow.fixture);
         action(&flow.fixture);
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: issued_token };
         new.flow.fixture = begin_restore(&past, 1);
@@ -263,7 +265,8 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
 #[test]
 fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
     let last = setup();
-    let (token, past) = (last.issue_token("robot"), fork_restore_point(&last));
+    let token = last.issue_token("robot");
+    let past = fork_restore_point(&last);
     for active in [false, true] {
         last.transact(|tx| client::set_active(tx, &vo(), &id("robot"), active, &root())).unwrap();
     }
@@ -277,9 +280,10 @@ fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
 fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    let (cms, is_member) = (GroupId([7; 16]), |fixture: &TestRealm| {
+    let cms = GroupId([7; 16]);
+    let is_member = |fixture: &TestRealm| {
         fixture.store.with_view(|view| view.get::<Memberships>(&(vo(), ANNA, GroupId([7; 16])))).unwrap().is_some()
-    });
+    };
     last.commit(|tx| {
         tx.put::<Groups>((vo(), cms), Group { name: "cms".into(), ..Group::default() }).unwrap().unwrap();
         tx.put::<Memberships>((vo(), ANNA, cms), Membership::default()).unwrap().unwrap();
@@ -296,7 +300,8 @@ fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
 
 #[test]
 fn a_role_keeps_its_extension_unless_an_author_is_excluded() {
-    let (last, end) = (setup(), START.plus_ms(3_600_000));
+    let last = setup();
+    let end = START.plus_ms(3_600_000);
     create_user(&last, ANNA, "anna", None);
     let grant = |until| {
         last.transact(|tx| {

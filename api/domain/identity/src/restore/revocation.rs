@@ -255,7 +255,9 @@ impl Revocations {
         for latest_first in
             revocations.chunk_by_mut(|revocation, other| revocation.grouping_key() == other.grouping_key())
         {
-            let (mut reinstated, mut later_end, mut authors) = (false, 0, BTreeSet::new());
+            let mut reinstated = false;
+            let mut later_end = 0;
+            let mut authors = BTreeSet::new();
             for revocation in latest_first {
                 let lifted = reinstated || revocation.end_ms < later_end;
                 // The same revocation by another author is kept, because one of the authors may be excluded.
@@ -313,7 +315,8 @@ impl Revocations {
         self.distrusted.add_author(&author, &revocations, &self.password_resets);
         revocations.retain(|revocation| revocation.author != author);
         let remaining = Self::from_events(revocations);
-        (self.all, self.in_effect_count) = (remaining.all, remaining.in_effect_count);
+        self.all = remaining.all;
+        self.in_effect_count = remaining.in_effect_count;
         let repeated: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
         excluded.retain(|revocation| !repeated.contains(&revocation.grouping_key()));
         self.excluded = excluded;

@@ -152,7 +152,8 @@ fn hold_if_extended(
 
 /// Finds the administrative roles that were extended after the restore point.
 pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
-    let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleGrants>::new());
+    let mut holds = HoldPlan::default();
+    let mut roles = PagedScan::<RoleGrants>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
         for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
             let newest_ms = match key.1 {
@@ -169,7 +170,8 @@ pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPl
 
 /// Finds the application roles that were extended after the restore point.
 pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
-    let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleAssignments>::new());
+    let mut holds = HoldPlan::default();
+    let mut roles = PagedScan::<RoleAssignments>::new();
     while let Some(page) = roles.next_page(states.restore_point)? {
         for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
             // A role that was deleted and defined again, or granted again for a later period, was not extended.

@@ -72,7 +72,8 @@ pub fn summarise_scrub(view: &View<'_>) -> Result<ScrubSummary, AbortError> {
 /// # Errors
 /// When storage fails.
 pub fn scrub_steps<'a>(past: &View<'_>, last: &'a View<'a>) -> Result<(Vec<RestoreStep<'a>>, ScrubCounts), AbortError> {
-    let (mut steps, mut counts) = (keep_latest::plan_erasures(past, last)?, ScrubCounts::default());
+    let mut steps = keep_latest::plan_erasures(past, last)?;
+    let mut counts = ScrubCounts::default();
     steps.extend(release_user_names(past)?);
     for table in LIFECYCLES {
         let (table_steps, count) = table.scrub_steps(past)?;
@@ -107,7 +108,8 @@ pub(super) fn rewrite_steps<T: Table>(
 /// Returns an upper bound on the mutations needed to rewrite a record: its index entries and sets change, and it may
 /// gain a few.
 fn mutation_cost<T: Table>(record: &StoredRecord<T>) -> usize {
-    let (mut entries, mut epochs) = (Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut epochs = Vec::new();
     T::Indexes::entries(&record.key, &record.row, ClusterLevel::SUPPORTED, &mut entries);
     T::Sets::epochs(&record.key, &record.row, ClusterLevel::SUPPORTED, &mut epochs);
     4 + 2 * (entries.len() + epochs.len())
@@ -130,17 +132,25 @@ fn rewrite_matching_steps<T: Table>(
             Ok(())
         })
     };
-    let (mut steps, mut records, mut mutations) = (Vec::new(), Vec::new(), 0);
-    let (mut scanner, mut realm, mut number, mut count) = (PagedScan::<T>::new(), None, 0, 0);
+    let mut steps = Vec::new();
+    let mut records = Vec::new();
+    let mut mutations = 0;
+    let mut scanner = PagedScan::<T>::new();
+    let mut realm = None;
+    let mut number = 0;
+    let mut count = 0;
     while let Some(page) = scanner.next_page(view)? {
         for record in page.into_iter().filter(&is_selected) {
-            let (cost, record_realm) = (mutation_cost(&record), realm_of(&record.key.to_bytes()));
+            let cost = mutation_cost(&record);
+            let record_realm = realm_of(&record.key.to_bytes());
             if mutations + cost > MAX_MUTATIONS && !records.is_empty() {
                 steps.push(step(std::mem::take(&mut records)));
                 mutations = 0;
             }
             number = if record_realm == realm { number + 1 } else { 1 };
-            (realm, mutations, count) = (record_realm, mutations + cost, count + 1);
+            realm = record_realm;
+            mutations = mutations + cost;
+            count = count + 1;
             records.push((record.key, number));
         }
     }

@@ -78,7 +78,8 @@ pub fn audit_scrub(tx: &mut Tx<'_>, backup: &str, counts: ScrubCounts) -> Result
 /// # Errors
 /// When storage fails.
 pub fn list_password_batches(view: &View<'_>) -> Result<Vec<Vec<(RealmId, UserId)>>, AbortError> {
-    let (mut steps, mut users) = (Vec::new(), PagedScan::<Users>::new());
+    let mut steps = Vec::new();
+    let mut users = PagedScan::<Users>::new();
     while let Some(page) = users.next_page(view)? {
         let live_users = page.into_iter().filter(|stored| stored.row.status != UserStatus::Deleting.to_stored());
         let keys: Vec<_> = live_users.map(|stored| stored.key).collect();

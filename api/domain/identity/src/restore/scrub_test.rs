@@ -95,7 +95,8 @@ fn setup() -> TestRealm {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
     let hash = password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [4; 16], "tea-pot at 5").unwrap();
-    let (cms, settings) = (VoName::parse("cms").unwrap(), VoSettings::new("voms.example.org", 15000));
+    let cms = VoName::parse("cms").unwrap();
+    let settings = VoSettings::new("voms.example.org", 15000);
     fixture.transact(|tx| voms::create(tx, &vo(), &cms, &settings, &root())).unwrap();
     let key = NewSignerKey::generate().unwrap();
     fixture.transact(|tx| voms::create_csr(tx, &vo(), &cms, None, Some(&key), &root())).unwrap();
@@ -106,7 +107,8 @@ fn setup() -> TestRealm {
             password::put(tx, &vo(), user_key(number).1, &hash, 0).unwrap();
         }
         let label = Label { prefix: String::new(), name: "wlcg.optional-group".to_owned(), value: secret_marker() };
-        let (description, external_id) = (secret_marker(), secret_marker());
+        let description = secret_marker();
+        let external_id = secret_marker();
         let physics =
             Group { name: "physics".into(), description, external_id, labels: vec![label], ..Group::default() };
         tx.put::<Groups>((vo(), PHYSICS), physics).unwrap().unwrap();
@@ -170,7 +172,8 @@ fn put_authorization_records(tx: &mut raft_store_core::Tx<'_>) {
     tx.put::<RoleCatalogues>((vo(), "robot".to_owned()), catalogue).unwrap().unwrap();
     let assignment = (vo(), RoleHolder::Group(PHYSICS), RoleName::from_stored("robot", "editor"));
     tx.put::<RoleAssignments>(assignment, RoleAssignment::default()).unwrap().unwrap();
-    let (domains, logo) = (vec![format!("{SECRET_MARKER}.example.org")], SECRET_MARKER.into());
+    let domains = vec![format!("{SECRET_MARKER}.example.org")];
+    let logo = SECRET_MARKER.into();
     let organisation = Organisation { name: secret_marker(), domains, source: secret_marker(), logo };
     tx.put::<Organisations>((vo(), PHYSICS), organisation).unwrap().unwrap();
     let scope = RealmScope { value: "wiki".into(), description: secret_marker(), ..RealmScope::default() };
@@ -190,7 +193,8 @@ fn copy_has_every_table_that_its_summary_does_not_list_as_missing() {
     let fixture = setup();
     let summary = fixture.store.with_view(summarise_scrub).unwrap();
     run_scrub(&fixture);
-    let (dump, mut filter) = (fixture.store.kv().dump(), ScrubFilter::default());
+    let dump = fixture.store.kv().dump();
+    let mut filter = ScrubFilter::default();
     let copied: Vec<_> =
         dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
     let has = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: KeyKind, id: u16| {

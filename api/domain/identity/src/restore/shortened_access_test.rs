@@ -77,7 +77,8 @@ fn shortened_role_stays_shortened() {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
         set(&last, at_restore_point);
-        let (past, before) = (fork_restore_point(&last), count(&last));
+        let past = fork_restore_point(&last);
+        let before = count(&last);
         for term in later {
             set(&last, *term);
         }
@@ -155,7 +156,8 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
             let desk = RoleHolder::Group(DESK);
             last.transact(|tx| admin_role::grant(tx, &vo(), Role::UserAdministrator, desk, None, &root())).unwrap();
         }
-        let (past, before) = (fork_restore_point(&last), count(&last));
+        let past = fork_restore_point(&last);
+        let before = count(&last);
         last.transact(|tx| group::remove_member(tx, &vo(), ANNA, DESK, &root())).unwrap();
         last.transact(|tx| group::remove_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
         if returns {

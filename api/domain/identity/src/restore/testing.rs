@@ -83,7 +83,8 @@ pub(crate) fn plan_restore(past: &TestRealm, last: &TestRealm, revocations: Revo
 
 /// Restores the state `past` with all steps of its plan.
 pub(crate) fn restore(past: &TestRealm, last: &TestRealm, revocations: Revocations) -> TestRealm {
-    let (plan, incarnation) = (plan_restore(past, last, revocations), super::incarnation_of(last.revision()) + 1);
+    let plan = plan_restore(past, last, revocations);
+    let incarnation = super::incarnation_of(last.revision()) + 1;
     let restored = restore_params(past, incarnation);
     let new = TestRealm { store: past.store.fork(Revision(incarnation << 44)), keys: KeyCache::new() };
     let run = |past: &View<'_>, last: &View<'_>| {

@@ -93,7 +93,8 @@ impl<'a> SideEffectCollector<'a> {
         revision: Revision,
     ) -> Result<Vec<Arc<str>>, AbortError> {
         let Some(restored) = user::get(self.restore_point, &account.0, account.1)? else { return Ok(Vec::new()) };
-        let (last_revocation, now_ms) = (self.last_state.marker::<UserNotBefore>(&account)?, event.timestamp.0);
+        let last_revocation = self.last_state.marker::<UserNotBefore>(&account)?;
+        let now_ms = event.timestamp.0;
         let history = self.end_dates.entry(account).or_insert_with(|| EndDateHistory::new(&restored.row));
         // A later revocation overwrites the marker, and its author may be excluded. In that case the dates decide.
         let had_expired =

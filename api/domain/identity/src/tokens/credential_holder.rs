@@ -65,7 +65,8 @@ pub fn list_external_owners(
     let Some(client) = client::get(read, &realm.key, id)?.filter(|client| !client.row.owner_scope.is_empty()) else {
         return Ok(Vec::new());
     };
-    let (exempt, mut owners) = (client.row.scopes_by_origin()?.1, Vec::new());
+    let exempt = client.row.scopes_by_origin()?.1;
+    let mut owners = Vec::new();
     let exempt = HeldScopes::new(&exempt, &realm.row.path_scopes);
     if scopes.is_empty() || !scopes.iter().all(|scope| exempt.allows(scope)) {
         for owner in registration::list_accountable_owners(read, &realm.key, id)? {

@@ -107,7 +107,8 @@ impl Prefilter {
     /// are sorted by and the matching values are contiguous.
     pub(crate) fn key_range(&self) -> Option<KeyRange> {
         let Condition::Compare(field, op, value) = &self.condition else { return None };
-        let (before, after) = (|| KeyBound::before(value), || KeyBound { value: Some(value.clone()), is_after: true });
+        let before = || KeyBound::before(value);
+        let after = || KeyBound { value: Some(value.clone()), is_after: true };
         let (start, end) = match op {
             CompareOp::Eq => (before(), after()),
             // UTF-8 never contains the byte 0xff, so this bound is after every string that starts with `value`.
@@ -196,7 +197,8 @@ fn build_comparison(field: ListField, op: CompareOp, operand: &Comparand) -> Opt
         Comparand::Boolean(value) => Condition::Compare(field, op, vec![if *value { b'1' } else { b'0' }]),
         Comparand::Timestamp(time) => {
             let nanos = time.unix_timestamp_nanos();
-            let (ms, rest) = (u64::try_from(nanos.div_euclid(1_000_000)).ok()?, nanos.rem_euclid(1_000_000));
+            let ms = u64::try_from(nanos.div_euclid(1_000_000)).ok()?;
+            let rest = nanos.rem_euclid(1_000_000);
             // The lists keep whole milliseconds. Round a timestamp between two of them down, and adjust the operator to
             // match.
             let op = match op {

@@ -239,7 +239,8 @@ impl ListExecutor<'_> {
             page => {
                 let mut entries = Vec::new();
                 for (kind, part) in self.resolved_queries.iter().enumerate() {
-                    let (records, mut after) = (self.records(part), None);
+                    let records = self.records(part);
+                    let mut after = None;
                     loop {
                         let batch = records.list_after(after, COUNT_BATCH_SIZE)?;
                         let Some(last) = batch.last() else { break };

@@ -143,7 +143,8 @@ fn page_by_id(orders: &[SortedView<'_>], page: &Pagination) -> ListPage {
         let preceding: usize = orders.iter().take(position.type_index).map(SortedView::len).sum();
         preceding + orders.get(position.type_index).map_or(0, |order| order.count_before(None, position.id, inclusive))
     });
-    let (mut entries, mut first) = (Vec::with_capacity(positions.len()), 0);
+    let mut entries = Vec::with_capacity(positions.len());
+    let mut first = 0;
     for (kind, order) in orders.iter().enumerate() {
         let within = |position: usize| position.saturating_sub(first).min(order.len());
         let ids = order.ids(within(positions.start)..within(positions.end));
@@ -205,7 +206,8 @@ fn page_by_field(
         let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
         reversed(before.clamp(matched.start, matched.end) - matched.start)
     });
-    let (first_bound, second_bound) = (reversed(positions.start), reversed(positions.end));
+    let first_bound = reversed(positions.start);
+    let second_bound = reversed(positions.end);
     let rows = order.rows(matched.start + first_bound.min(second_bound)..matched.start + first_bound.max(second_bound));
     let text = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
     let mut entries: Vec<ListEntry> =

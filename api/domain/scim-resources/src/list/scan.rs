@@ -32,7 +32,8 @@ impl ListExecutor<'_> {
         count: usize,
     ) -> Result<Result<ListPage, ListError>, AbortError> {
         let from = from.map(ListEntry::from);
-        let (mut entries, mut scanned): (Vec<ListEntry>, usize) = (Vec::new(), 0);
+        let mut entries: Vec<ListEntry> = Vec::new();
+        let mut scanned: usize = 0;
         let mut last: Option<ListEntry> = None;
         for (kind, part) in self.resolved_queries.iter().enumerate() {
             let mut after = match &from {

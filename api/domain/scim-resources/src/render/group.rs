@@ -19,7 +19,8 @@ impl Renderer<'_> {
         &self,
         stored: &StoredRecord<Groups>,
     ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
-        let (row, id) = (&stored.row, stored.key.1);
+        let row = &stored.row;
+        let id = stored.key.1;
         let mut revision = stored.revision;
         let mut fields = render_fields(row);
         let mut extension = match fields.remove(INDIGO_GROUP.id) {

@@ -25,7 +25,8 @@ impl Renderer<'_> {
         &self,
         stored: &StoredRecord<Users>,
     ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
-        let (row, id) = (&stored.row, stored.key.1.to_string());
+        let row = &stored.row;
+        let id = stored.key.1.to_string();
         let mut revision = stored.revision;
         let mut fields = render_selected_fields(row, |name| self.includes(name))?;
         let extensions = [ENTERPRISE_USER.id, INDIGO_USER.id].map(|id| (id, fields.remove(id)));
@@ -163,7 +164,8 @@ fn render_role(role: &ExternalRole) -> Value {
 }
 
 fn render_enterprise(row: &EnterpriseAttributes) -> Map<String, Value> {
-    let (mut out, mut manager) = (Map::new(), Map::new());
+    let mut out = Map::new();
+    let mut manager = Map::new();
     insert_string(&mut out, "employeeNumber", &row.employee_number);
     insert_string(&mut out, "costCenter", &row.cost_center);
     insert_string(&mut out, "organization", &row.organization);

@@ -29,7 +29,8 @@ pub(crate) async fn promote(call: AdminCall<EmptyBody, NodePath>) -> Result<Json
 
 /// Handles `POST /v1/cluster/members/{node}/demote`.
 pub(crate) async fn demote(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<MemberRoleView>, Problem> {
-    let (node, force) = (parse_node_id(&call.path)?, parse_flag(&call, "anyway")?);
+    let node = parse_node_id(&call.path)?;
+    let force = parse_flag(&call, "anyway")?;
     call.node.control.demote(&call.request, node, force).await.map_err(to_problem)?;
     tracing::info!(node = node.0, by = call.caller.name(), "voter demoted to read replica");
     Ok(Json(MemberRoleView { node: node.0, voter: false }))

@@ -144,7 +144,8 @@ fn find_unreachable_certificate_logins(
 ) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
     let Some(certificates) = &call.node.services.certificates else { return Ok(Vec::new()) };
     let finding = |realm: &StoredRecord<Realms>| {
-        let (port, id) = (certificates.unreachable_port(&realm.row)?, &realm.key);
+        let port = certificates.unreachable_port(&realm.row)?;
+        let id = &realm.key;
         let hosts: String = realm.row.hosts.iter().flat_map(|host| ["--host ", host, " "]).collect();
         let first = HostName::parse(realm.row.hosts.first()?).ok()?.with_port(port);
         let remedy = format!("woadctl realm update {id} {hosts}--host {}", first.as_str());

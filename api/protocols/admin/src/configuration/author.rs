@@ -79,7 +79,9 @@ fn format_author(access: ReadAccess<'_, impl Read>, body: &AuditEventBody<'_>) -
 
 /// Searches backwards from the newest event. Returns whether the search covered all events after the position `since`.
 pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], since: u64) -> Result<bool, Problem> {
-    let (mut before, mut scanned, mut is_complete) = (None, 0, lookups.is_empty());
+    let mut before = None;
+    let mut scanned = 0;
+    let mut is_complete = lookups.is_empty();
     if is_complete {
         return Ok(true);
     }
@@ -97,7 +99,8 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
                 }
             }
         }
-        (before, scanned) = (page.next, scanned + EVENTS_PER_STEP as u64);
+        before = page.next;
+        scanned = scanned + EVENTS_PER_STEP as u64;
         is_complete =
             before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && scanned < MAX_EVENTS)

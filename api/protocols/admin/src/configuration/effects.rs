@@ -62,7 +62,8 @@ fn describe_deletion(
         }
         _ => None,
     };
-    let (mut removed, mut kept) = (Vec::new(), Vec::new());
+    let mut removed = Vec::new();
+    let mut kept = Vec::new();
     for reference in target
         .map(|target| ConfigResult::Ok(context.authorize_read(view)?.referrers(&target)?))
         .transpose()?
@@ -112,7 +113,8 @@ fn describe_change(
     change: &FieldDifference,
 ) -> ConfigResult<Option<String>> {
     let FieldDifference { field, from, to } = change;
-    let (mut removed, remaining) = (split_entries(from), split_entries(to));
+    let mut removed = split_entries(from);
+    let remaining = split_entries(to);
     removed.retain(|entry| !remaining.contains(entry));
     let rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|item| item == rule);
     Ok(Some(match (section, field.as_str()) {

@@ -60,7 +60,8 @@ fn list_entries(fields: Option<&ItemFields>) -> &[Value] {
 
 fn diff_fields(section: ConfigSection, old: Option<&ItemFields>, new: Option<&ItemFields>) -> Vec<FieldDifference> {
     if section.format() == SectionFormat::List {
-        let (mut added, mut removed) = (list_entries(new).to_vec(), Vec::new());
+        let mut added = list_entries(new).to_vec();
+        let mut removed = Vec::new();
         for entry in list_entries(old) {
             match added.iter().position(|other| other == entry) {
                 Some(position) => drop(added.remove(position)),
@@ -219,7 +220,8 @@ pub(super) async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) ->
         .value?;
     let mut steps = Vec::new();
     for (desired, _) in items.items.iter().zip(unchanged).filter(|(_, unchanged)| !unchanged) {
-        let (prepared, request) = (section::prepare(context, desired).await, context.renewed_request());
+        let prepared = section::prepare(context, desired).await;
+        let request = context.renewed_request();
         let simulated = store.transact(&request, |tx| {
             transaction_step::split_abort(simulate_step(tx, context, desired, prepared.as_ref()))
                 .map(TxDecision::NoWrite)

@@ -25,7 +25,9 @@ use crate::operations::OperationRegistry;
 use crate::path::SectionPath;
 
 fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> {
-    let (services, caller, request) = (call.node.services.clone(), call.caller.clone(), call.request.clone());
+    let services = call.node.services.clone();
+    let caller = call.caller.clone();
+    let request = call.request.clone();
     Ok(ConfigContext { services, realm: call.realm_id()?, caller, request })
 }
 
@@ -81,7 +83,8 @@ impl RouteRequirement<Services> for RealmCall {
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let mut call =
             BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
-        let (caller, request) = (call.caller(), call.incoming.context.store_request());
+        let caller = call.caller();
+        let request = call.incoming.context.store_request();
         let RealmPath { realm } =
             call.incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
         if !realm.eq_ignore_ascii_case(call.realm.key.as_str()) {

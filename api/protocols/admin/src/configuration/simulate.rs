@@ -172,7 +172,8 @@ fn run(
             None => item.verify(&last, context)?,
         }
         // A name that an earlier step changed is not a manual change.
-        let (key, stored) = ((item.desired.section.name(), item.desired.name.as_str()), item.read(view, context)?);
+        let key = (item.desired.section.name(), item.desired.name.as_str());
+        let stored = item.read(view, context)?;
         if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.by_hand) {
             let applied = applied_config::get(view, &context.realm, key, &context.caller)?;
             step.by_hand = applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
@@ -182,7 +183,8 @@ fn run(
 }
 
 pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
-    let (store, deadline) = (&context.services.store, Instant::now() + SIMULATION_TIMEOUT);
+    let store = &context.services.store;
+    let deadline = Instant::now() + SIMULATION_TIMEOUT;
     let authorize = |view: &View<'_>| transaction_step::split_abort(context.authorize(view, Permission::Administer));
     store.view(&context.request, Freshness::Linearizable, authorize).await?.value?;
     let mut prepared = Vec::new();

@@ -183,7 +183,8 @@ pub(crate) async fn add_manager(
         Ok(added)
     });
     let result = result.await?;
-    let ((group, added), realm) = (result.value, call.realm_id()?);
+    let (group, added) = result.value;
+    let realm = call.realm_id()?;
     let managers = call.read_at(Freshness::AtLeast(result.revision), |view| {
         Ok(load_managers(call.authorize_read(view, &realm)?, group)?)
     });

@@ -103,7 +103,8 @@ pub(crate) struct GroupView {
 
 impl GroupView {
     fn from_stored(access: ReadAccess<'_, impl Read>, stored: &StoredRecord<Groups>) -> Result<Self, AbortError> {
-        let (id, row) = (stored.key.1, &stored.row);
+        let id = stored.key.1;
+        let row = &stored.row;
         Ok(Self {
             id: id.to_string(),
             full_name: access.full_name(id)?.unwrap_or_default(),
@@ -217,7 +218,8 @@ fn to_labels(labels: &[JsonObject<wire::Label>]) -> Vec<Label> {
 
 /// Handles `POST /v1/realms/{realm}/groups`.
 pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<CreatedResponse<GroupView>, Problem> {
-    let (realm, body) = (call.realm_id()?, &call.body);
+    let realm = call.realm_id()?;
+    let body = &call.body;
     let bad_id = |_| bad_request("id must be a UUID").with_kind("invalid-group");
     let id = match &body.id {
         Some(text) => GroupId::parse(text).map_err(bad_id)?,
@@ -386,7 +388,8 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, GroupPath>) -> Result<Json<G
 
 /// Handles `PATCH /v1/realms/{realm}/groups/{group}`.
 pub(crate) async fn update(call: AdminCall<UpdateGroupRequest, GroupPath>) -> Result<Json<GroupView>, Problem> {
-    let (body, if_revision) = (call.body.clone(), call.if_match()?);
+    let body = call.body.clone();
+    let if_revision = call.if_match()?;
     let patch = GroupPatch {
         name: body.leaf,
         description: body.description,

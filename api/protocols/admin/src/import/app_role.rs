@@ -42,10 +42,8 @@ impl Importer<'_, '_, '_> {
         if self.has_app_role(role, (None, None))? {
             return Err(reject("the realm already has a role with this name"));
         }
-        let (mut imported, mut fields) = (
-            ImportedRecord::default(),
-            RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() },
-        );
+        let mut imported = ImportedRecord::default();
+        let mut fields = RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() };
         for other in includes {
             match self.load_imported(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),

@@ -56,7 +56,8 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn import_owner(&mut self, user: &str, client: &str) -> Result<ImportedRecord, ImportError> {
-        let (user, client) = (self.resolve_user(user)?, self.resolve_client(client)?);
+        let user = self.resolve_user(user)?;
+        let client = self.resolve_client(client)?;
         ImportedRecord::from_create_result(
             registration::add_owner(self.tx, &self.realm.key, &client, user, self.caller).into_result(),
         )

@@ -17,8 +17,9 @@ fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_consent(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
-        let (user, client, scopes) =
-            (self.resolve_user(&grant.person)?, self.resolve_client(&grant.client)?, parse_scopes(grant)?);
+        let user = self.resolve_user(&grant.person)?;
+        let client = self.resolve_client(&grant.client)?;
+        let scopes = parse_scopes(grant)?;
         let approved =
             import::create_consent(self.tx, &self.realm.key, (user, &client), (&scopes, grant.expires_ms), self.caller);
         ImportedRecord::from_create_result(approved.into_result())

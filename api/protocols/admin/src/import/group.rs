@@ -54,7 +54,8 @@ impl Importer<'_, '_, '_> {
         group: &str,
         (starts_ms, ends_ms): (u64, u64),
     ) -> Result<ImportedRecord, ImportError> {
-        let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
+        let user = self.resolve_user(user)?;
+        let group = self.resolve_group(group)?;
         let validity =
             Some(MembershipPeriod { starts_ms, ends_ms }).filter(|validity| *validity != MembershipPeriod::PERMANENT);
         ImportedRecord::from_create_result(
@@ -64,7 +65,8 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn import_manager(&mut self, user: &str, group: &str) -> Result<ImportedRecord, ImportError> {
-        let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
+        let user = self.resolve_user(user)?;
+        let group = self.resolve_group(group)?;
         ImportedRecord::from_create_result(
             group::add_manager(self.tx, &self.realm.key, group, user, self.caller).into_result(),
         )

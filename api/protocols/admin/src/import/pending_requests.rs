@@ -23,7 +23,8 @@ impl Importer<'_, '_, '_> {
         let certificate =
             imported.certificate.as_ref().map(linked_identities::parse_certificate).transpose()?.map(|new| {
                 let names = new.identity.normalised();
-                let (subject, issuer) = (names.subject.as_str().to_owned(), names.issuer.as_str().to_owned());
+                let subject = names.subject.as_str().to_owned();
+                let issuer = names.issuer.as_str().to_owned();
                 Certificate { subject, issuer, pem: names.pem, ..Certificate::default() }
             });
         let affiliation = ProfileFieldValue { field: "affiliation".to_owned(), value: imported.affiliation.clone() };
@@ -53,10 +54,8 @@ impl Importer<'_, '_, '_> {
         group: &str,
         notes: &str,
     ) -> Result<ImportedRecord, ImportError> {
-        let (member_and_group, id) = (
-            (self.resolve_user(user)?, self.resolve_group(group)?),
-            RequestId::from_random(self.random_id_bytes(false)),
-        );
+        let member_and_group = (self.resolve_user(user)?, self.resolve_group(group)?);
+        let id = RequestId::from_random(self.random_id_bytes(false));
         ImportedRecord::from_create_result(
             group_request::import_request(self.tx, &self.realm, member_and_group, notes, id, self.caller).into_result(),
         )

@@ -110,8 +110,10 @@ fn parse_certificate(input: &Certificate) -> Result<user::NewCertificate, Proble
 
 fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {
     let passkeys = imported.passkeys.iter().map(|item| {
-        let (rp_id, label) = (item.rp_id.clone(), item.label.clone());
-        let (counter, signs_in_alone) = (item.counter, item.signs_in_alone);
+        let rp_id = item.rp_id.clone();
+        let label = item.label.clone();
+        let counter = item.counter;
+        let signs_in_alone = item.signs_in_alone;
         Ok(Passkey {
             id: decode_base64(&item.id)?,
             key: decode_base64(&item.key)?,
@@ -219,7 +221,8 @@ impl Importer<'_, '_, '_> {
         password: &PreparedPassword,
         (key, entry): (&str, LedgerEntry),
     ) -> ComparisonResult {
-        let (realm, suspended) = (self.realm.key.clone(), imported.fields.active == Some(false));
+        let realm = self.realm.key.clone();
+        let suspended = imported.fields.active == Some(false);
         if suspended && !entry.suspended {
             user::set_status(self.tx, &realm, UserId(entry.id), false, self.caller).into_result()?;
         }
@@ -238,7 +241,8 @@ impl Importer<'_, '_, '_> {
         user: &str,
         certificate: &Certificate,
     ) -> Result<ImportedRecord, ImportError> {
-        let (id, new) = (self.resolve_user(user)?, parse_certificate(certificate)?);
+        let id = self.resolve_user(user)?;
+        let new = parse_certificate(certificate)?;
         if self.has_identity(id, new.identity.normalised().identity_key())? {
             return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
@@ -248,7 +252,8 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn import_ssh_key(&mut self, user: &str, key: &SshKey) -> Result<ImportedRecord, ImportError> {
-        let (id, new) = (self.resolve_user(user)?, linked_identities::parse_ssh_key(key)?);
+        let id = self.resolve_user(user)?;
+        let new = linked_identities::parse_ssh_key(key)?;
         ImportedRecord::from_create_result(
             user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
         )
@@ -259,7 +264,8 @@ impl Importer<'_, '_, '_> {
         user: &str,
         account: &LinkedAccount,
     ) -> Result<ImportedRecord, ImportError> {
-        let (id, new) = (self.resolve_user(user)?, linked_identities::to_linked_identity(account));
+        let id = self.resolve_user(user)?;
+        let new = linked_identities::to_linked_identity(account);
         ImportedRecord::from_create_result(
             user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
         )

@@ -238,7 +238,8 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
 
 #[tokio::test]
 async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
-    let (past, cases) = (setup_restore_point().await, parse_cases());
+    let past = setup_restore_point().await;
+    let cases = parse_cases();
     // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
     // which is a valid sequence too.
     for (stride, length, has_events) in
@@ -317,7 +318,8 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
         let first = new.request("GET /held-end-dates?count=1").await.json();
         let second =
             new.request(&format!("GET /held-end-dates?after={}", first["next"].as_str().unwrap())).await.json();
-        let (first, second) = (&first["held"][0], &second["held"][0]);
+        let first = &first["held"][0];
+        let second = &second["held"][0];
         assert_eq!(
             [&first["user_name"], &first["role"], &second["group_name"], &second["role"]],
             ["ann", "auditor", "a", "staff"]

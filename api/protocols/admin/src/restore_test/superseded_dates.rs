@@ -33,7 +33,8 @@ async fn the_list_marks_the_dates_that_apply_drops() {
 
     let held_dates =
         async |user: &str| restored.request(&format!("GET /held-end-dates?user={user}")).await.json()["held"].clone();
-    let (unchanged, renewed) = (held_dates("ann").await, held_dates("bob").await);
+    let unchanged = held_dates("ann").await;
+    let renewed = held_dates("bob").await;
     for (dates, expected) in [(&unchanged, json!([false, EXTENDED])), (&renewed, json!([true, RENEWED]))] {
         let statuses = dates.as_array().unwrap().iter().map(|date| json!([date["superseded"], date["extended_ms"]]));
         assert_eq!(statuses.collect::<Vec<_>>(), vec![expected; 3], "{dates}");

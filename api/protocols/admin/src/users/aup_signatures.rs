@@ -80,7 +80,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<AupSignaturePage>, Prob
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         let terms = aup::get(view, &realm)?.ok_or_else(aup_not_found)?.terms;
-        let (mut signatures, mut last, mut scanned) = (Vec::new(), after, 0);
+        let mut signatures = Vec::new();
+        let mut last = after;
+        let mut scanned = 0;
         loop {
             let batch = access.users(last, count)?;
             let is_last = batch.len() < count;

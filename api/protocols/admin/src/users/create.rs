@@ -141,7 +141,8 @@ impl UserCreationPlan {
         call: &ClusterCall,
         realm: &StoredRecord<Realms>,
     ) -> Result<(), HandlerError<Problem>> {
-        let (id, caller) = (self.new_user.id, &call.caller);
+        let id = self.new_user.id;
+        let caller = &call.caller;
         for authority in &self.authorities {
             user::set_authority(tx, &realm.key, id, *authority, true, caller).into_result()?;
         }
@@ -204,7 +205,8 @@ pub(crate) async fn create(call: AdminCall<UserFields>) -> Result<CreatedRespons
     let (realm_id, realm) = read_realm(&call).await?;
     let key = call.idempotency_key_for_body(realm_id.as_str(), &strip_password(&call.raw_body))?;
     let plan = UserCreationPlan::prepare(&call, &realm, &call.body).await?;
-    let (id, id_given) = (plan.new_user.id, call.body.id.is_some());
+    let id = plan.new_user.id;
+    let id_given = call.body.id.is_some();
     let result =
         call.transact(|tx| create_once(tx, key.as_ref(), |()| id.to_string(), |tx| plan.execute(tx, &call, id_given)));
     let result = result.await?;
@@ -245,7 +247,8 @@ fn create_administrator_in_tx(
     id: UserId,
     token: &OpaqueToken,
 ) -> Result<PasswordLinkView, HandlerError<Problem>> {
-    let (realm, caller) = (call.load_realm(tx)?, &call.caller);
+    let realm = call.load_realm(tx)?;
+    let caller = &call.caller;
     if !call.body.another && !call.authorize_read(tx, &realm.key)?.administrators()?.is_empty() {
         let detail = "The realm has an active administrator; set `another` to create one more";
         return Err(Problem::new(http::StatusCode::CONFLICT, detail).with_kind("has-administrator").into());
@@ -262,7 +265,8 @@ pub(crate) async fn create_administrator(
 ) -> Result<CreatedResponse<CreateAdministratorResponse>, Problem> {
     let realm = call.realm_id()?;
     let key = call.idempotency_key(realm.as_str())?;
-    let (id, token) = (UserId::from_random(call.random_bytes()?), OpaqueToken::from_random(&call.random_bytes()?));
+    let id = UserId::from_random(call.random_bytes()?);
+    let token = OpaqueToken::from_random(&call.random_bytes()?);
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), |_| id.to_string(), |tx| create_administrator_in_tx(tx, &call, id, &token))
     });

@@ -69,7 +69,8 @@ pub(super) fn is_requested(call: &ClusterCall) -> Result<bool, Problem> {
 
 /// Erases the user in the request path. A user who was already deleted must be specified by ID.
 pub(super) async fn erase(call: &ClusterCall, path: &UserPath) -> Result<Json<ErasureView>, Problem> {
-    let (user_ref, pseudonym) = (UserRef::parse(&path.user)?, UserId::from_random(call.random_bytes()?));
+    let user_ref = UserRef::parse(&path.user)?;
+    let pseudonym = UserId::from_random(call.random_bytes()?);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let id = match &user_ref {

@@ -64,7 +64,8 @@ async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>)
 async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = parse_query(call)?;
     let realm = call.read(|view| call.load_realm(view)).await?.key;
-    let (services, authorization) = (&call.node.services, (&realm, &call.caller, Permission::ReadUsers));
+    let services = &call.node.services;
+    let authorization = (&realm, &call.caller, Permission::ReadUsers);
     let page = services.listings.view_complete_at(
         &services.store,
         &call.request,

@@ -36,7 +36,8 @@ async fn get_page(node: &TestNode, query: &str) -> Value {
 
 /// Returns the user names from all pages, with two users per page.
 async fn collect_all_pages(node: &TestNode, query: &str) -> Vec<String> {
-    let (mut out, mut after) = (Vec::new(), String::new());
+    let mut out = Vec::new();
+    let mut after = String::new();
     loop {
         let page = get_page(node, &format!("{query}&count=2&after={after}")).await;
         out.extend(user_names(&page));

@@ -142,7 +142,8 @@ pub(crate) async fn update(call: AdminCall<UserFields, UserPath>) -> Result<Json
     if let Some(field) = fields::find_create_only_field(&call.body) {
         return Err(bad_request(format!("{field} cannot be changed here: it has its own operation, or is immutable")));
     }
-    let (patch, if_revision) = (fields::build_patch(&call.body), call.if_match()?);
+    let patch = fields::build_patch(&call.body);
+    let if_revision = call.if_match()?;
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         let updated = user::update(tx, realm, id, &patch, if_revision, PROVENANCE, &call.caller).into_result();
         let access = call.authorize_read(tx, &realm.key)?;
@@ -228,7 +229,8 @@ async fn set_authority(call: &ClusterCall, path: &UserAuthorityPath, granted: bo
 pub(crate) async fn set_attribute(
     call: AdminCall<SetValueRequest, UserAttributePath>,
 ) -> Result<Json<UserView>, Problem> {
-    let (name, value) = (call.path.attribute.clone(), call.body.value.clone());
+    let name = call.path.attribute.clone();
+    let value = call.body.value.clone();
     let attribute = Attribute { name, value, ..Attribute::default() };
     let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::set_attribute(tx, realm, id, &attribute, PROVENANCE, &call.caller).into_result()?)

@@ -36,7 +36,8 @@ pub(crate) async fn set(call: AdminCall<SetPasswordRequest, UserPath>) -> Result
         .map_err(DomainError::from)?;
     let hash = hash_password(&call, &call.body.password).await?;
     let set = change_user(&call, &call.path.user, |tx, realm, id| {
-        let (realm, caller) = (&realm.key, &call.caller);
+        let realm = &realm.key;
+        let caller = &call.caller;
         let set = if call.body.temporary {
             password::set_temporary(tx, realm, id, &hash, caller).into_result()
         } else {

@@ -47,7 +47,9 @@ pub(crate) struct VoMemberPage {
 
 /// Handles `GET /v1/realms/{realm}/vos/{vo}/members`.
 pub(crate) async fn list_members(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoMemberPage>, Problem> {
-    let (name, after, count) = (parse_vo_name(&call.path)?, parse_cursor(&call)?, call.page_size(MAX_PAGE)?);
+    let name = parse_vo_name(&call.path)?;
+    let after = parse_cursor(&call)?;
+    let count = call.page_size(MAX_PAGE)?;
     let fqan = call.query_param("fqan").map(Fqan::parse).transpose();
     let fqan = fqan.map_err(|error| bad_request(format!("fqan: {error}")).with_kind("invalid-fqan"))?;
     let page = call.read(|view| {
@@ -181,12 +183,14 @@ pub(crate) struct MoveIssuerResponse {
 
 /// Handles `POST /v1/realms/{realm}/certificates/move-issuer`.
 pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Json<MoveIssuerResponse>, Problem> {
-    let (after, count) = (parse_cursor(&call)?, call.page_size(MAX_MOVED)?);
+    let after = parse_cursor(&call)?;
+    let count = call.page_size(MAX_MOVED)?;
     let name = |field: &str, text: &str| {
         DistinguishedName::parse_lenient(text)
             .map_err(|error| bad_request(format!("{field}: {error}")).with_kind("invalid-name"))
     };
-    let (from, to) = (name("from", &call.body.from)?, name("to", &call.body.to)?);
+    let from = name("from", &call.body.from)?;
+    let to = name("to", &call.body.to)?;
     let users = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let users = call.authorize_read(view, &realm)?.users(after, count)?;

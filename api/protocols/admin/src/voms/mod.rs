@@ -63,7 +63,8 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
 
 /// Handles `POST /v1/realms/{realm}/vos`.
 pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedResponse<VoView>, Problem> {
-    let (realm, body) = (call.realm_id()?, &call.body);
+    let realm = call.realm_id()?;
+    let body = &call.body;
     let rule =
         "name must be dot-separated labels of lower-case letters, digits and hyphens, each beginning with a letter";
     let name = VoName::parse(&body.name).map_err(|_| bad_request(rule).with_kind("invalid-vo"))?;
@@ -72,8 +73,8 @@ pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedRe
     // The private key must not go into the fast hash that identifies a repeated request.
     let without_key = serde_json::to_vec(&CreateVoRequest { key: None, ..body.clone() }).unwrap_or_default();
     let key = call.idempotency_key_for_body(realm.as_str(), &without_key)?;
-    let (imported, subject) =
-        (parse_signer_files(&body.certificate, body.key.as_ref())?, parse_subject(&body.subject)?);
+    let imported = parse_signer_files(&body.certificate, body.key.as_ref())?;
+    let subject = parse_subject(&body.subject)?;
     let new = if imported.is_none() { Some(generate_key().await?) } else { None };
     let create_vo = |tx: &mut Tx<'_>| {
         call.load_realm(tx)?;
@@ -124,7 +125,9 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoVi
 
 /// Handles `PATCH /v1/realms/{realm}/vos/{vo}`.
 pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<Json<VoView>, Problem> {
-    let (name, if_revision, body) = (parse_vo_name(&call.path)?, call.if_match()?, &call.body);
+    let name = parse_vo_name(&call.path)?;
+    let if_revision = call.if_match()?;
+    let body = &call.body;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let change = |settings: &mut VoSettings| {
@@ -141,7 +144,8 @@ pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<J
 
 /// Handles `DELETE /v1/realms/{realm}/vos/{vo}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, VoPath>) -> Result<(), Problem> {
-    let (name, if_revision) = (parse_vo_name(&call.path)?, call.if_match()?);
+    let name = parse_vo_name(&call.path)?;
+    let if_revision = call.if_match()?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(voms::delete(tx, &realm, &name, if_revision, &call.caller).into_result()?)

@@ -68,7 +68,8 @@ pub(crate) struct RequestCertificateResponse {
 pub(crate) async fn request_certificate(
     call: AdminCall<CreateCsrRequest, VoPath>,
 ) -> Result<Json<RequestCertificateResponse>, Problem> {
-    let (name, subject) = (parse_vo_name(&call.path)?, parse_subject(&call.body.subject)?);
+    let name = parse_vo_name(&call.path)?;
+    let subject = parse_subject(&call.body.subject)?;
     let new = if call.body.new_key { Some(generate_key().await?) } else { None };
     let result = create_certificate_request(&call, &name, subject.as_ref(), new.as_ref()).await?;
     Ok(Json(RequestCertificateResponse { certificate_request: result.value }))

@@ -73,8 +73,10 @@ impl VoView {
         access: ReadAccess<'_, R>,
         vo: &StoredRecord<Vos>,
     ) -> Result<Self, AbortError> {
-        let (name, settings) = (vo.key.1.as_str(), vo.row.settings());
-        let (mut warnings, now) = (Vec::new(), read.now().0);
+        let name = vo.key.1.as_str();
+        let settings = vo.row.settings();
+        let mut warnings = Vec::new();
+        let now = read.now().0;
         let group = access.group_by_full_name(name)?.map(|group| group.row.name);
         match group {
             None => warnings
@@ -102,7 +104,8 @@ impl VoView {
                 }
             }
             for name in [&names.subject, &names.issuer] {
-                let (openssl3, earlier) = (name.to_openssl(), name.to_legacy_openssl());
+                let openssl3 = name.to_openssl();
+                let earlier = name.to_legacy_openssl();
                 if openssl3 != earlier {
                     warnings.push(SignerWarning::AmbiguousName { openssl3, legacy: earlier }.to_string());
                 }
@@ -115,7 +118,8 @@ impl VoView {
                 replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
             }))
         };
-        let (current, other_signer) = (signer(SignerSlot::Current)?, signer(SignerSlot::Next)?);
+        let current = signer(SignerSlot::Current)?;
+        let other_signer = signer(SignerSlot::Next)?;
         if current.is_none() {
             warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
         }

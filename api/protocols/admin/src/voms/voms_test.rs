@@ -71,7 +71,8 @@ async fn new_vo_starts_with_a_certificate_request() {
 async fn imported_certificate_of_a_previous_server_keeps_signing() {
     let node = setup_migrated_vo().await;
     let fetched = node.get("/v1/realms/vo/vos/test.vo").await.json();
-    let (subject, issuer) = ("/C=IT/O=Test Grid/CN=voms.test.example", "/C=IT/O=Test Grid/CN=Test Grid CA");
+    let subject = "/C=IT/O=Test Grid/CN=voms.test.example";
+    let issuer = "/C=IT/O=Test Grid/CN=Test Grid CA";
     assert_eq!(fetched["signer"]["lsc"], format!("{subject}\n{issuer}\n"));
     assert_eq!(fetched["vomses"], format!("\"test.vo\" \"{HOST}\" \"15000\" \"{subject}\" \"test.vo\"\n"));
     assert_eq!((&fetched["lsc_path"], &fetched["warnings"]), (&json!("test.vo/voms.test.example.lsc"), &json!([])));

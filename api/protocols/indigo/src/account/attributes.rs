@@ -32,7 +32,8 @@ async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse
     let id = parse_account_id(&call.path.id)?;
     let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
-        let (realm, by) = (call.load_realm(tx)?, Provenance::Administrator);
+        let realm = call.load_realm(tx)?;
+        let by = Provenance::Administrator;
         user::set_attribute(tx, &realm, id, &attribute.clone()?, by, &call.caller).into_result()?;
         Ok(())
     });
@@ -40,7 +41,8 @@ async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let (id, attribute) = (parse_account_id(&call.path.id)?, SetAttributeRequest::parse_params(&call));
+    let id = parse_account_id(&call.path.id)?;
+    let attribute = SetAttributeRequest::parse_params(&call);
     let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;

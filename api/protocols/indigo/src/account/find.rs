@@ -98,7 +98,8 @@ async fn find_page(
 }
 
 async fn find_by_label(call: IamCall) -> UserListResult {
-    let (name, value) = (call.required_param("name")?, call.param("value"));
+    let name = call.required_param("name")?;
+    let value = call.param("value");
     let page = PageRange::parse_lenient(&call, DEFAULT_LABEL_PAGE_SIZE)?;
     find_page(&call, page, |_, lists| Ok(lists.users_with_label("", name, value, page.range()))).await
 }

@@ -73,8 +73,8 @@ fn load_membership<R: Read>(
 }
 
 async fn list_page(call: &AuthenticatedCall, id: UserId) -> Result<Json<ListResponse<MembershipView>>, IamError> {
-    let (page, permission) =
-        (PageRange::parse_strict(call, "Invalid pagination request")?, Permission::ReadUserGroups(id));
+    let page = PageRange::parse_strict(call, "Invalid pagination request")?;
+    let permission = Permission::ReadUserGroups(id);
     call.read(|view| {
         load_user(call, view, permission, id)?;
         let access = call.authorize_read(view, permission)?;

@@ -40,10 +40,12 @@ async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let (id, label) = (parse_account_id(&call.path.id)?, SetLabelRequest::parse_params(&call));
+    let id = parse_account_id(&call.path.id)?;
+    let label = SetLabelRequest::parse_params(&call);
     let result = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
-        let (realm, label) = (call.load_realm(tx)?, label.clone()?);
+        let realm = call.load_realm(tx)?;
+        let label = label.clone()?;
         user::remove_label(tx, &realm, id, &label.prefix, &label.name, &call.caller).into_result()?;
         Ok(())
     });

@@ -23,7 +23,8 @@ async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, I
         "creation" => SearchOrder::Created,
         _ => SearchOrder::Name,
     };
-    let (text, descending) = (call.param("filter").unwrap_or_default(), parameter("sortDirection") == "desc");
+    let text = call.param("filter").unwrap_or_default();
+    let descending = parameter("sortDirection") == "desc";
     let response = call.find_page(
         Permission::SearchUsers,
         page,

@@ -11,7 +11,8 @@ use super::{aup_not_defined, map_aup_error};
 use crate::operation::{EmptyResponse, IamCall};
 
 pub(super) async fn show(services: Services, call: PublicCall) -> Result<Json<AupView>, IamError> {
-    let (request, realm) = (call.context.store_request(), &call.realm);
+    let request = call.context.store_request();
+    let realm = &call.realm;
     let response = services.store.view(&request, Freshness::Linearizable, |view| aup::get(view, &realm.key)).await?;
     Ok(Json(AupView::new(&realm.row, response.value.ok_or_else(aup_not_defined)?)))
 }

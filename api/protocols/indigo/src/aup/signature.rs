@@ -56,7 +56,8 @@ fn load_signature(
     permission: Permission,
     id: UserId,
 ) -> Result<SignatureView, HandlerError<IamError>> {
-    let (realm, access) = (call.load_realm(read)?, call.authorize_read(read, permission)?);
+    let realm = call.load_realm(read)?;
+    let access = call.authorize_read(read, permission)?;
     let user = access.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
     let aup = AupView::new(&realm.row, aup::get(read, &realm.key)?.ok_or_else(aup_not_defined)?);
     let username = user.row.user_name.clone();
@@ -97,7 +98,8 @@ pub(super) async fn sign_on_behalf(
     let id = parse_account_id(&call.path);
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let (id, at) = (id.clone()?, at.signature_time.0);
+        let id = id.clone()?;
+        let at = at.signature_time.0;
         match load_signature(&call, tx, Permission::Administer, id) {
             // Nothing to change: INDIGO IAM's importer sends the same signature every night.
             Ok(existing) if at.is_some_and(|at| format_timestamp(at) == existing.signed) => return Ok(existing),
@@ -113,10 +115,12 @@ pub(super) async fn sign_on_behalf(
 }
 
 pub(super) async fn request_signature(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {
-    let (id, random) = (parse_account_id(&call.path), call.services.random()?);
+    let id = parse_account_id(&call.path);
+    let random = call.services.random()?;
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let (realm, id) = (call.load_realm(tx)?, id.clone()?);
+        let realm = call.load_realm(tx)?;
+        let id = id.clone()?;
         let requested = woad_enrolment::aup::request_signature(tx, &realm, id, random, &call.caller)?;
         requested.into_inner().map_err(|error| map_signature_error(error, id))?;
         Ok(())

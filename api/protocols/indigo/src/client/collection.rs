@@ -47,7 +47,9 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
     };
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageClients)?;
-        let (realm, id, secret) = (call.load_realm(tx)?, id.clone()?, secret.clone()?);
+        let realm = call.load_realm(tx)?;
+        let id = id.clone()?;
+        let secret = secret.clone()?;
         let fields = body.clone().into_create_patch(&realm.row);
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
         let created = match client::create(tx, &realm, &new, &secret, &call.caller)?.into_inner() {

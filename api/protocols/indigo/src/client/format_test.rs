@@ -44,7 +44,8 @@ fn dashboard_client() -> Value {
 async fn client_is_created_read_and_deleted() {
     let fixture = Fixture::new();
     let created = fixture.create_client_via_api(dashboard_client()).await;
-    let (id, secret) = (as_text(&created["client_id"]).to_owned(), as_text(&created["client_secret"]).to_owned());
+    let id = as_text(&created["client_id"]).to_owned();
+    let secret = as_text(&created["client_secret"]).to_owned();
     assert!(fixture.is_valid_secret(&id, &secret));
     let expected = json!({
         "client_id": id,
@@ -93,7 +94,8 @@ async fn client_is_created_read_and_deleted() {
 #[tokio::test]
 async fn saving_an_unchanged_client_changes_nothing_including_the_secret() {
     let fixture = Fixture::new();
-    let (plain, keys) = (dashboard_client(), json!({ "jwk": KEYS, "token_endpoint_auth_method": "private_key_jwt" }));
+    let plain = dashboard_client();
+    let keys = json!({ "jwk": KEYS, "token_endpoint_auth_method": "private_key_jwt" });
     let mut with_keys = plain.clone();
     with_keys.as_object_mut().unwrap().extend(keys.as_object().unwrap().clone());
     for body in [plain, with_keys] {
@@ -115,7 +117,8 @@ async fn saving_an_unchanged_client_changes_nothing_including_the_secret() {
     }
 
     let created = fixture.create_client_via_api(dashboard_client()).await;
-    let (id, old) = (as_text(&created["client_id"]), as_text(&created["client_secret"]));
+    let id = as_text(&created["client_id"]);
+    let old = as_text(&created["client_secret"]);
     let path = format!("/iam/api/clients/{id}");
     let (status, renewed) = fixture.send_change("POST", &format!("{path}/secret"), json!(null)).await;
     let new = as_text(&renewed["client_secret"]);

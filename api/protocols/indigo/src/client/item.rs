@@ -30,8 +30,8 @@ async fn show(call: IamCall<(), ClientPath>) -> Result<Json<ClientView>, IamErro
 async fn replace(call: IamCall<SaveClientRequest, ClientPath>) -> Result<Json<ClientView>, IamError> {
     let body = call.body(Permission::ManageClients).await?;
     let result = call.transact(|tx| {
-        let (old, realm) =
-            (load_client(&call, &call.path.client, tx, Permission::ManageClients)?, call.load_realm(tx)?);
+        let old = load_client(&call, &call.path.client, tx, Permission::ManageClients)?;
+        let realm = call.load_realm(tx)?;
         let fields = body.clone().into_replace_patch(&old.row, &realm.row);
         let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).into_result()?;
         Ok(ClientView::from_client(&realm.row, &old.key.1, &new)?)

@@ -58,7 +58,8 @@ async fn list(call: IamCall<(), ClientPath>) -> Result<Json<ListResponse<UserObj
 
 async fn set_owner(call: &AuthenticatedCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
     let result = call.transact(|tx| {
-        let (id, text) = (load_client(call, &path.client, tx, Permission::ManageClients)?.key.1, path.account.as_str());
+        let id = load_client(call, &path.client, tx, Permission::ManageClients)?.key.1;
+        let text = path.account.as_str();
         let user = UserId::parse(text).map_err(|_| account_not_found(text))?;
         if call.authorize_read(tx, Permission::ManageClients)?.user(user)?.is_none() {
             return Err(account_not_found(text).into());

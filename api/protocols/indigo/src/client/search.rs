@@ -88,7 +88,8 @@ pub(super) async fn search_page(
 }
 
 async fn search_clients(call: IamCall) -> Result<Json<ListResponse<ClientView>>, IamError> {
-    let (page, mut search) = (PageRange::parse_strict(&call, INVALID_REQUEST)?, parse_search(&call)?);
+    let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
+    let mut search = parse_search(&call)?;
     if let Some(owner) = call.param("accountId").filter(|owner| !owner.is_empty()) {
         let owner = UserId::parse(owner).ok();
         let owned = call.read(|view| {

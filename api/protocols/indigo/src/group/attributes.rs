@@ -40,7 +40,8 @@ async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let (id, attribute) = (parse_group_id(&call.path.id), SetAttributeRequest::parse_params(&call));
+    let id = parse_group_id(&call.path.id);
+    let attribute = SetAttributeRequest::parse_params(&call);
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;

@@ -108,7 +108,8 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
     } else {
         (!is_valid_name(&group.name)).then(|| format!("invalid name (does not match with regexp: '{NAME_PATTERN}')"))
     };
-    let (description, parent) = (validate_description(group.description), group.parent.map(|parent| parent.uuid));
+    let description = validate_description(group.description);
+    let parent = group.parent.map(|parent| parent.uuid);
     let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
         if let Some(message) = &name_error {

@@ -41,7 +41,8 @@ async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200
 }
 
 async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let (id, label) = (parse_group_id(&call.path.id), SetLabelRequest::parse_params(&call));
+    let id = parse_group_id(&call.path.id);
+    let label = SetLabelRequest::parse_params(&call);
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;

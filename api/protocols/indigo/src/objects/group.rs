@@ -46,7 +46,8 @@ impl<R: Read> ObjectRenderer<'_, R> {
     /// # Errors
     /// When storage fails.
     pub(crate) fn render_group(&self, group: &StoredRecord<Groups>) -> Result<GroupObject, AbortError> {
-        let (row, id) = (&group.row, group.key.1.to_string());
+        let row = &group.row;
+        let id = group.key.1.to_string();
         let parent = row.parent().map(|parent| self.find_group_reference(parent)).transpose()?.flatten();
         let prefix = parent.as_ref().map(|parent| format!("{}/", parent.display)).unwrap_or_default();
         let labels: Vec<LabelObject> = row.labels.iter().map(LabelObject::from).collect();

@@ -346,7 +346,8 @@ impl<R: Read> ObjectRenderer<'_, R> {
     /// # Errors
     /// When storage fails.
     pub(crate) fn render_user_summary(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
-        let (row, id) = (&user.row, user.key.1.to_string());
+        let row = &user.row;
+        let id = user.key.1.to_string();
         let name = row.name.clone().unwrap_or_default();
         let email =
             row.primary_email().map_or_else(|| format!("{id}{PLACEHOLDER_EMAIL_SUFFIX}"), |email| email.value.clone());

@@ -279,7 +279,8 @@ impl AuthenticatedCall {
         permission: Permission,
         mut read_fn: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<T, HandlerError<IamError>> + Send,
     ) -> Result<T, IamError> {
-        let (request, services) = (self.store_request(), &self.services);
+        let request = self.store_request();
+        let services = &self.services;
         let subject = (&self.realm.key, &self.caller, permission);
         let response = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
             transaction_step::split_abort(read_fn(access, lists))
@@ -305,7 +306,8 @@ impl AuthenticatedCall {
     where
         T::Key: Send + Sync,
     {
-        let (request, subject) = (self.store_request(), (&self.realm.key, &self.caller, permission));
+        let request = self.store_request();
+        let subject = (&self.realm.key, &self.caller, permission);
         let results =
             scan_table(&self.services.store, &request, subject, MAX_SCANNED_RECORDS, load_page, map_record).await;
         let too_many = || IamError::bad_request(format!("There are more than {MAX_SCANNED_RECORDS} {too_many}"));

@@ -43,8 +43,8 @@ impl PageRange {
     /// # Errors
     /// When a parameter is not a number, or is too small.
     pub(crate) fn parse_strict(call: &AuthenticatedCall, prefix: &str) -> Result<Self, IamError> {
-        let (start, count) =
-            (call.integer_param("startIndex")?.unwrap_or(1), call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE));
+        let start = call.integer_param("startIndex")?.unwrap_or(1);
+        let count = call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE);
         let messages = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
         let messages: Vec<&str> =
             messages.into_iter().filter(|(is_invalid, _)| *is_invalid).map(|(_, message)| message).collect();
@@ -195,7 +195,8 @@ impl AuthenticatedCall {
         + Sync,
     ) -> Result<ListResponse<T>, IamError> {
         self.read_listings(permission, |access, lists| {
-            let (matches, renderer) = (find(access, lists)?, ObjectRenderer::new(access, &self.realm.row));
+            let matches = find(access, lists)?;
+            let renderer = ObjectRenderer::new(access, &self.realm.row);
             Ok(page.to_response(matches.total, load_each(matches.ids, |id| render(access, &renderer, id))?))
         })
         .await

@@ -100,7 +100,8 @@ impl From<ClientSelector> for ClientMatcher {
 
 impl From<ScopeRule> for ScopeMatcher {
     fn from(rule: ScopeRule) -> Self {
-        let (name, kind) = (rule.rule.name().to_owned(), rule.matching.name().to_owned());
+        let name = rule.rule.name().to_owned();
+        let kind = rule.matching.name().to_owned();
         Self { rule: Some(name), kind: Some(kind), match_param: Some(rule.scope) }
     }
 }

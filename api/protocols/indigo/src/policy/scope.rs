@@ -103,7 +103,8 @@ fn render_policy<R: Read>(
     call: &AuthenticatedCall,
     stored: &StoredRecord<ScopePolicies>,
 ) -> Result<ScopePolicyView, AbortError> {
-    let (fields, renderer) = (stored.row.to_fields()?, ObjectRenderer::new(access, &call.realm.row));
+    let fields = stored.row.to_fields()?;
+    let renderer = ObjectRenderer::new(access, &call.realm.row);
     let account = match fields.selector {
         UserSelector::Account(id) => access.user(id)?.map(|user| PolicyAccount {
             uuid: id.to_string(),

@@ -62,7 +62,8 @@ impl CreateRegistrationRequest {
 
 pub(super) async fn handle(call: IamCall<CreateRegistrationRequest>) -> Result<Json<RegistrationView>, IamError> {
     let new = call.public_body()?.into_registration()?;
-    let (id, user) = (RequestId::from_random(call.services.random()?), UserId::from_random(call.services.random()?));
+    let id = RequestId::from_random(call.services.random()?);
+    let user = UserId::from_random(call.services.random()?);
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;

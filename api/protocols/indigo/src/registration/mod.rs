@@ -17,7 +17,8 @@ mod tests;
 use crate::operation::{Operation, OperationTable};
 
 pub(crate) fn add_operations(table: OperationTable) -> OperationTable {
-    let (get, post) = (Operation::get, Operation::post);
+    let get = Operation::get;
+    let post = Operation::post;
     let approve = post("/registration/approve/{uuid}", "Approve a registration request");
     let reject = post("/registration/reject/{uuid}", "Reject a registration request");
     table

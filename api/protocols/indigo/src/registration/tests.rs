@@ -15,7 +15,8 @@ fn new_fixture() -> Fixture {
     let scopes = "openid scim:read scim:write iam:admin.read iam:admin.write registration:read registration:write";
     let patch = woad_identity::clients::client::ClientPatch { scope: Some(scopes.into()), ..Default::default() };
     fixture.patch_client("robot", &patch);
-    let (registration, fields) = (Some("approval".into()), Some("affiliation=optional".into()));
+    let registration = Some("approval".into());
+    let fields = Some("affiliation=optional".into());
     let settings = SettingsPatch { registration, profile_fields: fields, ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
@@ -60,7 +61,8 @@ async fn a_registration_goes_from_new_to_approved() {
     let token = emailed_token(&fixture);
     let fetched = fixture.send(TestCaller::Anonymous, "GET", &format!("/registration/verify/{token}"), &[], "").await;
     assert_eq!((fetched.status, fetched.location()), (303, format!("/register/confirm/{token}").as_str()));
-    let (form, body) = ([("content-type", FORM_CONTENT_TYPE)], format!("token={token}"));
+    let form = [("content-type", FORM_CONTENT_TYPE)];
+    let body = format!("token={token}");
     assert_eq!(fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await.status, 303);
     let by = TestCaller::ClientToken(APPROVER_SCOPES);
     let (_, pending) = send_json(&fixture, by, "/registration/list/pending", &Value::Null).await;
@@ -134,7 +136,8 @@ async fn password_in_a_registration_request_is_ignored() {
     new["password"] = json!("chosen by a stranger 1");
     let applied = fixture.send(TestCaller::Anonymous, "POST", "/registration/create", &[], &new.to_string()).await;
     assert_eq!((applied.status, applied.header("set-cookie")), (200, ""));
-    let (form, body) = ([("content-type", FORM_CONTENT_TYPE)], format!("token={}", emailed_token(&fixture)));
+    let form = [("content-type", FORM_CONTENT_TYPE)];
+    let body = format!("token={}", emailed_token(&fixture));
     let confirmed = fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await;
     assert_eq!((confirmed.status, confirmed.header("set-cookie")), (303, ""));
     let path = format!("/registration/approve/{}", applied.json()["uuid"].as_str().unwrap());
@@ -148,10 +151,8 @@ async fn registration_does_not_reveal_existing_accounts() {
     let fixture = new_fixture();
     let mut mira = lena_request();
     mira["email"] = json!("mira@example.org");
-    let (known, unknown) = (
-        send_json(&fixture, TestCaller::Anonymous, "/registration/create", &mira).await,
-        send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await,
-    );
+    let known = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &mira).await;
+    let unknown = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await;
     assert_eq!((known.0, &known.1["status"]), (unknown.0, &unknown.1["status"]));
     for path in ["username-available/mira", "username-available/unused", "email-available/mira@example.org"] {
         let path = format!("/registration/{path}");

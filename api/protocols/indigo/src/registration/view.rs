@@ -47,7 +47,8 @@ pub(super) const fn status_name(state: RequestStatus) -> &'static str {
 
 impl RegistrationView {
     pub(super) fn from_stored(request: StoredRecord<RegistrationRequests>) -> Result<Self, AbortError> {
-        let (id, row) = (request.key.1, request.row);
+        let id = request.key.1;
+        let row = request.row;
         let value = |name: &str| row.values.iter().find(|entry| entry.field == name).map(|entry| entry.value.clone());
         Ok(Self {
             uuid: id.to_string(),

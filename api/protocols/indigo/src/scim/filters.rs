@@ -20,7 +20,8 @@ const ATTRIBUTES: [(&str, &str); 5] = [
 pub(super) fn parse(text: &str) -> Result<FilterExpr, IamError> {
     let invalid = || IamError::bad_request(format!("the filter \"{text}\" does not fulfill the filtering convention"));
     let mut words = text.trim().splitn(2, char::is_whitespace);
-    let (name, rest) = (words.next().unwrap_or_default(), words.next().unwrap_or_default().trim_start());
+    let name = words.next().unwrap_or_default();
+    let rest = words.next().unwrap_or_default().trim_start();
     let (operator, value) = rest.split_once(char::is_whitespace).ok_or_else(invalid)?;
     let value = value.trim();
     let quoted = value.strip_prefix('"').and_then(|value| value.strip_suffix('"'));
@@ -31,7 +32,8 @@ pub(super) fn parse(text: &str) -> Result<FilterExpr, IamError> {
     };
     let entry = ATTRIBUTES.iter().find(|(entry, _)| entry.eq_ignore_ascii_case(name));
     let (_, attribute) = entry.ok_or_else(invalid)?;
-    let (operator, is_active) = (operator.to_ascii_lowercase(), *attribute == "active");
+    let operator = operator.to_ascii_lowercase();
+    let is_active = *attribute == "active";
     match operator.as_str() {
         "co" if is_active => {
             let message = "the operator \"co\" can not be used with the given filtering attribute";

@@ -152,7 +152,8 @@ async fn conflicts_and_missing_fields_use_indigo_iam_messages() {
 #[tokio::test]
 async fn user_is_updated_by_partial_patches() {
     let fixture = Fixture::new();
-    let (path, other) = (fixture.create_user("mira").await, fixture.create_user("ben").await);
+    let path = fixture.create_user("mira").await;
+    let other = fixture.create_user("ben").await;
     let extension = |extra: Value| json!({ INDIGO_USER: extra });
     let certificate = json!({ "label": "grid", "subjectDn": "CN=Mira,O=Lab,C=IT", "issuerDn": "CN=CA,C=IT" });
     let key = json!({ "display": "laptop", "value": SSH_KEY });
@@ -266,7 +267,8 @@ async fn paging_terminates_and_returns_each_user_once() {
     }
     // Both paging loops that clients use: advancing by the number of entries returned, and by the number requested.
     for by_entries in [true, false] {
-        let (mut start, mut seen) = (1, Vec::new());
+        let mut start = 1;
+        let mut seen = Vec::new();
         loop {
             let page = fixture.get(&format!("/scim/Users?startIndex={start}&count=10")).await;
             let items = page["itemsPerPage"].as_u64().unwrap();

@@ -42,7 +42,8 @@ async fn list_refresh_tokens(call: IamCall) -> Result<Json<Vec<RefreshTokenView>
 }
 
 async fn show(call: IamCall<(), IdPath>) -> Result<Json<RefreshTokenView>, IamError> {
-    let (user_id, text) = (call.require_user()?, call.path.id.as_str());
+    let user_id = call.require_user()?;
+    let text = call.path.id.as_str();
     let token = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadOwned(user_id))?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
@@ -53,7 +54,8 @@ async fn show(call: IamCall<(), IdPath>) -> Result<Json<RefreshTokenView>, IamEr
 }
 
 async fn revoke(call: IamCall<(), IdPath>) -> Result<(), IamError> {
-    let (user_id, text) = (call.require_user()?, call.path.id.as_str());
+    let user_id = call.require_user()?;
+    let text = call.path.id.as_str();
     let result = call.transact(|tx| {
         let reader = call.authorize_read(tx, Permission::ManageSessions(user_id))?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;

@@ -34,7 +34,8 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 /// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
 async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamError> {
     let parameter = |name| call.param(name).filter(|value| !value.is_empty());
-    let (user, client) = (parameter("userId"), parameter("clientId"));
+    let user = parameter("userId");
+    let client = parameter("clientId");
     let matches_client = |client_id: &str| client.is_none_or(|client| client == client_id);
     if let Some(name) = user {
         let user_tokens = call.read(|view| {

@@ -73,7 +73,8 @@ impl From<&StoredRecord<Clients>> for TokenClientView {
 
 impl TokenUserView {
     fn new(realm: &Realm, account: &StoredRecord<Users>) -> Self {
-        let (id, name) = (account.key.1.to_string(), account.row.user_name.clone());
+        let id = account.key.1.to_string();
+        let name = account.row.user_name.clone();
         Self {
             at: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")),
             id,

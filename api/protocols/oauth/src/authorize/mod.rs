@@ -114,7 +114,8 @@ impl ResolvedRequest {
         };
         let request =
             authorize::resume(read, &realm.key, &verified_token.payload, call.page.pushed_request_binding().as_ref())?;
-        let (login_after_ms, continuation) = (Some(verified_token.issued_ms), Some(text.to_owned()));
+        let login_after_ms = Some(verified_token.issued_ms);
+        let continuation = Some(text.to_owned());
         Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 
@@ -294,7 +295,8 @@ fn log_unregistered_redirect_uri(parameters: &[(String, String)]) {
         let (base, rest) = end.map_or((value, ""), |end| (value.get(..end).unwrap_or_default(), "?..."));
         base.chars().take(MAX_LOGGED_CHARS).chain(rest.chars()).collect::<String>()
     };
-    let (client_id, redirect_uri) = (sent("client_id"), sent("redirect_uri"));
+    let client_id = sent("client_id");
+    let redirect_uri = sent("redirect_uri");
     tracing::info!(
         reason = "unregistered redirect URI",
         client_id,

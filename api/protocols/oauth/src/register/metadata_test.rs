@@ -63,7 +63,8 @@ async fn fields_of_wrong_type_are_rejected_by_name() {
 #[tokio::test]
 async fn invalid_values_are_rejected_with_a_reason() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
-    let (metadata, redirect) = ("invalid_client_metadata", "invalid_redirect_uri");
+    let metadata = "invalid_client_metadata";
+    let redirect = "invalid_redirect_uri";
     let private = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ", "d": "AQ"}]});
     let keys = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ"}]});
     let mut both = metadata_with("jwks", keys.clone());

@@ -81,7 +81,8 @@ pub(crate) async fn create(services: Services, mut call: OptionalAuthCall) -> Re
 
 async fn register(services: &Services, call: &mut OptionalAuthCall) -> Result<Response, RegistrationEndpointError> {
     let metadata = read_metadata(call).await?;
-    let (id, credentials) = (ClientId::from_random(services.random()?), generate_credentials(services)?);
+    let id = ClientId::from_random(services.random()?);
+    let credentials = generate_credentials(services)?;
     let request = call.incoming.context.store_request();
     let run = |tx: &mut Tx<'_>| match realm::get(tx, &call.realm.key)? {
         Some(realm) => registration::register(tx, &realm, &id, &metadata, &credentials, &call.caller),
@@ -111,7 +112,8 @@ pub(crate) async fn replace(
     services: Services,
     ManagementCall { id, mut call }: ManagementCall,
 ) -> Result<Response, RegistrationEndpointError> {
-    let (metadata, credentials) = (read_metadata(&mut call).await?, generate_credentials(&services)?);
+    let metadata = read_metadata(&mut call).await?;
+    let credentials = generate_credentials(&services)?;
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
     let run = |tx: &mut Tx<'_>| match realm::get(tx, &call.realm.key)? {
         Some(realm) => registration::replace(tx, &realm, managed, &metadata, &credentials, &call.caller),

@@ -275,7 +275,8 @@ async fn registration_token_reads_updates_and_deletes_client_at_both_paths() {
             (&json!(0), 86)
         );
         let bearer = |client: &Value| format!("Bearer {}", client["registration_access_token"].as_str().unwrap());
-        let (path, first) = (format!("{path}/{id}"), bearer(&created));
+        let path = format!("{path}/{id}");
+        let first = bearer(&created);
         let read = fixture.call("GET", &path, &[("authorization", &first)], "").await;
         assert_eq!((read.status, &read.json()["client_name"]), (200, &json!("Portal")));
         for secret in ["client_secret", "registration_access_token"] {
@@ -302,7 +303,8 @@ async fn registration_token_reads_updates_and_deletes_client_at_both_paths() {
 #[tokio::test]
 async fn session_is_accepted_only_for_same_origin_requests() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Users);
-    let (cookie, body) = (fixture.sign_in(), json!({"redirect_uris": ["https://rp.example/cb"]}).to_string());
+    let cookie = fixture.sign_in();
+    let body = json!({"redirect_uris": ["https://rp.example/cb"]}).to_string();
     let post = async |headers: &[(&str, &str)]| {
         let all: Vec<_> = headers.iter().copied().chain([JSON, (COOKIE.as_str(), cookie.as_str())]).collect();
         fixture.call("POST", PATH, &all, &body).await
@@ -350,7 +352,8 @@ async fn registration_token_holder_can_become_owner() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
     let client = fixture.register_ok(&public_client_metadata(&["https://app.example/cb"])).await;
     let id = client["client_id"].as_str().unwrap();
-    let (path, cookie) = (format!("{PATH}/{id}/redeem"), fixture.sign_in());
+    let path = format!("{PATH}/{id}/redeem");
+    let cookie = fixture.sign_in();
     let token = client["registration_access_token"].as_str().unwrap();
     let redeem = async |media: &str, body: &str| {
         fixture.call("POST", &path, &[("content-type", media), SAME_ORIGIN, (COOKIE.as_str(), &cookie)], body).await

@@ -73,8 +73,8 @@ pub(super) async fn grant(
         Box::pin(revalidate_owners(services, call, scopes)).await?;
         Box::pin(read_with_single_use_credentials(services, call, evaluate)).await?
     } else {
-        let (freshness, has_owner_scopes) =
-            (Freshness::Issuing { grace: call.realm.row.grace() }, AtomicBool::new(false));
+        let freshness = Freshness::Issuing { grace: call.realm.row.grace() };
+        let has_owner_scopes = AtomicBool::new(false);
         let evaluate = |view: &View<'_>, authenticated: &RealmClient| {
             has_owner_scopes.store(!authenticated.1.record().owner_scope.is_empty(), Ordering::Relaxed);
             evaluate(services, view, authenticated, scopes, params, random)

@@ -54,8 +54,8 @@ pub(super) async fn grant(
     }
     let (mut attempt, client) = started?;
     let store_request = call.context.store_request();
-    let (source_context, account) =
-        (SourceRequestContext::anonymous(services, &call.context), (&call.realm.key, login));
+    let source_context = SourceRequestContext::anonymous(services, &call.context);
+    let account = (&call.realm.key, login);
     let proof = woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password)
         .await
         .map_err(UserRefreshError::from)?;

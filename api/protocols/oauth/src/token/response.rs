@@ -64,7 +64,8 @@ impl IssuedTokens<'_> {
     /// the claims: they can hold more personal data than readers of logs need.
     pub(super) fn respond(&self, call: &ClientCall) -> Response {
         let client_id = call.credentials.client_id.as_str();
-        let (kid, alg) = (self.signer.kid(), self.signer.alg().name());
+        let kid = self.signer.kid();
+        let alg = self.signer.alg().name();
         tracing::info!(
             target: "woad::issued",
             category = "TOKEN",

@@ -135,7 +135,8 @@ impl<'c> MembershipWriter<'c> {
     fn find_matching(&self, tx: &Tx<'_>, filter: &Filter) -> Result<Vec<UserId>, AbortError> {
         let access = self.write_access.read_access(tx);
         let mut out = Vec::new();
-        let (filter_ids, uses_display_name) = (ids_in_filter(filter), filter.uses_sub_attribute("display"));
+        let filter_ids = ids_in_filter(filter);
+        let uses_display_name = filter.uses_sub_attribute("display");
         let candidates = match &filter_ids {
             Some(ids) => ids.iter().filter_map(|id| UserId::parse(id).ok()).collect(),
             None => access.member_ids(self.group)?,
@@ -181,7 +182,9 @@ impl<'c> MembershipWriter<'c> {
     }
 
     fn add_members(&mut self, tx: &mut Tx<'_>, users: &[UserId]) -> Result<(), HandlerError<ScimApiError>> {
-        let (realm, provenance, caller) = (&self.call.realm, Provenance::Provisioning, &self.call.caller);
+        let realm = &self.call.realm;
+        let provenance = Provenance::Provisioning;
+        let caller = &self.call.caller;
         let source = self.call.scim_source(tx)?;
         for user in users {
             let result = match &source {

@@ -39,8 +39,10 @@ pub(super) fn write_group(
     fields: &GroupFields,
     changes: &[MemberChange],
 ) -> Result<(), HandlerError<ScimApiError>> {
-    let (realm, id) = (&stored.key.0, stored.key.1);
-    let (source, caller) = (call.scim_source(tx)?, effective_caller(tx, call, id)?);
+    let realm = &stored.key.0;
+    let id = stored.key.1;
+    let source = call.scim_source(tx)?;
+    let caller = effective_caller(tx, call, id)?;
     if stored.row.parent() != fields.parent {
         let parent =
             source.as_ref().map(|source| source.resolve_parent(tx, fields.parent, &id.0).into_result()).transpose()?;

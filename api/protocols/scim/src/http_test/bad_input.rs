@@ -9,7 +9,8 @@ async fn invalid_users_are_rejected() {
     let fixture = Fixture::new();
     let email = |value: &str| json!({ "schemas": [USER], "userName": "a", "emails": [{ "value": value }] });
     let name = |value: &str| json!({ "schemas": [USER], "userName": value });
-    let (long, many) = ("x".repeat(129), vec![json!({ "value": "a@x.example" }); 20_000]);
+    let long = "x".repeat(129);
+    let many = vec![json!({ "value": "a@x.example" }); 20_000];
     let mut cases = vec![
         (json!({ "schemas": [USER] }), "invalidValue"),
         (json!({ "userName": "a" }), "invalidSyntax"),

@@ -55,7 +55,9 @@ async fn members_are_added_and_removed() {
         ids.push(fixture.create_user(name, json!({})).await.id());
     }
     ids.sort();
-    let (a, b, c) = (&ids[0], &ids[1], &ids[2]);
+    let a = &ids[0];
+    let b = &ids[1];
+    let c = &ids[2];
     let path = format!("/Groups/{}", fixture.create_group("g", json!({})).await.id());
     let value = |ids: &[&String]| ids.iter().map(|id| json!({ "value": id })).collect::<Vec<_>>();
     for (operation, expected) in [

@@ -20,7 +20,8 @@ async fn user_is_created_read_updated_and_deleted() {
     });
     let created = fixture.create_user("Alice", full.clone()).await;
     assert_eq!((created.status, created.header("content-type")), (201, "application/scim+json"), "{}", created.text);
-    let (id, body) = (created.id(), created.json());
+    let id = created.id();
+    let body = created.json();
     let location = format!("https://iam.example.org/scim/v2/Users/{id}");
     assert_eq!(created.header("location"), location);
     assert_eq!(body["meta"]["location"], location);
@@ -98,7 +99,8 @@ async fn password_is_set_and_never_returned() {
 #[tokio::test]
 async fn photo_that_is_not_a_web_url_does_not_block_provisioning() {
     let fixture = Fixture::new();
-    let (data_url, page) = ("data:image/svg+xml;base64,PHN2Zy8+", "https://x.example/p.png");
+    let data_url = "data:image/svg+xml;base64,PHN2Zy8+";
+    let page = "https://x.example/p.png";
     let sent = json!({
         "photos": [{ "type": "photo", "display": "Pia", "value": data_url }, { "type": "thumbnail", "value": page }],
         "profileUrl": "javascript:alert(1)",
@@ -139,13 +141,15 @@ async fn user_names_and_emails_are_unique_when_folded() {
 async fn no_update_is_lost() {
     let fixture = Fixture::new();
     let created = fixture.create_user("alice", json!({})).await;
-    let (path, etag) = (format!("/Users/{}", created.id()), created.header("etag").to_owned());
+    let path = format!("/Users/{}", created.id());
+    let etag = created.header("etag").to_owned();
     let body = |value: &str| {
         let operation = json!({ "op": "replace", "path": "nickName", "value": value });
         json!({ "schemas": [PATCH], "Operations": [operation] })
     };
     let headers = [("if-match", etag.as_str())];
-    let (first, second) = (body("one"), body("other"));
+    let first = body("one");
+    let second = body("other");
     let (first, second) = tokio::join!(
         fixture.call_with_headers("PATCH", &path, &headers, &first),
         fixture.call_with_headers("PATCH", &path, &headers, &second)
@@ -174,8 +178,8 @@ async fn no_update_is_lost() {
     }
     let head = fixture.call_with_headers("HEAD", &path, &[], &Value::Null).await;
     assert_eq!((head.status, head.text.as_str(), head.header("etag")), (200, "", now.as_str()));
-    let (unknown, body) =
-        ("/Users/00000000-0000-4000-8000-000000000000", json!({ "schemas": [USER], "userName": "x" }));
+    let unknown = "/Users/00000000-0000-4000-8000-000000000000";
+    let body = json!({ "schemas": [USER], "userName": "x" });
     assert_eq!(fixture.call_with_headers("PUT", unknown, &[("if-match", "*")], &body).await.status, 404);
 }
 
@@ -223,7 +227,8 @@ async fn unverified_email_stays_unverified() {
     use woad_identity::users::user::{self, Email, Provenance, UserPatch};
     let fixture = Fixture::new();
     let created = fixture.create_user("alice", json!({ "emails": [{ "value": "a@x.example" }] })).await;
-    let (id, path) = (woad_identity::UserId::parse(&created.id()).unwrap(), format!("/Users/{}", created.id()));
+    let id = woad_identity::UserId::parse(&created.id()).unwrap();
+    let path = format!("/Users/{}", created.id());
     let verified = |fixture: &Fixture| -> Vec<bool> {
         let found = fixture.read_as_system(|item| item.user(id)).unwrap();
         found.row.emails.iter().map(|email| email.verified).collect()

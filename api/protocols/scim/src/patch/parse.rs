@@ -23,7 +23,8 @@ pub(crate) fn parse(
     body: Map<String, Value>,
     ignored: &mut IgnoredAttributes,
 ) -> Result<Vec<PatchOperation>, PatchError> {
-    let (mut schemas, mut operations) = (None, None);
+    let mut schemas = None;
+    let mut operations = None;
     for (name, value) in body {
         match name.to_ascii_lowercase().as_str() {
             "schemas" => schemas = Some(value),
@@ -71,7 +72,9 @@ struct PatchParser<'i> {
 impl PatchParser<'_> {
     fn parse_operation(&mut self, operation: Value) -> Result<(), PatchError> {
         let Value::Object(fields) = operation else { return Err(PatchError::InvalidOperations) };
-        let (mut change, mut path, mut value) = (None, None, Value::Null);
+        let mut change = None;
+        let mut path = None;
+        let mut value = Value::Null;
         for (name, field) in fields {
             match (name.to_ascii_lowercase().as_str(), field) {
                 ("op", Value::String(op)) => change = Some(parse_op(&op)?),

@@ -34,7 +34,8 @@ fn apply_body(body: Value) -> Result<Value, PatchError> {
 
 /// Applies one operation and returns the attributes that changed, with `null` for removed ones.
 fn diff_after(operation: &Value) -> Result<Value, PatchError> {
-    let (old, new) = (sample_user(), apply_body(patch_body(&json!([operation])))?);
+    let old = sample_user();
+    let new = apply_body(patch_body(&json!([operation])))?;
     let mut out = serde_json::Map::new();
     for name in old.as_object().unwrap().keys().chain(new.as_object().unwrap().keys()) {
         if old.get(name) != new.get(name) {

@@ -99,7 +99,8 @@ fn parse_enterprise(fields: &Map<String, Value>) -> EnterpriseAttributes {
         let manager = fields.get("manager").and_then(Value::as_object);
         manager.map(|manager| get_string(manager, name)).unwrap_or_default()
     };
-    let (id, reference) = (manager("value"), manager("$ref"));
+    let id = manager("value");
+    let reference = manager("$ref");
     EnterpriseAttributes {
         employee_number: get_string(fields, "employeeNumber"),
         cost_center: get_string(fields, "costCenter"),

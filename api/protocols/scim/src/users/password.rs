@@ -81,7 +81,8 @@ impl PasswordChange {
         user: &StoredRecord<Users>,
         caller: &Caller,
     ) -> Result<(), HandlerError<ScimApiError>> {
-        let (realm, id) = (&user.key.0, user.key.1);
+        let realm = &user.key.0;
+        let id = user.key.1;
         match self {
             Self::Keep => Ok(()),
             Self::Set { hash, .. } => Ok(password::set(tx, realm, id, hash, caller).into_result()?),

@@ -41,7 +41,10 @@ fn apply_command(request: &mut AttributeRequest, text: &str) -> Result<(), Strin
     for item in text.split(',').map(str::trim).filter(|item| !item.is_empty()) {
         match item.split_at_checked(1) {
             Some(("A", "")) => request.fqans.all = true,
-            Some(("N", "")) => (request.list_only, request.fqans.all) = (true, true),
+            Some(("N", "")) => {
+                request.list_only = true;
+                request.fqans.all = true;
+            }
             Some(("G" | "B", fqan)) => request.add_fqans(fqan)?,
             Some(("R", role)) => request.add_fqans(&format!("/Role={role}"))?,
             Some(("/", _)) => request.add_fqans(item)?,

@@ -40,17 +40,20 @@ pub fn render_fqan_list(alphabet: Base64Alphabet, fqans: &[String]) -> Vec<u8> {
 /// Renders an error in the client's dialect.
 #[must_use]
 pub fn render_error(dialect: Dialect, failure: &VomsError) -> Vec<u8> {
-    let (reason, message) = (failure.code, &failure.message);
+    let reason = failure.code;
+    let message = &failure.message;
     let legacy = |alphabet| {
         // Legacy clients read the error only if there is a placeholder instead of the certificate.
-        let (item, placeholder) = (render_item(reason.number(), message), encode_base64(b"A", alphabet));
+        let item = render_item(reason.number(), message);
+        let placeholder = encode_base64(b"A", alphabet);
         format!("{LEGACY_PROLOG}<error>{item}</error><ac>{placeholder}</ac></vomsans>")
     };
     match dialect {
         Dialect::Xml { base64, .. } => legacy(base64).into_bytes(),
         Dialect::RestForCpp => render_http("200 OK", &legacy(Base64Alphabet::Standard)),
         Dialect::Rest => {
-            let (code, message) = (reason.name(), escape_xml(message));
+            let code = reason.name();
+            let message = escape_xml(message);
             let error = format!("<error><code>{code}</code><message>{message}</message></error>");
             render_http(reason.status(), &format!("{XML_PROLOG}<voms>{error}</voms>"))
         }

@@ -53,8 +53,8 @@ async fn resolve_and_register(
     let outgoing = services.outgoing.as_deref().ok_or_else(|| {
         FederationRegistrationError::InvalidTrustChain("outgoing requests are disabled on this node".to_owned())
     })?;
-    let (anchors, (configuration, request)) =
-        (TrustAnchor::parse_all(&realm.row.federation_anchors).unwrap_or_default(), request.unzip());
+    let anchors = TrustAnchor::parse_all(&realm.row.federation_anchors).unwrap_or_default();
+    let (configuration, request) = request.unzip();
     let requirements = EntityRequirements {
         anchors: &anchors,
         entity_type: RELYING_PARTY_ENTITY_TYPE,
@@ -88,8 +88,8 @@ async fn resolve_and_register(
         expires_at: resolved.expires_at,
         request_id: request,
     };
-    let (secret, caller) =
-        (ClientSecret::from_random(&services.random()?), Caller::anonymous(context.client_ip(), context.id.as_ref()));
+    let secret = ClientSecret::from_random(&services.random()?);
+    let caller = Caller::anonymous(context.client_ip(), context.id.as_ref());
     let request = context.store_request();
     let written = services.store.transact(&request, |tx| register_member(tx, realm, &member, &secret, &caller));
     let registered = written.await?.value?;
@@ -134,10 +134,9 @@ pub async fn register_explicitly(
 ) -> Result<Value, FederationRegistrationError> {
     let now =
         services.store.view(&context.store_request(), Freshness::Local, |view| Ok(view.now().seconds())).await?.value;
-    let (configuration, issuer) = (
-        EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?,
-        &realm.row.issuer,
-    );
+    let configuration =
+        EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?;
+    let issuer = &realm.row.issuer;
     if !configuration.is_recent_request_for(issuer, now) {
         return Err(FederationRegistrationError::InvalidRequest(format!(
             "the request must have {issuer} as its aud, and an iat within the last hour"
@@ -151,7 +150,8 @@ pub async fn register_explicitly(
         .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
     let (resolved, registered, secret) =
         resolve_and_register(services, (context, realm), (&id, now), Some((configuration, name))).await?;
-    let (client, mut metadata) = (&registered.client, resolved.metadata);
+    let client = &registered.client;
+    let mut metadata = resolved.metadata;
     let expires_at = client.trust_chain_ends_ms.unwrap_or_default() / 1000;
     let assigned = [
         ("client_id", json!(client.client_id)),

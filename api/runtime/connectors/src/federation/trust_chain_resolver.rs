@@ -189,7 +189,8 @@ impl<'a> TrustChainResolver<'a> {
         chain: TrustChain,
         requirements: EntityRequirements<'_>,
     ) -> Result<ResolvedEntity, String> {
-        let (metadata, mut expires_at) = (chain.resolve_metadata(requirements.entity_type)?, chain.expires_at());
+        let metadata = chain.resolve_metadata(requirements.entity_type)?;
+        let mut expires_at = chain.expires_at();
         for kind in requirements.trust_marks.split_whitespace() {
             let mark_expiry = self.find_trust_mark_expiry(&chain, kind, requirements.anchors).await;
             expires_at = expires_at.min(mark_expiry.ok_or_else(|| {

@@ -67,7 +67,8 @@ async fn with_timeout<T>(operation: impl Future<Output = Result<T, LdapError>>) 
 impl LdapConnection {
     /// Connects without binding. An `ldap` URL must support STARTTLS: nothing is ever sent in clear text.
     async fn connect_unbound(connector: &SourceConnector, server: &str) -> Result<Self, ConnectorError> {
-        let (outgoing, url) = (connector.outgoing()?, Url::parse(server).map_err(|_| FetchError::InvalidUrl)?);
+        let outgoing = connector.outgoing()?;
+        let url = Url::parse(server).map_err(|_| FetchError::InvalidUrl)?;
         let port = url.port().unwrap_or(if url.scheme() == "ldaps" { 636 } else { 389 });
         let stream = outgoing.connect(url.host_str().unwrap_or_default(), port, &STANDARD_PORTS).await?;
         let stream = stream.set_nodelay(true).and_then(|()| stream.into_std()).map_err(FetchError::from)?;
@@ -85,7 +86,8 @@ impl LdapConnection {
 
     /// Connects and binds with the bind DN.
     pub(crate) async fn open(connector: &SourceConnector, server: &str) -> Result<Self, ConnectorError> {
-        let (mut connection, source) = (Self::connect_unbound(connector, server).await?, connector.source());
+        let mut connection = Self::connect_unbound(connector, server).await?;
+        let source = connector.source();
         let dn = source.text(setting::BIND_DN);
         let password = if dn.is_empty() { "" } else { source.secret(setting::BIND_PASSWORD) };
         let result = with_timeout(connection.ldap.simple_bind(dn, password)).await?;

@@ -109,7 +109,8 @@ impl LdapEntry {
 
     /// Returns the security identifier of the entry's primary group, whose members Active Directory does not list.
     pub(super) fn primary_group(&self) -> Option<String> {
-        let (sid, rid) = (self.first(SID)?, self.first("primaryGroupID")?.parse::<u32>().ok()?);
+        let sid = self.first(SID)?;
+        let rid = self.first("primaryGroupID")?.parse::<u32>().ok()?;
         Some(format!("{}{}", sid.get(..sid.len().checked_sub(8)?)?, to_hex(&rid.to_le_bytes())))
     }
 
@@ -120,7 +121,9 @@ impl LdapEntry {
 
 /// Splits a distinguished name (RFC 4514) into `type=value` components, without escapes or insignificant spaces.
 pub(super) fn split_dn(dn: &str) -> Vec<String> {
-    let (mut parts, mut part, mut rest) = (Vec::new(), Vec::new(), dn.as_bytes());
+    let mut parts = Vec::new();
+    let mut part = Vec::new();
+    let mut rest = dn.as_bytes();
     let digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
     loop {
         rest = match rest {

@@ -24,7 +24,8 @@ pub(crate) struct GroupGraph {
 }
 
 fn hash_key(kind: &str, text: &str) -> MemberKey {
-    let (mut member, hash) = (MemberKey::default(), digest(&SHA256, format!("{kind} {text}").as_bytes()));
+    let mut member = MemberKey::default();
+    let hash = digest(&SHA256, format!("{kind} {text}").as_bytes());
     member.iter_mut().zip(hash.as_ref()).for_each(|(to, from)| *to = *from);
     member
 }
@@ -45,12 +46,14 @@ impl GroupGraph {
         connector: &SourceConnector,
         connection: &mut LdapConnection,
     ) -> Result<Self, ConnectorError> {
-        let (source, mut graph) = (connector.source(), Self::default());
+        let source = connector.source();
+        let mut graph = Self::default();
         let filter = source.text(setting::GROUP_FILTER);
         if filter.is_empty() || !connector.mapping.is_authoritative() {
             return Ok(graph);
         }
-        let (name, members) = (source.text(setting::GROUP_NAME), source.text(setting::GROUP_MEMBER));
+        let name = source.text(setting::GROUP_NAME);
+        let members = source.text(setting::GROUP_MEMBER);
         let sid = source.is_on(setting::ACTIVE_DIRECTORY).then_some("objectSid");
         let attributes: Vec<String> = [name, members].into_iter().chain(sid).map(str::to_owned).collect();
         let mut pages = PagedSearch::new(connector, (group_base(source), filter), &attributes);

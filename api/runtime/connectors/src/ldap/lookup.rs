@@ -100,7 +100,8 @@ async fn find_entry(
         LookupKey::Login(login) => logins().map(|name| equality(name, login)).collect(),
         LookupKey::ExternalId(id) => vec![decoded_equality(source.text(setting::ID_FROM), id)],
     };
-    let (filter, attributes) = (and_any(source.text(setting::FILTER), alternatives), user_attribute_names(connector));
+    let filter = and_any(source.text(setting::FILTER), alternatives);
+    let attributes = user_attribute_names(connector);
     let (mut found, _) = PagedSearch::new(connector, (source.text(setting::BASE), &filter), &attributes)
         .collect_at_least(connection, 2)
         .await?;
@@ -124,7 +125,8 @@ async fn find_groups(
     user: &LdapEntry,
 ) -> Result<Vec<String>, ConnectorError> {
     let source = connector.source();
-    let (filter, member) = (source.text(setting::GROUP_FILTER), source.text(setting::GROUP_MEMBER));
+    let filter = source.text(setting::GROUP_FILTER);
+    let member = source.text(setting::GROUP_MEMBER);
     if filter.is_empty() || !connector.mapping.is_authoritative() {
         return Ok(Vec::new());
     }

@@ -56,7 +56,8 @@ pub(crate) async fn process_identity(
     (identity, attributes, is_linking): (UpstreamIdentity, SourceAttributes, bool),
     read_ms: u64,
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
-    let (source, account) = (connector.source(), &identity.account);
+    let source = connector.source();
+    let account = &identity.account;
     let record_missing_groups = |too_many| {
         source_context.transact(source, WriteMode::Commit, move |tx, _| {
             oidc_upstream::record_missing_groups(tx, (source, account), too_many, &source_context.caller)

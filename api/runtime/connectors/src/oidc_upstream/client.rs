@@ -38,12 +38,13 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
             .join(".")
     };
     let (input, signature) = if let Ok(key) = RsaKeyPair::from_pkcs8(der.secret_pkcs8_der()) {
-        let (input, mut signature) = (input("RS256"), vec![0; key.public_modulus_len()]);
+        let input = input("RS256");
+        let mut signature = vec![0; key.public_modulus_len()];
         key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), input.as_bytes(), &mut signature).ok()?;
         (input, signature)
     } else {
-        let (key, input) =
-            (EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der.secret_pkcs8_der()).ok()?, input("ES256"));
+        let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der.secret_pkcs8_der()).ok()?;
+        let input = input("ES256");
         let signature = key.sign(&SystemRandom::new(), input.as_bytes()).ok()?.as_ref().to_vec();
         (input, signature)
     };
@@ -52,7 +53,8 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
 
 /// Returns the `Authorization` header and the form parameters for client authentication. `now` is in seconds.
 fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<(String, FormParams), ConnectorError> {
-    let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
+    let id = source.text(setting::CLIENT_ID);
+    let secret = source.secret(setting::CLIENT_SECRET);
     let reason = "must be an RSA or P-256 private key in PEM (PKCS 8) format".to_owned();
     let sign =
         |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
@@ -60,7 +62,8 @@ fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<
     let parameters = match source.text(setting::CLIENT_AUTH) {
         "post" => vec![client_id, ("client_secret", secret.to_owned())],
         "apple" => {
-            let (team, apple) = (source.text(setting::TEAM_ID), source.text(setting::ISSUER));
+            let team = source.text(setting::TEAM_ID);
+            let apple = source.text(setting::ISSUER);
             vec![
                 client_id,
                 (
@@ -101,10 +104,8 @@ impl SourceConnector {
         now: u64,
     ) -> Result<Map<String, Value>, ConnectorError> {
         let (authorization, credential_params) = build_credentials(self.source(), audience, now)?;
-        let (authorization, form) = (
-            Zeroizing::new(authorization),
-            Serializer::new(String::new()).extend_pairs(form).extend_pairs(credential_params).finish(),
-        );
+        let authorization = Zeroizing::new(authorization);
+        let form = Serializer::new(String::new()).extend_pairs(form).extend_pairs(credential_params).finish();
         let response = self
             .send_https(HttpsRequest {
                 url,

@@ -46,7 +46,9 @@ impl SourceConnector {
         (code, redirect_uri): (&str, &str),
         now: u64,
     ) -> Result<UpstreamIdentity, UpstreamLoginError> {
-        let (source, verifier, url) = (self.source(), login_state.code_verifier(), metadata.token_endpoint.as_str());
+        let source = self.source();
+        let verifier = login_state.code_verifier();
+        let url = metadata.token_endpoint.as_str();
         let form = [
             ("grant_type", "authorization_code"),
             ("code", code),

@@ -68,7 +68,8 @@ impl SourceConnector {
 
     /// Resolves the provider's metadata through its trust chain.
     async fn resolve_federated_metadata(&self) -> Result<ProviderMetadata, ConnectorError> {
-        let (source, now) = (self.source(), unix_now());
+        let source = self.source();
+        let now = unix_now();
         let anchors = TrustAnchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
         let requirements = EntityRequirements {
             anchors: &anchors,

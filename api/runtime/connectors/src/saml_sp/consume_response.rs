@@ -21,7 +21,8 @@ pub async fn handle_response(
     login_state: &UpstreamLoginState,
     response: &VerifiedResponse,
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
-    let (source, assertion) = (connector.source(), &response.assertion);
+    let source = connector.source();
+    let assertion = &response.assertion;
     let outcome = async {
         response.validate(source, login_state)?;
         let read = |view: &View<'_>| Ok((idps::find(view, source, &assertion.issuer)?, view.now().0));

@@ -41,7 +41,8 @@ fn verify_document(
     now: u64,
 ) -> Result<Option<u64>, ConnectorError> {
     let valid_until = metadata::verify(rewound_reader(file)?, &feed.certificates, now)?;
-    let (mut usable, mut unusable) = (0, None);
+    let mut usable = 0;
+    let mut unusable = None;
     metadata::read_idps(rewound_reader(file)?, now, |parsed| {
         match parsed {
             Ok(idp) => usable += u64::from(idps::is_listed(source, &idp.entity_id)),
@@ -92,7 +93,10 @@ impl MetadataLoader<'_> {
         url: &str,
         mut parsed: mpsc::Receiver<Result<SamlIdp, UnusableIdpError>>,
     ) -> Result<BTreeSet<[u8; 32]>, ConnectorError> {
-        let (source, mut seen, mut batch, mut bytes) = (self.connector.source(), BTreeSet::new(), Vec::new(), 0);
+        let source = self.connector.source();
+        let mut seen = BTreeSet::new();
+        let mut batch = Vec::new();
+        let mut bytes = 0;
         while let Some(next) = parsed.recv().await {
             let entity_id = next.as_ref().map_or_else(|unusable| &unusable.entity_id, |idp| &idp.entity_id);
             if !idps::is_listed(source, entity_id) {
@@ -122,7 +126,8 @@ impl MetadataLoader<'_> {
     }
 
     async fn remove_missing(&mut self, url: &str, imported_ids: &BTreeSet<[u8; 32]>) -> Result<(), ConnectorError> {
-        let (source, mut after) = (self.connector.source(), None);
+        let source = self.connector.source();
+        let mut after = None;
         loop {
             let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), imported_ids, after.as_ref());
             let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
@@ -137,9 +142,10 @@ impl MetadataLoader<'_> {
     }
 
     async fn load_feed(&mut self, feed: &FeedSetting, dir: &Path) -> Result<MetadataFeed, ConnectorError> {
-        let (file, now) =
-            (download_metadata::to_temp_file(self.connector, &feed.url, dir).await?, self.report.began_ms / 1000);
-        let (source, setting) = (self.connector.source().clone(), feed.clone());
+        let file = download_metadata::to_temp_file(self.connector, &feed.url, dir).await?;
+        let now = self.report.began_ms / 1000;
+        let source = self.connector.source().clone();
+        let setting = feed.clone();
         let verified = spawn_blocking(move || verify_document(&file, &source, &setting, now).map(|end| (file, end)));
         let (file, valid_until) = verified.await.map_err(io::Error::other)??;
         let (sender, parsed) = mpsc::channel(BATCH_LIMITS.0);
@@ -177,8 +183,8 @@ pub async fn load_metadata(
     let started_ms = context.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
     let report = SyncReport { began_ms: started_ms, dry_run: plan.dry_run, full: true, ..SyncReport::default() };
     let mode = if plan.dry_run { WriteMode::DryRun } else { WriteMode::Commit };
-    let (source, mut loader) =
-        (connector.source(), MetadataLoader { context, connector, mode, report, certificate_expiry_ms: 0 });
+    let source = connector.source();
+    let mut loader = MetadataLoader { context, connector, mode, report, certificate_expiry_ms: 0 };
     let mut outcomes = Vec::new();
     for feed in feeds::parse_settings(source)? {
         outcomes.push(match loader.load_feed(&feed, dir).await {

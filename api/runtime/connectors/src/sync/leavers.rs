@@ -16,8 +16,10 @@ const BATCH_SIZE: usize = 16;
 /// Counts the source's users who are not suspended. After a full search, also marks those that the search did not list
 /// as leaving.
 async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorError> {
-    let (source, started_ms) = (writer.source, writer.report.began_ms);
-    let (mut after, mut total) = (None, 0);
+    let source = writer.source;
+    let started_ms = writer.report.began_ms;
+    let mut after = None;
+    let mut total = 0;
     loop {
         let page =
             writer.context.view(Freshness::Linearizable, |view| source.list_users(view, after, PAGE_SIZE)).await?;
@@ -46,10 +48,13 @@ pub(super) async fn suspend(writer: &mut SyncWriter<'_>, plan: &SyncPlan) -> Res
         writer.report.waiting = leaving.len() as u64;
         return Ok(());
     }
-    let (context, source, read_ms) = (writer.context, writer.source, writer.report.began_ms);
+    let context = writer.context;
+    let source = writer.source;
+    let read_ms = writer.report.began_ms;
     for batch in leaving.chunks(BATCH_SIZE) {
         let suspend_batch = |tx: &mut Tx<'_>, _: &StoredRecord<Realms>| {
-            let (mut notes, mut suspended) = (Vec::new(), 0);
+            let mut notes = Vec::new();
+            let mut suspended = 0;
             for id in batch {
                 let outcome =
                     woad_identity_sources::suspend_user(tx, source, (*id, read_ms), &mut notes, &context.caller)?;

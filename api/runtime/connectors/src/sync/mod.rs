@@ -71,7 +71,8 @@ pub async fn run(
             ReadSummary::default()
         }
     };
-    let (report, server) = (writer.report, (summary.server.as_str(), summary.certificate_expiry_ms));
+    let report = writer.report;
+    let server = (summary.server.as_str(), summary.certificate_expiry_ms);
     let store = &context.services.store;
     store
         .transact(&context.request, |tx| {

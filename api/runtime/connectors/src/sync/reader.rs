@@ -41,7 +41,8 @@ async fn has_changed(
     if filter.is_empty() {
         return Ok(false);
     }
-    let (filter, no_attributes) = (changed_since(connector.source(), filter, since), ["1.1".to_owned()]);
+    let filter = changed_since(connector.source(), filter, since);
+    let no_attributes = ["1.1".to_owned()];
     Ok(!PagedSearch::new(connector, (base, &filter), &no_attributes)
         .collect_at_least(connection, 1)
         .await?
@@ -56,7 +57,8 @@ pub(super) async fn read_directory(
     now_ms: u64,
     pages: Sender<SyncPage>,
 ) -> Result<ReadSummary, ConnectorError> {
-    let (source, mut connection) = (connector.source(), ldap::connect(&connector).await?);
+    let source = connector.source();
+    let mut connection = ldap::connect(&connector).await?;
     let users = (source.text(setting::BASE), source.text(setting::FILTER));
     // Modification times in Active Directory are specific to each server.
     let mut since = plan.changed_since.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);

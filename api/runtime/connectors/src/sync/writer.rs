@@ -47,7 +47,9 @@ struct PreparedUser {
 
 impl PreparedUser {
     fn to_upsert(&self, read_ms: u64) -> UpsertRequest<'_> {
-        let (user, groups, fresh_id) = (&self.user, self.groups.as_deref(), Some(self.new_user_id));
+        let user = &self.user;
+        let groups = self.groups.as_deref();
+        let fresh_id = Some(self.new_user_id);
         UpsertRequest {
             user,
             groups,
@@ -65,7 +67,8 @@ impl<'a> SyncWriter<'a> {
         connector: &'a SourceConnector,
         report: SyncReport,
     ) -> Self {
-        let (resolved, listed) = (BTreeMap::new(), BTreeSet::new());
+        let resolved = BTreeMap::new();
+        let listed = BTreeSet::new();
         Self {
             context,
             source: connector.source(),
@@ -147,7 +150,9 @@ impl<'a> SyncWriter<'a> {
     }
 
     async fn write_batch(&self, batch: &[PreparedUser]) -> Result<Vec<UpsertOutcome>, ConnectorError> {
-        let (context, source, read_ms) = (self.context, self.source, self.report.began_ms);
+        let context = self.context;
+        let source = self.source;
+        let read_ms = self.report.began_ms;
         let upsert_all = |tx: &mut Tx<'_>, realm: &StoredRecord<Realms>| {
             batch
                 .iter()
@@ -164,7 +169,8 @@ impl<'a> SyncWriter<'a> {
     }
 
     fn record_outcome(&mut self, prepared: &PreparedUser, upserted: &UpsertOutcome) {
-        let (report, mut skip_note) = (&mut self.report, None);
+        let report = &mut self.report;
+        let mut skip_note = None;
         report.read += 1;
         self.listed_users.extend(upserted.user);
         match upserted.change {

@@ -179,7 +179,8 @@ impl BearerCall {
                 return Err(reject(BearerError::Invalid));
             }
         };
-        let (head, token) = ((&incoming.context, &incoming.parts), (text, bearer.token.confirmation.as_ref()));
+        let head = (&incoming.context, &incoming.parts);
+        let token = (text, bearer.token.confirmation.as_ref());
         let possession = sender_constraint::verify(services, head, &realm, token).await;
         if let Err(reason) = possession.map_err(|error| reject_unavailable(error.into(), format))? {
             tracing::info!(%reason, "access token rejected");

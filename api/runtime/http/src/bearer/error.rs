@@ -121,7 +121,8 @@ impl BearerError {
     /// Builds the error response in the given format.
     #[must_use]
     pub fn respond(&self, format: ErrorFormat) -> Response {
-        let (status, text) = (self.status(), self.to_string());
+        let status = self.status();
+        let text = self.to_string();
         let mut response = match format {
             ErrorFormat::OAuth | ErrorFormat::Iam => {
                 let mut body = json!({"error": self.code(), "error_description": text});

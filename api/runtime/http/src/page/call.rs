@@ -126,7 +126,8 @@ impl PageCall {
     /// Returns the caller: the session's user, or an anonymous caller if there is no valid session.
     #[must_use]
     pub fn caller(&self, session: Option<&LiveSession>) -> Caller {
-        let (ip, request) = (self.context.client_ip(), self.context.id.as_ref());
+        let ip = self.context.client_ip();
+        let request = self.context.id.as_ref();
         match session {
             Some(session) => Caller::session(session, ip, request),
             None => Caller::anonymous(ip, request),

@@ -70,7 +70,8 @@ fn format_cookie(name: &str, token: &OpaqueToken) -> String {
 #[tokio::test]
 async fn page_call_has_session_and_parameters() {
     let fixture = Fixture::new();
-    let (router, session) = (router(&fixture), fixture.sign_in_anna());
+    let router = router(&fixture);
+    let session = fixture.sign_in_anna();
     let cookie = format_cookie("__Host-woad", &session);
     let get = async |cookie: &str| call(&router, "GET", "/show/a%20b?x=1", &[("cookie", cookie)], "").await.text;
     assert_eq!(get(&cookie).await, "anna|a b|1|");
@@ -91,11 +92,13 @@ async fn page_call_has_session_and_parameters() {
 #[tokio::test]
 async fn form_without_valid_csrf_proof_is_rejected() {
     let fixture = Fixture::new();
-    let (router, session) = (router(&fixture), fixture.sign_in_anna());
+    let router = router(&fixture);
+    let session = fixture.sign_in_anna();
     let other = OpaqueToken::from_random(&[9; 32]);
     let mine = format_cookie("__Host-woad", &session);
     let before = format_cookie("__Host-woad-csrf", &other);
-    let (proof, other_proof) = (fixture.csrf_proof(&session.hash()), fixture.csrf_proof(&other.hash()));
+    let proof = fixture.csrf_proof(&session.hash());
+    let other_proof = fixture.csrf_proof(&other.hash());
     let post = async |headers: &[(&str, &str)], proof: &str| -> TestResponse {
         let all = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
         call(&router, "POST", "/act", &all, &format!("x=1&csrf={proof}")).await

@@ -62,7 +62,8 @@ pub(super) struct Connection {
 impl Connection {
     /// Serves requests until the peer closes the connection, its slot is needed for another one, or it is too slow.
     pub(super) async fn serve(self, accepted: AcceptedStream, tls: Option<TlsProvider>) {
-        let (slot, close_log) = (Arc::clone(&self.slot), self.close_log.clone());
+        let slot = Arc::clone(&self.slot);
+        let close_log = self.close_log.clone();
         tokio::select! {
             () = slot.wait_for_eviction() => close_log.log(CloseReason::Evicted),
             () = self.negotiate(accepted, tls) => {}

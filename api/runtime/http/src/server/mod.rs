@@ -130,15 +130,18 @@ impl Server {
                 return;
             }
         };
-        let (tls, router, stopping, close_log) =
-            (self.tls.clone(), self.router.clone(), self.stopping.clone(), self.close_log.clone());
+        let tls = self.tls.clone();
+        let router = self.router.clone();
+        let stopping = self.stopping.clone();
+        let close_log = self.close_log.clone();
         self.tasks.spawn(async move {
             let admitted = match proxy_protocol {
                 Some(protocol) => protocol.admit(&mut accepted, slot).await,
                 None => Some((slot, None)),
             };
             let Some((slot, client_ip)) = admitted else { return };
-            let (slot, metrics) = (Arc::new(slot), limiter.metrics().clone());
+            let slot = Arc::new(slot);
+            let metrics = limiter.metrics().clone();
             let connection = Connection { slot, metrics, peer, client_ip, load, proxies, router, stopping, close_log };
             connection.serve(accepted, tls).await;
         });

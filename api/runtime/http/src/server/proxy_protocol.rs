@@ -141,7 +141,8 @@ impl ProxyProtocol {
 
 /// Reads the header from a connection, without consuming any bytes after it.
 async fn read_header(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyHeaderError> {
-    let (mut header, mut buffer) = (Vec::new(), [0; PEEK_BYTES]);
+    let mut header = Vec::new();
+    let mut buffer = [0; PEEK_BYTES];
     loop {
         let peeked = stream.peek(&mut buffer).await?;
         let before = header.len();

@@ -290,7 +290,8 @@ async fn http1_and_http2_are_served_over_tls() {
         let stream = TcpStream::connect(server.address).await.unwrap();
         let connector = tokio_rustls::TlsConnector::from(Arc::new(client));
         let stream = connector.connect("localhost".try_into().unwrap(), stream).await.unwrap();
-        let (executor, io) = (hyper_util::rt::TokioExecutor::new(), hyper_util::rt::TokioIo::new(stream));
+        let executor = hyper_util::rt::TokioExecutor::new();
+        let io = hyper_util::rt::TokioIo::new(stream);
         let (mut sender, connection) = hyper::client::conn::http2::handshake(executor, io).await.unwrap();
         tokio::spawn(connection);
         let mut request = http::Request::get("https://localhost/host");

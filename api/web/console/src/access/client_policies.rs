@@ -64,7 +64,8 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
         vec![required_input(lang, "application", ["panel-application", ""], visitor.query_param("application"))],
         "panel-show",
     )));
-    let (title, notes) = (lang.text("app-policies-title"), vec![lang.text("app-policies-intro")]);
+    let title = lang.text("app-policies-title");
+    let notes = vec![lang.text("app-policies-intro")];
     Panel {
         title,
         tabs: tabs(lang, AccessTab::CedarPolicies),
@@ -84,7 +85,9 @@ async fn render(
     trial_result: Option<ReportTable>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, realm, caller) = (visitor.lang(), visitor.realm(), &visitor.caller);
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
     let query_result = panel::query(visitor, |view| {
         Ok((PolicySetFiles::read(view, realm, id, None, caller)?, policy::list_versions(view, realm, id, caller)?))
     });
@@ -94,8 +97,8 @@ async fn render(
             return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await;
         }
     };
-    let (can_manage, mut parts) =
-        (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
+    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let mut parts = Vec::new();
     if let Some(trial_result) = trial_result {
         parts.extend([PanelPart::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
             lang,
@@ -128,7 +131,8 @@ async fn render(
         parts.push(PanelPart::Text(lang.text("app-policies-large")));
     }
     let row = |version: &PolicyVersionView| {
-        let (number, now) = (version.version.to_string(), stored.version.to_string());
+        let number = version.version.to_string();
+        let now = stored.version.to_string();
         let back = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
             .with_target(&number, &[("to", &number), ("version", &now)]);
         let buttons =
@@ -166,7 +170,9 @@ async fn apply(
     visitor: &AuthenticatedRequest,
     id: &str,
 ) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
-    let (realm, caller, number) = (visitor.realm(), &visitor.caller, |name| field_value(visitor, name).parse().ok());
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let number = |name| field_value(visitor, name).parse().ok();
     let loaded = panel::query(visitor, |view| {
         visitor.authorize_read(view, Permission::Administer)?;
         let mut change = PolicyChange {
@@ -199,7 +205,9 @@ async fn apply(
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id, action) = (visitor.lang(), field_value(&visitor, "name"), panel::submitted_action(&visitor));
+    let lang = visitor.lang();
+    let id = field_value(&visitor, "name");
+    let action = panel::submitted_action(&visitor);
     if !matches!(action, "save" | "rollback") {
         return render(&visitor, id, None, FormErrors::empty()).await;
     }

@@ -38,10 +38,8 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
     visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let role_view = query_result.await?.ok().flatten().ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let holders = panel::run_report(visitor, "assignments", &[("role", name)].into_iter().collect()).await?;
-    let (holders, can_manage) = (
-        holders.map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?,
-        visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?,
-    );
+    let holders = holders.map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
+    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
     let mut parts = vec![PanelPart::Heading(lang.text("app-roles-given"))];
     {
         let revoke_button = |row: &[Value]| {
@@ -73,10 +71,8 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
         ]);
     }
-    let (back, notes) = (
-        Some((LIST_PATH, lang.text("app-roles-title"))),
-        [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect(),
-    );
+    let back = Some((LIST_PATH, lang.text("app-roles-title")));
+    let notes = [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect();
     Panel { title: role_view.role, back, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
         .render(visitor, MenuSection::Access)
         .await
@@ -88,12 +84,15 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<FlashMessage, FormErrors>, PageError> {
-    let (lang, realm, caller) = (visitor.lang(), visitor.realm(), &visitor.caller);
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
     let period = match (panel::parse_day_end(visitor, "starts"), panel::parse_day_end(visitor, "ends")) {
         (Ok(first), Ok(ends_ms)) => MembershipPeriod { starts_ms: first.saturating_sub(DAY_MS), ends_ms },
         (Err(errors), _) | (_, Err(errors)) => return Ok(Err(errors)),
     };
-    let (user, group) = (optional_value(visitor, "user"), optional_value(visitor, "group"));
+    let user = optional_value(visitor, "user");
+    let group = optional_value(visitor, "group");
     let result = panel::transact(visitor, |tx| {
         let grantee = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), caller)?;
         role::grant(tx, realm, (&role::parse_name(name)?, grantee), period, caller)
@@ -110,7 +109,10 @@ async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, realm, caller, name) = (visitor.lang(), visitor.realm(), &visitor.caller, field_value(&visitor, "name"));
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let name = field_value(&visitor, "name");
     let result = match panel::submitted_action(&visitor) {
         "grant" => grant(&visitor, name).await?,
         "define" => {

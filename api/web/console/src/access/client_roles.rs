@@ -44,13 +44,14 @@ pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> 
 
 /// Parses the role definition from the submitted form.
 pub(super) fn parse_fields(visitor: &AuthenticatedRequest) -> RoleSettings {
-    let (description, includes) =
-        (field_value(visitor, "description").to_owned(), panel::field_lines(visitor, "lines-includes"));
+    let description = field_value(visitor, "description").to_owned();
+    let includes = panel::field_lines(visitor, "lines-includes");
     RoleSettings { description, includes, needs_approval: visitor.form().has("approval") }
 }
 
 fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
-    let (grantee, proposal_expiry) = (format!("{} {}", item.role, item.user_name), item.expires_ms.to_string());
+    let grantee = format!("{} {}", item.role, item.user_name);
+    let proposal_expiry = item.expires_ms.to_string();
     let button = |(key, action)| {
         ActionButton::new(lang.text(key), action, &item.role)
             .with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)])
@@ -70,13 +71,15 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, realm, client_filter) = (visitor.lang(), visitor.realm(), visitor.query_param("application"));
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let client_filter = visitor.query_param("application");
     let query_result = panel::query(visitor, |view| {
         let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &visitor.caller)?;
         Ok((roles, role::list_proposals(view, realm, &visitor.caller)?))
     });
-    let (can_manage, mut parts) =
-        (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
+    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let mut parts = Vec::new();
     match query_result.await? {
         Ok((roles, proposals)) => {
             let row = |item: &role::ApplicationRoleView| {
@@ -124,7 +127,8 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             PanelPart::Form(PanelForm::post(visitor, "new", form_inputs, "panel-save")),
         ]);
     }
-    let (title, notes) = (lang.text("app-roles-title"), vec![lang.text("app-roles-intro")]);
+    let title = lang.text("app-roles-title");
+    let notes = vec![lang.text("app-roles-intro")];
     Panel {
         title,
         tabs: tabs(lang, AccessTab::ClientRoles),
@@ -145,7 +149,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, realm, caller, name) = (visitor.lang(), visitor.realm(), &visitor.caller, field_value(&visitor, "name"));
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let name = field_value(&visitor, "name");
     let action = panel::submitted_action(&visitor);
     if action == "new" {
         let created = panel::transact(&visitor, |tx| {
@@ -165,8 +172,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, FormErrors::empty()).await;
     }
     let result = panel::transact(&visitor, |tx| {
-        let (role_name, grantee) =
-            (role::parse_name(name)?, resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?);
+        let role_name = role::parse_name(name)?;
+        let grantee = resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?;
         // Approve only the proposal that the approver was shown.
         let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
         if action == "approve" {

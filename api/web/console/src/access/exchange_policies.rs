@@ -103,7 +103,8 @@ fn build_row(
     reader: ReadAccess<'_, View<'_>>,
     (id, fields): (ExchangePolicyId, ExchangePolicyFields),
 ) -> Result<ListRow, AbortError> {
-    let (description, mut notes) = (describe(lang, reader, &fields)?, describe_scopes(lang, &fields));
+    let description = describe(lang, reader, &fields)?;
+    let mut notes = describe_scopes(lang, &fields);
     let cells = vec![
         fields.rule.name().to_owned(),
         selector_cell(&fields.origin),

@@ -71,7 +71,8 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
 fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
     let item = |line: &str| {
         let mut parts = line.splitn(3, ' ');
-        let (rule, matching) = (PolicyRule::from_name(parts.next()?)?, MatchingPolicy::from_name(parts.next()?)?);
+        let rule = PolicyRule::from_name(parts.next()?)?;
+        let matching = MatchingPolicy::from_name(parts.next()?)?;
         Some(ScopeRule { rule, matching, scope: parts.next()?.to_owned() })
     };
     if let Some(rules) = form.get(RULES) {
@@ -107,8 +108,10 @@ async fn resolve_clients(
 async fn parse_form(
     visitor: &AuthenticatedRequest,
 ) -> Result<Result<ExchangePolicyFields, [PolicyFormError; 2]>, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
-    let (to, from) = (resolve_clients(visitor, TO, TO_SCOPE).await?, resolve_clients(visitor, FROM, FROM_SCOPE).await?);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let to = resolve_clients(visitor, TO, TO_SCOPE).await?;
+    let from = resolve_clients(visitor, FROM, FROM_SCOPE).await?;
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
     if let (Some(rule), Ok(destination), Ok(origin)) = (rule, &to, &from) {
         return Ok(Ok(ExchangePolicyFields {
@@ -125,7 +128,8 @@ async fn parse_form(
             lookup::unresolved_message(lang, lookup::submitted_name(form, field), &choices, "policy-no-application");
         PolicyFormError { errors: FormErrors::single(field, message), choices }
     };
-    let (mut to, from) = (to_error(TO, to), to_error(FROM, from));
+    let mut to = to_error(TO, to);
+    let from = to_error(FROM, from);
     if rule.is_none() {
         to.errors.push(RULE, lang.text("policy-choose"));
     }
@@ -177,7 +181,8 @@ async fn render_new(
     errors: FormErrors,
     choices: ClientCandidates,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let lang = visitor.lang();
+    let form = submitted_form(visitor);
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
@@ -259,7 +264,8 @@ pub(super) async fn show(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (id, lang) = (path_id(&visitor, &path)?, visitor.lang());
+    let id = path_id(&visitor, &path)?;
+    let lang = visitor.lang();
     let found = load_policy(&visitor, id).await?;
     let detail = |_: &View<'_>, can_edit: bool| {
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
@@ -281,7 +287,8 @@ pub(super) async fn delete(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (id, lang) = (path_id(&visitor, &path)?, visitor.lang());
+    let id = path_id(&visitor, &path)?;
+    let lang = visitor.lang();
     let Some((sentence, confirmation, fields)) = load_policy(&visitor, id).await? else {
         return redirect_not_found(&visitor).await;
     };

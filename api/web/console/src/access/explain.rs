@@ -194,7 +194,8 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     } else {
         lookup::resolve_client(visitor, client_name).await?
     };
-    let (mut errors, mut choices) = (FormErrors::empty(), CandidateLists::default());
+    let mut errors = FormErrors::empty();
+    let mut choices = CandidateLists::default();
     let [users, clients] = &mut choices;
     let user_id = match user {
         None => None,
@@ -238,7 +239,8 @@ fn build_inputs(visitor: &AuthenticatedRequest, [users, clients]: CandidateLists
     let user = line(USER, "policy-explain-user", "policy-explain-user-hint", false);
     let client = line(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);
     let scopes = line(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
-    let (user, client) = (with_candidates(lang, user, users), with_candidates(lang, client, clients));
+    let user = with_candidates(lang, user, users);
+    let client = with_candidates(lang, client, clients);
     user.into_iter().chain(client).chain([FormInput { max: 4096, ..scopes }]).collect()
 }
 

@@ -141,15 +141,18 @@ pub(super) async fn show<T>(
     entries: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>) -> Result<Vec<T>, AbortError> + Send + Sync,
     line: impl Fn(ReadAccess<'_, View<'_>>, T, bool) -> Result<ListRow, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
-    let (search, is_csv) = (visitor.query_param("search"), visitor.query_param("as") == "csv");
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
+    let search = visitor.query_param("search");
+    let is_csv = visitor.query_param("as") == "csv";
     let range = if is_csv { 0..usize::MAX } else { pagination::row_range(call) };
     let read = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let can_edit = visitor.has_permission(view, Permission::Administer)?;
         let all_entries = entries(view, reader)?;
         let is_long = all_entries.len() >= SEARCH_THRESHOLD;
-        let (mut total, page_range) = (all_entries.len(), range.clone());
+        let mut total = all_entries.len();
+        let page_range = range.clone();
         let mut lines: Vec<ListRow> = Vec::new();
         if search.is_empty() {
             for entry in all_entries.into_iter().take(page_range.end).skip(page_range.start) {

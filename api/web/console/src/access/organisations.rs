@@ -52,8 +52,8 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     let organisations = panel::query(visitor, |view| organisation::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
-    let (lang, can_manage) =
-        (visitor.lang(), visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?);
+    let lang = visitor.lang();
+    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
         let row = |item: &OrganisationView| {
@@ -141,12 +141,13 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, group) = (visitor.lang(), field_value(&visitor, "name"));
+    let lang = visitor.lang();
+    let group = field_value(&visitor, "name");
     let page_id = if field_value(&visitor, panel::ACTION) == "new" { "" } else { group };
     match panel::submitted_action(&visitor) {
         "new" | "set" => {
-            let (name, domains) =
-                (field_value(&visitor, "called").to_owned(), panel::field_lines(&visitor, "lines-domains"));
+            let name = field_value(&visitor, "called").to_owned();
+            let domains = panel::field_lines(&visitor, "lines-domains");
             let fields = SetOrganisationRequest {
                 name,
                 domains,

@@ -115,7 +115,8 @@ fn summarise_flags(lang: Lang, current: &NewRealmScope) -> String {
 }
 
 async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let lang = visitor.lang();
+    let form = submitted_form(visitor);
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         let (inputs, more) = build_inputs(lang, &form, None);
@@ -146,7 +147,8 @@ async fn render_existing(
     errors: FormErrors,
     concurrent_value: Option<String>,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let lang = visitor.lang();
+    let form = submitted_form(visitor);
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
@@ -186,7 +188,9 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render_new(&visitor, FormErrors::empty()).await;
     }
-    let (lang, form, realm) = (visitor.lang(), visitor.form(), visitor.realm());
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let realm = visitor.realm();
     let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     let value = field_value(SCOPE);
     let before_path = value.strip_suffix(":/");
@@ -240,7 +244,9 @@ pub(super) async fn update(
 }
 
 async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
-    let (lang, form, realm) = (visitor.lang(), visitor.form(), visitor.realm());
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let realm = visitor.realm();
     let saved = visitor.transact(|tx| {
         visitor.authorize_read(tx, Permission::Administer)?;
         let Some(entry) = list_scopes(tx, realm)?.into_iter().find(|entry| entry.key() == path.scope) else {
@@ -287,7 +293,8 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
 
 /// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
 async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
-    let (lang, realm) = (visitor.lang(), visitor.realm());
+    let lang = visitor.lang();
+    let realm = visitor.realm();
     let scope_entry = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == path.scope))

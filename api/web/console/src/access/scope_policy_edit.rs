@@ -62,7 +62,8 @@ pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String
 }
 
 async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let lang = visitor.lang();
+    let form = submitted_form(visitor);
     let PolicyFormError { errors, choices } = invalid;
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
@@ -86,13 +87,15 @@ async fn render_existing(
     invalid: PolicyFormError,
     conflict: bool,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let lang = visitor.lang();
+    let form = submitted_form(visitor);
     let PolicyFormError { errors, choices } = invalid;
     let detail = |view: &View<'_>, can_edit: bool| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
         let fields = stored.row.to_fields()?;
-        let (sentence, description) = (policy_text::describe_policy(lang, reader, &fields)?, &fields.description);
+        let sentence = policy_text::describe_policy(lang, reader, &fields)?;
+        let description = &fields.description;
         let day = time_format::format_date(lang, stored.row.modified_ms).text;
         let mut detail = DetailView {
             title: strip_html(&sentence),
@@ -156,7 +159,8 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render_new(&visitor, PolicyFormError::default()).await;
     }
-    let (lang, realm) = (visitor.lang(), visitor.realm());
+    let lang = visitor.lang();
+    let realm = visitor.realm();
     let fields = match scope_policy_form::parse(&visitor).await? {
         Ok(fields) => fields,
         Err(invalid) => return render_new(&visitor, invalid).await,
@@ -205,7 +209,8 @@ pub(super) async fn update(
 }
 
 async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let revision = Revision(form.get(REVISION).and_then(|revision| revision.parse().ok()).unwrap_or(0));
     let saved = visitor.transact(|tx| {
         let Some(old) = visitor.authorize_read(tx, Permission::ReadRealm)?.policy(id)? else {

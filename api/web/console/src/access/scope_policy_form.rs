@@ -159,7 +159,8 @@ pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<
 
 /// Resolves the user or group to which the submitted policy applies.
 async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSelector, PolicyFormError>, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let invalid = |field: &'static str, key: &str| Err(FormErrors::single(field, lang.text(key)).into());
     let subject_name = lookup::submitted_name(form, SUBJECT);
     let is_group = match (form.get(FOR), subject_name) {
@@ -194,7 +195,8 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
 
 /// Parses the policy from the submitted form.
 pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<PolicyFields, PolicyFormError>, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name);
     let (selector, mut invalid) = match parse_selector(visitor).await? {
@@ -210,7 +212,8 @@ pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<Polic
     let description = trim(form.get(NOTE).unwrap_or_default()).to_owned();
     let attribute =
         form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
-    let (scopes, block_parents) = (parse_scopes(form, matching), form.get(BLOCK_PARENTS) == Some("true"));
+    let scopes = parse_scopes(form, matching);
+    let block_parents = form.get(BLOCK_PARENTS) == Some("true");
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
 

@@ -125,7 +125,8 @@ fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
 }
 
 fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView, can_manage: bool) -> Panel {
-    let (lang, id) = (visitor.lang(), subscription.id.as_str());
+    let lang = visitor.lang();
+    let id = subscription.id.as_str();
     let delivered = subscription
         .delivered_ms
         .map_or_else(|| lang.text("subscriptions-never"), |ms| time_format::format_date_time(lang, ms).text);
@@ -208,7 +209,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<Response, PageError> {
-    let (lang, realm, caller, random) = (visitor.lang(), visitor.realm(), &visitor.caller, visitor.page.random()?);
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let random = visitor.page.random()?;
     let fields = SetSubscriptionRequest {
         kind: SubscriptionKind::from_name(field_value(visitor, "kind")).unwrap_or_default(),
         url: field_value(visitor, "url").to_owned(),
@@ -239,7 +243,10 @@ async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, realm, caller, id) = (visitor.lang(), visitor.realm(), &visitor.caller, field_value(&visitor, "name"));
+    let lang = visitor.lang();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let id = field_value(&visitor, "name");
     let result = match panel::submitted_action(&visitor) {
         action @ ("new" | "set") => return save(&visitor, id, action == "new").await,
         "on" => {

@@ -83,9 +83,14 @@ const DENY_FORM: [(&str, &str); 5] = [
 
 #[test]
 fn each_kind_of_scope_policy_has_a_sentence() {
-    let (group, user) = (UserSelector::Group(ATLAS), UserSelector::Account(MIRA));
-    let (equal, path, pattern) = (MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp);
-    let (permit, deny, all_users) = (PolicyRule::Permit, PolicyRule::Deny, UserSelector::AllUsers);
+    let group = UserSelector::Group(ATLAS);
+    let user = UserSelector::Account(MIRA);
+    let equal = MatchingPolicy::Equal;
+    let path = MatchingPolicy::Path;
+    let pattern = MatchingPolicy::Regexp;
+    let permit = PolicyRule::Permit;
+    let deny = PolicyRule::Deny;
+    let all_users = UserSelector::AllUsers;
     for (rule, selector, name, matching, scopes, english, german) in [
         (
             permit,
@@ -167,7 +172,8 @@ fn each_kind_of_scope_policy_has_a_sentence() {
 #[tokio::test]
 async fn policy_created_in_form_applies_to_tokens_until_undone() {
     let fixture = setup();
-    let (ada, requested) = (fixture.browser("ada"), "openid storage.read:/secret/plans");
+    let ada = fixture.browser("ada");
+    let requested = "openid storage.read:/secret/plans";
     assert_eq!(token_scopes(&fixture, MIRA, requested), requested);
     let created = ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let list = follow_redirect(&ada, created).await;
@@ -244,9 +250,11 @@ async fn deleting_policy_shows_number_of_affected_users() {
 #[tokio::test]
 async fn saving_concurrently_changed_policy_reports_conflict() {
     let fixture = setup();
-    let (ada, other) = (fixture.browser("ada"), fixture.browser("ada"));
+    let ada = fixture.browser("ada");
+    let other = fixture.browser("ada");
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
-    let (mine, path) = (ada.get("/access/rules/2").await, "/access/rules/2");
+    let mine = ada.get("/access/rules/2").await;
+    let path = "/access/rules/2";
     let concurrent_form = [
         DENY_FORM[0],
         DENY_FORM[1],
@@ -343,7 +351,8 @@ async fn readers_see_all_data_but_no_edit_controls() {
     let fixture = setup();
     fixture.browser("ada").open_and_submit("/access/rules/new", &DENY_FORM).await;
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &Caller::system()));
-    let (ben, mira) = (fixture.browser("ben"), fixture.browser("mira"));
+    let ben = fixture.browser("ben");
+    let mira = fixture.browser("mira");
     for path in ["/access", "/access/scopes", "/access/exchange", "/access/why", "/access/rules/2"] {
         let page = ben.get(path).await;
         assert_eq!(page.status, 200, "{path}");
@@ -364,7 +373,8 @@ async fn readers_see_all_data_but_no_edit_controls() {
 async fn different_controls_have_different_labels() {
     let fixture = setup();
     fixture.create_user("mirabel", UserId([0x32; 16]));
-    let (ada, path) = (fixture.browser("ada"), "/access/exchange/new");
+    let ada = fixture.browser("ada");
+    let path = "/access/exchange/new";
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     // Two clients have the same name.
     let portal = ClientPatch { client_name: Some("Data mover".into()), ..ClientPatch::default() };

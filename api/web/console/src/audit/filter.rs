@@ -61,7 +61,8 @@ impl AuditFilterForm {
         let filter = visitor.read(|view| {
             let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
             let mut filter = Self { event: event.clone(), ..Self::default() };
-            let (user, actor) = (visitor.query_param(USER), visitor.query_param(ACTOR));
+            let user = visitor.query_param(USER);
+            let actor = visitor.query_param(ACTOR);
             if !user.is_empty() {
                 filter.user = resolve_user(reader, user)?;
                 if filter.user.is_none() {
@@ -83,7 +84,8 @@ impl AuditFilterForm {
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };
-        let (since, until) = (day(SINCE, DAY_MS), day(UNTIL, 0));
+        let since = day(SINCE, DAY_MS);
+        let until = day(UNTIL, 0);
         Ok(Self { since, until, ..filter })
     }
 

@@ -42,7 +42,8 @@ pub(crate) fn recent_changes(
         lang,
         viewer: visitor.user_id(),
     };
-    let (mut changes, mut before) = (Vec::new(), None);
+    let mut changes = Vec::new();
+    let mut before = None;
     for _ in 0..MAX_SCANNED / BATCH_SIZE {
         let batch =
             formatter.reader.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;

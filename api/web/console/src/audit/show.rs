@@ -82,8 +82,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     if visitor.query_param("as") == "csv" && filter.errors.is_empty() {
         return export::download(visitor, filter).await;
     }
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
-    let (page_size, mut rows) = (pagination::page_size(call), Vec::new());
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
+    let page_size = pagination::page_size(call);
+    let mut rows = Vec::new();
     let mut next = visitor.query_param("after").parse().ok();
     if filter.errors.is_empty() {
         for _ in 0..MAX_SCANS {

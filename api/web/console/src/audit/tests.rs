@@ -87,7 +87,9 @@ async fn pages_are_consecutive_and_csv_has_all_events() {
         fixture.set_user_active(MIRA, true);
     }
     let browser = fixture.browser("ada");
-    let (mut path, mut suspensions, mut pages) = ("/history?kind=user.&rows=10".to_owned(), 0, 0);
+    let mut path = "/history?kind=user.&rows=10".to_owned();
+    let mut suspensions = 0;
+    let mut pages = 0;
     loop {
         let page = browser.get(&path).await;
         suspensions += page.text.matches("was suspended").count();

@@ -82,7 +82,9 @@ fn build_page(
     errors: FormErrors,
 ) -> Result<CreateClientPage, AbortError> {
     access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
-    let (lang, form, realm) = (visitor.lang(), visitor.form(), &visitor.page.call.realm.row);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let realm = &visitor.page.call.realm.row;
     let profile = realm.default_profile()?;
     let can_preapprove =
         view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
@@ -145,7 +147,8 @@ fn parse_fields(form: &Form, profile: JwtProfile) -> ClientJson {
 /// `POST /applications/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     if visitor.is_redisplay() {
         return render(&visitor, FormErrors::empty()).await;
     }
@@ -193,7 +196,9 @@ async fn render_credentials(
     created: &CreatedClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
-    let (lang, realm, name) = (visitor.lang(), &visitor.page.call.realm.row, &created.client.client_name);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm.row;
+    let name = &created.client.client_name;
     let next = visitor.read(|view| {
         let next = ClientKind::from_client(&created.client)?
             .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));

@@ -62,7 +62,8 @@ fn load_settings(
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (id, defaults) = (new_client_id(visitor)?, ClientTemplate::Web.default_fields());
+    let id = new_client_id(visitor)?;
+    let defaults = ClientTemplate::Web.default_fields();
     let template = visitor.read(|view| {
         let (profile, first, more) = load_settings(visitor, view)?;
         let (learns, first) = first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
@@ -74,8 +75,8 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(input).collect());
         let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (by, metadata_url) =
-            (visitor.user_id().to_string(), endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH));
+        let by = visitor.user_id().to_string();
+        let metadata_url = endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH);
         Ok(CreateSamlClientPage {
             shell,
             csrf,
@@ -103,8 +104,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, FormErrors::empty()).await;
     }
     let (profile, first, more) = visitor.read(|view| load_settings(&visitor, view)).await?;
-    let (lang, settings, mut fields) =
-        (visitor.lang(), [first, more].concat(), ClientJson::from_iter([("scope".to_owned(), "openid".into())]));
+    let lang = visitor.lang();
+    let settings = [first, more].concat();
+    let mut fields = ClientJson::from_iter([("scope".to_owned(), "openid".into())]);
     for setting in &settings {
         if setting
             .write(visitor.form().get(&setting.id()).unwrap_or_default(), &mut fields, &ClientJson::new(), profile)

@@ -22,7 +22,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let impact = load_impact(&visitor, &id).await?;
     if !visitor.has_confirmed(&impact.confirmation_token()) {
         let notice =

@@ -100,8 +100,10 @@ impl EditableClient {
 
     /// Returns the fields that the submitted form changes.
     fn changed_fields(&self, visitor: &AuthenticatedRequest) -> Result<ClientJson, ClientFormError> {
-        let (lang, form) = (visitor.lang(), visitor.form());
-        let (mut changed, mut form_error) = (ClientJson::new(), ClientFormError::default());
+        let lang = visitor.lang();
+        let form = visitor.form();
+        let mut changed = ClientJson::new();
+        let mut form_error = ClientFormError::default();
         for setting in self.settings() {
             let id = setting.id();
             match FieldChange::from_form(form, &id, &setting.value(&self.fields, self.profile)) {
@@ -215,7 +217,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let section = SettingsSection::from_name(visitor.form().get(SECTION).unwrap_or_default());
     if visitor.is_redisplay() {
         return render(&visitor, &id, section, &ClientFormError::default()).await;

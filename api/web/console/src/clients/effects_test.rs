@@ -84,7 +84,8 @@ impl ClientProbe<'_> {
         let text = |name: &str, value: &str| (name.to_owned(), value.to_owned());
         let query =
             [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", redirect_uri)];
-        let (realm, request) = (self.realm(), AuthorizationRequest::parse(&query).unwrap().request);
+        let realm = self.realm();
+        let request = AuthorizationRequest::parse(&query).unwrap().request;
         let evaluation = self.fixture.memory.with_view(|view| {
             let live = self.live_session(view);
             authorize::evaluate(
@@ -122,7 +123,9 @@ impl ClientProbe<'_> {
     }
 
     fn redeem_code(&self, client: &AuthenticatedClient, code: &str) -> RedeemedGrant {
-        let (realm, audience, secret) = (self.realm(), Audience::default(), self.unique_bytes());
+        let realm = self.realm();
+        let audience = Audience::default();
+        let secret = self.unique_bytes();
         let redirect_uri = Some("https://sky.example/cb");
         let presented = PresentedCode {
             code,
@@ -137,8 +140,11 @@ impl ClientProbe<'_> {
 
     /// Records the contents and the behaviour of a sign-in's tokens in `facts`.
     fn observe_tokens(&self, client: &AuthenticatedClient, code: &str, facts: &mut BTreeMap<&'static str, String>) {
-        let (realm, redeemed) = (self.realm(), self.redeem_code(client, code));
-        let (revision, keys, row) = (self.fixture.revision(), &self.keys, self.client());
+        let realm = self.realm();
+        let redeemed = self.redeem_code(client, code);
+        let revision = self.fixture.revision();
+        let keys = &self.keys;
+        let row = self.client();
         let access = self.fixture.memory.with_view(|view| {
             let signer = keys.signer(view, &vo(), realm.row.access_token_alg()?)?.unwrap();
             let issued = token::issue(&redeemed.permit, &signer, [3; 16], Some(revision)).unwrap();
@@ -170,7 +176,8 @@ impl ClientProbe<'_> {
         let Some(refresh) = redeemed.refresh else { return };
         let family = self.fixture.read_as_system(|reader| reader.refresh_token(redeemed.grant_id)).unwrap().family.row;
         facts.insert("refresh token lasts", (family.expires_ms - family.created_ms).to_string());
-        let (audience, seed) = (Audience::default(), self.unique_bytes());
+        let audience = Audience::default();
+        let seed = self.unique_bytes();
         let presented = PresentedRefresh {
             token: refresh.reveal(),
             scopes: None,
@@ -189,7 +196,8 @@ impl ClientProbe<'_> {
 
     /// Collects all observable behaviour of the client.
     fn observe(&self) -> BTreeMap<&'static str, String> {
-        let (realm, client) = (self.realm(), self.client());
+        let realm = self.realm();
+        let client = self.client();
         let mut facts = BTreeMap::new();
         let scopes = client.row.scopes().unwrap();
         let client_text =
@@ -271,7 +279,8 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
         "scope": "openid profile offline_access", "allow_introspection": true,
     });
     let fields: ClientPatch = serde_json::from_value(fields).unwrap();
-    let (mut number, mut idle) = (0, Vec::new());
+    let mut number = 0;
+    let mut idle = Vec::new();
     for part in
         [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication]
     {
@@ -292,7 +301,8 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
                 panic!("expected a JSON object")
             };
             let current: ClientJson = current;
-            let (before, path) = (gets.observe(), format!("/applications/{}/change?part={}", gets.id, part.name()));
+            let before = gets.observe();
+            let path = format!("/applications/{}/change?part={}", gets.id, part.name());
             let typed = different_value(&setting, &setting.value(&current, JwtProfile::Iam));
             let page = ada.get(&path).await;
             let saved = save(&ada, &path, &page, &[(&setting.id(), typed)]).await;

@@ -90,8 +90,10 @@ fn offset_after<T>(matches: &[ClientMatch<T>], cursor: &str) -> usize {
 /// Renders the client list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
-    let (text, client_filter) = (visitor.query_param("search"), ClientFilter::from_name(visitor.query_param("only")));
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
+    let text = visitor.query_param("search");
+    let client_filter = ClientFilter::from_name(visitor.query_param("only"));
     if visitor.query_param("as") == "csv" {
         return download_csv(&visitor, text, client_filter).await;
     }

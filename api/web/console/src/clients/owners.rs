@@ -50,8 +50,11 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id, form) = (visitor.lang(), path_client_id(&visitor, &path)?, visitor.form());
-    let (back, action_url) = (href(&id, ""), href(&id, "/owners"));
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
+    let form = visitor.form();
+    let back = href(&id, "");
+    let action_url = href(&id, "/owners");
     let by_id = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
     if let Some(user) = by_id(REMOVE) {
         let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
@@ -61,7 +64,8 @@ pub(super) async fn submit(
             .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
             .await;
     }
-    let (restored_id, text) = (by_id(RESTORE), trim(form.get(USER).unwrap_or_default()));
+    let restored_id = by_id(RESTORE);
+    let text = trim(form.get(USER).unwrap_or_default());
     let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
         let owner = match restored_id {
             Some(user) => visitor.authorize_read(tx, Permission::ManageClients)?.user(user)?,

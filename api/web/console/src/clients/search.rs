@@ -84,7 +84,8 @@ pub(crate) async fn search_clients<T: Send>(
             let item = to_item(&client)?;
             Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), item }))
         };
-    let (services, request) = (&visitor.page.services, visitor.page.call.context.store_request());
+    let services = &visitor.page.services;
+    let request = visitor.page.call.context.store_request();
     let principal = (visitor.realm(), &visitor.caller, Permission::ReadClients);
     let matches = scan_table::<Clients, _>(&services.store, &request, principal, MAX_SCANNED, page, keep).await;
     let mut matches = matches.map_err(|error| visitor.page.store_error(error))?;

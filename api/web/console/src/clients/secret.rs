@@ -42,7 +42,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let found = visitor.read(|view| load_name_and_secret_time(&visitor, view, &id)).await?;
     let (name, confirmation) = found.ok_or_else(|| not_found_error(&visitor))?;
     if !visitor.has_confirmed(&confirmation) {

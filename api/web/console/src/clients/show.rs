@@ -107,13 +107,15 @@ fn build_page(
     view: &View<'_>,
     id: &ClientId,
 ) -> Result<Option<ClientPage>, AbortError> {
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let reader = visitor.authorize_read(view, Permission::ReadClients)?;
     let Some(client) = reader.client(id)? else { return Ok(None) };
     let shell = visitor.layout(view, MenuSection::Applications)?;
     let can_manage = can_manage_client(view, &realm.key, &visitor.caller, id)?;
     let owners = load_owners(visitor, view, reader, &client)?;
-    let (row, method) = (&client.row, client.row.auth_method()?);
+    let row = &client.row;
+    let method = client.row.auth_method()?;
     let registration = reader.registration(id)?;
     let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
     let uses_secret = method.needs_secret() && row.saml.is_none();

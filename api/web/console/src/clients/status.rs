@@ -21,8 +21,10 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
-    let (active, action_url) = (visitor.form().has(ACTIVE), href(&id, "/status"));
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
+    let active = visitor.form().has(ACTIVE);
+    let action_url = href(&id, "/status");
     let impact = load_impact(&visitor, &id).await?;
     if !active && !visitor.has_confirmed(&impact.confirmation_token()) {
         let keys = ["clients-suspend-title", "clients-suspend-text", "clients-suspend"];

@@ -39,7 +39,8 @@ fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
     let mut inputs = elements.iter().filter(|element| element.name == "input").filter(is_sent);
     let mut fields: Vec<(String, String)> = Vec::new();
     for input in inputs.by_ref() {
-        let (name, value) = (input.get("name").unwrap(), input.get("value").unwrap_or_default());
+        let name = input.get("name").unwrap();
+        let value = input.get("value").unwrap_or_default();
         // The menu's forms carry the same CSRF token.
         if !fields.iter().any(|(known, _)| known == name) {
             fields.push((name.to_owned(), value.to_owned()));
@@ -80,8 +81,10 @@ pub(super) async fn save(
 #[test]
 fn client_kind_follows_from_grants_secret_and_redirect_uris() {
     let fixture = ConsoleFixture::new();
-    let (code, device) = ("authorization_code", "urn:ietf:params:oauth:grant-type:device_code");
-    let (site, own_computer) = ("https://sky.example/cb", "http://localhost:4242");
+    let code = "authorization_code";
+    let device = "urn:ietf:params:oauth:grant-type:device_code";
+    let site = "https://sky.example/cb";
+    let own_computer = "http://localhost:4242";
     let cases = [
         ("client_credentials", "client_secret_basic", site, ClientKind::Service),
         (code, "client_secret_basic", site, ClientKind::Website),
@@ -148,8 +151,11 @@ async fn saving_form_preserves_concurrent_changes() {
     fixture.run_operation(|tx| {
         admin_role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
     });
-    let (ada, mira, path) = (fixture.browser("ada"), fixture.browser("mira"), format!("{SKY}/change"));
-    let (ada_page, mira_page) = (ada.get(&path).await, mira.get(&path).await);
+    let ada = fixture.browser("ada");
+    let mira = fixture.browser("mira");
+    let path = format!("{SKY}/change");
+    let ada_page = ada.get(&path).await;
+    let mira_page = mira.get(&path).await;
     assert_eq!(save(&ada, &path, &ada_page, &[("client_name", "Sky atlas")]).await.status, 303);
     let more = "https://sky.example/cb\r\nsky.example/2";
     assert_eq!(save(&mira, &path, &mira_page, &[("lines-redirect_uris", more)]).await.status, 303);
@@ -216,7 +222,8 @@ async fn suspension_shows_affected_users_and_can_be_undone() {
 async fn a_new_secret_replaces_the_old_one_once() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
-    let (ada, at) = (fixture.browser("ada"), format!("{SKY}/secret"));
+    let ada = fixture.browser("ada");
+    let at = format!("{SKY}/secret");
     let prompt = ada.submit_form_to(SKY, &ada.get(SKY).await, &at, &[]).await;
     fixture.advance_time(Duration::from_secs(1));
     let new = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
@@ -241,7 +248,9 @@ async fn a_new_secret_replaces_the_old_one_once() {
 async fn owners_are_added_by_username_or_email() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
-    let (ada, at, id) = (fixture.browser("ada"), format!("{SKY}/owners"), ClientId::parse("sky").unwrap());
+    let ada = fixture.browser("ada");
+    let at = format!("{SKY}/owners");
+    let id = ClientId::parse("sky").unwrap();
     let owners = || fixture.read_as_system(|reader| reader.owners(&id));
     for text in ["mira", " MIRA@example.org "] {
         let page = ada.get(SKY).await;
@@ -321,7 +330,8 @@ async fn an_administrator_sees_which_owner_blocks_a_client_and_edits_its_limits(
         "sky",
         json!({"grant_types": ["client_credentials"], "scope": "compute.read", "role_audiences": ["wiki"]}),
     );
-    let (ada, id) = (fixture.browser("ada"), ClientId::parse("sky").unwrap());
+    let ada = fixture.browser("ada");
+    let id = ClientId::parse("sky").unwrap();
     ada.submit_form_to(SKY, &ada.get(SKY).await, &format!("{SKY}/owners"), &[("person", "mira")]).await;
     let limits = json!({"owner_scope": "compute.read", "locked_fields": ["client_name"]});
     fixture.patch_client("sky", &serde_json::from_value(limits).unwrap());

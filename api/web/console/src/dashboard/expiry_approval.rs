@@ -92,7 +92,8 @@ fn parse_subject(value: &str) -> Option<LifecycleSubject> {
 
 /// Lists all expiries that await approval.
 async fn list_pending(visitor: &AuthenticatedRequest) -> Result<Vec<ExpiryListEntry>, PageError> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let mut all = Vec::new();
+    let mut after = None;
     for _ in 0..MAX_BATCHES {
         let read = visitor.read(|view| {
             visitor.authorize_read(view, Permission::Administer)?;
@@ -179,7 +180,8 @@ async fn exempt(
         Some(realm) => lifecycle::exempt(tx, &realm, subject, &visitor.caller),
         None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),
     });
-    let (lang, entry) = (visitor.lang(), entries.iter().find(|entry| entry.subject == *subject));
+    let lang = visitor.lang();
+    let entry = entries.iter().find(|entry| entry.subject == *subject);
     let name = entry.map_or_else(|| subject.to_string(), |entry| entry.name.clone());
     let outcome = match result.await? {
         Ok(()) => FlashMessage::success(lang.with("overview-kept", "name", name)),

@@ -59,7 +59,9 @@ struct DashboardData {
 }
 
 fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
-    let (lang, now, realm) = (visitor.lang(), view.now().0, &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let now = view.now().0;
+    let realm = &visitor.page.call.realm;
     if !access::check_permissions(view, &realm.key, &visitor.caller, MenuSection::Overview.permissions())?
         .contains(&true)
     {
@@ -99,7 +101,8 @@ fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let data = visitor.read(|view| load_dashboard(view, &visitor)).await?;
-    let (lang, (can_read_users, can_provision)) = (visitor.lang(), data.user_permissions);
+    let lang = visitor.lang();
+    let (can_read_users, can_provision) = data.user_permissions;
     let (user_count, expiring) = if can_read_users {
         let read = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
             let expiring = if can_provision { tasks::expiring_accounts(lang, data.now, reader, lists)? } else { None };

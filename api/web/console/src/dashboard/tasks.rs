@@ -42,7 +42,8 @@ impl AdminTask {
 
 /// Lists the requests that await the caller's decision.
 pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
-    let (lang, now) = (visitor.lang(), view.now().0);
+    let lang = visitor.lang();
+    let now = view.now().0;
     let waiting = PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?;
     let since = |count: usize, first: Option<u64>| {
         let mut args = FluentArgs::new();
@@ -51,7 +52,8 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
         lang.format("overview-waited", &args)
     };
     let mut tasks = Vec::new();
-    let (registrations, requests) = (waiting.registrations, waiting.group_requests);
+    let registrations = waiting.registrations;
+    let requests = waiting.group_requests;
     if registrations != 0 {
         let message = lang.with("overview-registrations", "count", registrations);
         let since = since(registrations, waiting.oldest_registration_at_ms);
@@ -78,7 +80,8 @@ pub(super) fn administrator_tasks(
     if !visitor.has_permission(view, Permission::Administer)? {
         return Ok(Vec::new());
     }
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let mut tasks = Vec::new();
     if last_use::get(view, &realm.key, TimestampKey::ApprovalRequested)?.is_some() {
         let detail = lang.text("overview-ends-detail");
@@ -109,8 +112,8 @@ pub(super) fn administrator_tasks(
         tasks.push(AdminTask { text: lang.text("overview-email"), detail: lang.text("overview-email-detail"), button });
     }
     for source in woad_identity_sources::list_source_views(view, realm, &visitor.caller)? {
-        let (href, detail) =
-            (identity_sources::href(&source.id), identity_sources::format_warnings(lang, &source).join(" "));
+        let href = identity_sources::href(&source.id);
+        let detail = identity_sources::format_warnings(lang, &source).join(" ");
         if !detail.is_empty() {
             let message = lang.with("source-needs-you", "name", source.name.as_str());
             tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-review")));
@@ -118,7 +121,8 @@ pub(super) fn administrator_tasks(
     }
     let allows_registration = realm.row.settings()?.registration != RegistrationMode::Off;
     if allows_registration && aup::get(view, &realm.key)?.is_none() {
-        let (message, detail) = (lang.text("overview-aup"), lang.text("overview-aup-detail"));
+        let message = lang.text("overview-aup");
+        let detail = lang.text("overview-aup-detail");
         tasks.push(AdminTask::new(message, detail, "/settings/rules", lang.text("overview-write")));
     }
     Ok(tasks)

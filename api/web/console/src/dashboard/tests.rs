@@ -39,7 +39,8 @@ async fn dashboard_without_tasks_has_no_list() {
 
 /// Makes Ben request to join a group, and sets his account to expire in a week.
 fn add_pending_tasks(fixture: &ConsoleFixture) {
-    let (atlas, system) = (GroupId([1; 16]), Caller::system());
+    let atlas = GroupId([1; 16]);
+    let system = Caller::system();
     let new = NewGroup { id: atlas, name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
     fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(NOW_MS + 7 * DAY_MS), &system));
@@ -62,7 +63,8 @@ async fn each_role_sees_what_it_can_act_on() {
     for (role, user) in [(Role::UserAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
         fixture.run_operation(|tx| admin_role::grant_permanently(tx, &vo(), role, user, &Caller::system()));
     }
-    let (request, account) = ("One member wants to join a group", "One account ends within two weeks");
+    let request = "One member wants to join a group";
+    let account = "One account ends within two weeks";
     let run = "Many accounts or applications are about to end at once";
     for (name, title, reader) in [
         ("ada", "Three things need you", &[request, run, account][..]),
@@ -117,7 +119,8 @@ async fn stats_of_two_nodes_are_summed_and_compared_with_previous_period() {
 
 #[tokio::test]
 async fn a_day_counts_once_it_is_over() {
-    let (fixture, midnight) = (ConsoleFixture::new(), Timestamp(NOW_MS - NOW_MS % DAY_MS));
+    let fixture = ConsoleFixture::new();
+    let midnight = Timestamp(NOW_MS - NOW_MS % DAY_MS);
     let before = Timestamp(midnight.0 - 1_000);
     assert_eq!(stats::day_number(before) + 1, stats::day_number(midnight));
     assert_eq!(stats::flush_delay(before), Duration::from_secs(1), "a node writes at the end of the day");
@@ -132,9 +135,11 @@ async fn a_day_counts_once_it_is_over() {
 
 /// Signs a user in, as the login page does.
 fn sign_in(fixture: &ConsoleFixture, stats: &UsageCounter, name: &str) {
-    let (anonymous, random) = (Caller::anonymous(None, "r1"), [fixture.revision().0.to_be_bytes(); 4].concat());
+    let anonymous = Caller::anonymous(None, "r1");
+    let random = [fixture.revision().0.to_be_bytes(); 4].concat();
     let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), name, None, &anonymous));
-    let (hash, amr) = (OpaqueToken::from_random(&random.try_into().unwrap()).hash(), vec![Amr::Password]);
+    let hash = OpaqueToken::from_random(&random.try_into().unwrap()).hash();
+    let amr = vec![Amr::Password];
     let seed = SessionParams { hash, amr, ip: None, user_agent: String::new() };
     let new = NewSession { params: seed, previous_session: None, new_device_id: [0; 16], return_to: String::new() };
     let proof = PasswordProof { verified: true, rehash: None };
@@ -148,7 +153,8 @@ fn sign_in(fixture: &ConsoleFixture, stats: &UsageCounter, name: &str) {
 
 #[tokio::test]
 async fn user_who_signs_in_on_several_days_is_counted_once() {
-    let (fixture, stats) = (ConsoleFixture::new(), UsageCounter::default());
+    let fixture = ConsoleFixture::new();
+    let stats = UsageCounter::default();
     for names in [&["mira", "ben", "mira"][..], &["mira"], &["ben", "mira"]] {
         for name in names {
             sign_in(&fixture, &stats, name);
@@ -159,7 +165,8 @@ async fn user_who_signs_in_on_several_days_is_counted_once() {
         fixture.advance_time(Duration::from_millis(DAY_MS));
     }
     let usage = fixture.memory.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
-    let (sign_ins, users) = (usage.sign_ins.unwrap(), usage.users.unwrap());
+    let sign_ins = usage.sign_ins.unwrap();
+    let users = usage.users.unwrap();
     assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
     assert_eq!((users.total, &users.days[WINDOW_DAYS - 3..]), (2, &[2, 1, 2][..]));
     assert_eq!(users.previous_total, None, "there is no earlier count");

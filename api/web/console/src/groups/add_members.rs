@@ -51,7 +51,8 @@ struct ResolvedUsers {
 }
 
 async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result<ResolvedUsers, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let selected = form.parameters().iter().filter(|(name, _)| name.starts_with(CHOICE_PREFIX));
     let selected: BTreeSet<UserId> = selected.filter_map(|(_, id)| UserId::parse(id).ok()).collect();
     let resolved = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
@@ -87,7 +88,8 @@ async fn render(
     prompts: Vec<FormInput>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let users = FormInput {
         typed: InputKind::TextArea,
         hint: lang.text("group-page-add-hint"),
@@ -137,7 +139,8 @@ pub(super) async fn submit(
     if visitor.is_redisplay() {
         return render(&visitor, &context, Vec::new(), FormErrors::empty()).await;
     }
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let names = split_names(form.get(USERS).unwrap_or_default());
     let mut errors = FormErrors::empty();
     if names.is_empty() {

@@ -25,7 +25,8 @@ const PARENT: &str = "parent";
 const ID: &str = "id";
 
 async fn render(visitor: &AuthenticatedRequest, scope: &GroupScope, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let parent_hint = GroupId::parse(visitor.query_param("below")).ok();
     let (nav, parent_hint) = visitor
         .read(|view| {
@@ -87,7 +88,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render(&visitor, &scope, FormErrors::empty()).await;
     }
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let parent = match picker::parse_selection(&visitor, PARENT, &scope).await? {
         GroupSelection::Group { id, .. } => Some(id),
         GroupSelection::Empty if scope == GroupScope::All => None,

@@ -46,7 +46,8 @@ impl DeletionImpact {
             let subgroups: Vec<GroupId> =
                 lists.descendant_groups(&context.id.0, 0..MAX_SUBGROUPS + 1).ids.into_iter().map(GroupId).collect();
             let subtree: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
-            let (mut policies, mut roles) = (0, 0);
+            let mut policies = 0;
+            let mut roles = 0;
             for policy in reader.policies()? {
                 let applies =
                     matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if subtree.contains(&group));
@@ -94,7 +95,8 @@ pub(super) async fn submit(
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
-    let (lang, impact) = (visitor.lang(), DeletionImpact::load(&visitor, &context).await?);
+    let lang = visitor.lang();
+    let impact = DeletionImpact::load(&visitor, &context).await?;
     if impact.below.len() > MAX_SUBGROUPS {
         return visitor
             .redirect_with_outcome(

@@ -133,7 +133,8 @@ fn member_row(
     now: u64,
     membership: &StoredRecord<Memberships>,
 ) -> Result<Option<MemberRow>, AbortError> {
-    let (lang, id) = (visitor.lang(), membership.key.1);
+    let lang = visitor.lang();
+    let id = membership.key.1;
     let Some(user) = reader.user(id)?.map(|user| user.row) else { return Ok(None) };
     Ok(Some(MemberRow {
         name: display_name(&user),
@@ -198,8 +199,10 @@ pub(super) async fn render(
     context: &GroupContext,
     form_errors: GroupFormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
-    let (text, soon) = (visitor.query_param("search"), visitor.query_param("only") == "soon");
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
+    let text = visitor.query_param("search");
+    let soon = visitor.query_param("only") == "soon";
     let now = visitor.read(|view| Ok(view.now().0)).await?;
     let query = MemberQuery { text, soon, after: visitor.query_param("after"), now };
     let GroupListing { found, members, below, all_below } = load_listing(visitor, context, query).await?;

@@ -57,7 +57,8 @@ enum EditGroupError {
 
 /// Builds the patch from the fields that the form changes.
 fn build_patch(form: &Form, group: &Group) -> Result<GroupPatch, Vec<FieldConflict>> {
-    let (mut patch, mut conflicts) = (GroupPatch::default(), Vec::new());
+    let mut patch = GroupPatch::default();
+    let mut conflicts = Vec::new();
     let fields = [(NAME, &group.name, &mut patch.name), (DESCRIPTION, &group.description, &mut patch.description)];
     for (field, current, new) in fields {
         match FieldChange::from_form(form, field, current) {

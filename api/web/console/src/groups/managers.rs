@@ -135,7 +135,8 @@ async fn resolve_holder(
     visitor: &AuthenticatedRequest,
     context: &GroupContext,
 ) -> Result<Result<RoleHolder, Response>, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     if let Some(holder) = form.get(HOLDER).and_then(parse_holder) {
         return Ok(Ok(holder));
     }
@@ -190,10 +191,13 @@ pub(super) async fn submit(
         Ok(holder) => holder,
         Err(page) => return Ok(page),
     };
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let name = visitor.read(|view| holder_name(&visitor, view, holder)).await?;
     let name = name.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let (realm, caller, role) = (visitor.realm(), &visitor.caller, Role::Manager(context.id));
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let role = Role::Manager(context.id);
     let is_removal = form.get("act") == Some("remove");
     let ends_ms = form.get(EXPIRY_FIELD).and_then(|ends| ends.parse().ok());
     let result = visitor.transact(|tx| {
@@ -216,7 +220,8 @@ pub(super) async fn submit(
                 .await;
         }
     };
-    let (holder, ended) = (format_holder(holder), if ended_ms == 0 { String::new() } else { ended_ms.to_string() });
+    let holder = format_holder(holder);
+    let ended = if ended_ms == 0 { String::new() } else { ended_ms.to_string() };
     let action = format!("{}/managers", context.href());
     let outcome = if is_removal {
         let message = lang.with("group-page-manager-removed", "name", name);

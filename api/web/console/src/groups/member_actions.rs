@@ -152,7 +152,9 @@ fn apply(
     user: UserId,
     action: MemberAction,
 ) -> TxResult<(), SkipReason> {
-    let (realm, group, caller) = (visitor.realm(), context.id, &visitor.caller);
+    let realm = visitor.realm();
+    let group = context.id;
+    let caller = &visitor.caller;
     let add = |tx: &mut Tx<'_>, period| -> TxResult<(), SkipReason> {
         let result = add_member(tx, realm, user, group, period, Provenance::Administrator, caller)?;
         Ok(result.map(|result| result.map(drop).map_err(SkipReason::from)))
@@ -192,7 +194,8 @@ async fn apply_to_user(
     action: MemberAction,
     dry_run: bool,
 ) -> Result<Result<(MembershipPeriods, MembershipPeriods), SkipReason>, PageError> {
-    let (realm, caller) = (visitor.realm(), &visitor.caller);
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
     let attempt = |tx: &mut Tx<'_>| -> TxResult<(MembershipPeriods, MembershipPeriods), SkipReason> {
         let before = load_memberships(tx, realm, user, caller)?;
         let decision = apply(tx, visitor, context, user, action)?;
@@ -263,7 +266,8 @@ async fn removal_prompt(
             before.record(*user, &previous, &current);
         }
     }
-    let (lang, subgroups) = (visitor.lang(), before.group_count().saturating_sub(1));
+    let lang = visitor.lang();
+    let subgroups = before.group_count().saturating_sub(1);
     let confirmation = format!("{} {subgroups}", users.len());
     if before.encode().is_some() || visitor.has_confirmed(&confirmation) {
         return Ok(None);
@@ -286,7 +290,9 @@ async fn removal_prompt(
 async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Response, PageError> {
     let before = MembershipUndo::parse(visitor.form().get(PREVIOUS).unwrap_or_default());
     let before = before.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (realm, caller, mut failures) = (visitor.realm(), &visitor.caller, 0);
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let mut failures = 0;
     for (user, previous) in before.by_user() {
         let result = visitor.transact(|tx| match restore_memberships(tx, realm, (user, &previous), caller) {
             Err(abort)
@@ -319,7 +325,8 @@ pub(super) async fn submit(
     if visitor.is_redisplay() {
         return detail::render(&visitor, &context, GroupFormErrors::default()).await;
     }
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let action = form.get(ACTION).unwrap_or_default();
     if action == "back" {
         return undo_changes(&visitor, &context).await;

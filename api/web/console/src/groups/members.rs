@@ -129,7 +129,8 @@ impl MemberQuery<'_> {
         reader: ReadAccess<'_, View<'_>>,
         group: GroupId,
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
-        let (mut rows, mut after) = (Vec::new(), UserId::parse(self.after).ok());
+        let mut rows = Vec::new();
+        let mut after = UserId::parse(self.after).ok();
         let batch_size = if self.soon { BATCH_SIZE } else { PAGE_SIZE + 1 };
         for _ in 0..MAX_SCANNED / BATCH_SIZE {
             let batch = reader.members(group, after, batch_size)?;
@@ -156,7 +157,8 @@ impl MemberQuery<'_> {
         group: GroupId,
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
         let user_page = UserListQuery { page_size: MAX_SCANNED, ..self.user_query(reader) }.fetch_page(&lists.users);
-        let (mut rows, mut last) = (Vec::new(), None);
+        let mut rows = Vec::new();
+        let mut last = None;
         for id in user_page.ids.into_iter().map(UserId) {
             if rows.len() == PAGE_SIZE {
                 let last = last.map(|last| reader.user(last)).transpose()?.flatten();

@@ -113,7 +113,8 @@ fn load_ancestors(
     parent: Option<GroupId>,
 ) -> Result<Vec<AncestorLink>, AbortError> {
     let reader = visitor.authorize_read(read, Permission::ReadGroups)?;
-    let (mut ancestors, mut next) = (Vec::new(), parent);
+    let mut ancestors = Vec::new();
+    let mut next = parent;
     while let Some(id) = next.filter(|_| ancestors.len() < MAX_DEPTH) {
         let Some(group) = reader.group(id)? else { break };
         next = group.row.parent();
@@ -128,7 +129,8 @@ fn load_ancestors(
 
 /// Builds an outcome with one line per message, truncated to fit into a URL.
 pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMessage {
-    let (mut remaining, total) = (MAX_OUTCOME_BYTES, messages.len());
+    let mut remaining = MAX_OUTCOME_BYTES;
+    let total = messages.len();
     let mut messages: Vec<String> = messages
         .into_iter()
         .take_while(|line| {

@@ -86,7 +86,8 @@ pub(super) async fn submit(
     if visitor.is_redisplay() {
         return render(&visitor, &context, FormErrors::empty()).await;
     }
-    let (lang, current_parent) = (visitor.lang(), context.row.parent());
+    let lang = visitor.lang();
+    let current_parent = context.row.parent();
     let (parent, name): (Option<GroupId>, String) =
         match picker::parse_selection(&visitor, PARENT, &GroupScope::All).await? {
             GroupSelection::Empty => (None, String::new()),

@@ -38,7 +38,8 @@ pub(crate) enum GroupSelection {
 
 /// Returns the text submitted for the field `id`.
 fn submitted_text<'a>(visitor: &'a AuthenticatedRequest, id: &str) -> &'a str {
-    let (form, candidates) = (visitor.form(), format!("{id}{CANDIDATE_SUFFIX}"));
+    let form = visitor.form();
+    let candidates = format!("{id}{CANDIDATE_SUFFIX}");
     trim(form.get(&candidates).or_else(|| form.get(id)).unwrap_or_default()).trim_matches('/')
 }
 
@@ -66,7 +67,8 @@ pub(crate) async fn build_inputs(
     field: FormInput,
     scope: &GroupScope,
 ) -> Result<Vec<FormInput>, PageError> {
-    let (lang, is_submitted) = (visitor.lang(), !visitor.form().parameters().is_empty());
+    let lang = visitor.lang();
+    let is_submitted = !visitor.form().parameters().is_empty();
     let text = if is_submitted { submitted_text(visitor, &field.id).to_owned() } else { field.value.clone() };
     let names = |lists: &RealmLists, results: &SearchResults| -> Vec<String> {
         results.ids.iter().filter_map(|id| lists.group_name(id)).collect()

@@ -38,7 +38,8 @@ fn create_groups(fixture: &ConsoleFixture, count: u16, parent: Option<GroupId>) 
 }
 
 fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, ends_ms: u64) {
-    let (period, by) = (Some(MembershipPeriod { starts_ms: 0, ends_ms }), Provenance::Administrator);
+    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
+    let by = Provenance::Administrator;
     fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &Caller::system()));
 }
 
@@ -66,7 +67,8 @@ async fn removed_member_keeps_account_and_undo_restores_expiry() {
     join_group(&fixture, MIRA, id(1), END_OF_JANUARY_MS);
     join_group(&fixture, MIRA, id(2), END_OF_JANUARY_MS - 86_400_000);
     join_group(&fixture, BEN, id(1), 0);
-    let (before, browser) = (membership_expiries(&fixture, MIRA), fixture.browser("ada"));
+    let before = membership_expiries(&fixture, MIRA);
+    let browser = fixture.browser("ada");
     let atlas = format!("/groups/{}", id(1));
     let page = browser.get(&atlas).await;
     assert!(
@@ -158,7 +160,8 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     let fixture = ConsoleFixture::new();
     create_group(&fixture, id(1), "zeta", None);
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), id(1), MIRA, &Caller::system()));
-    let (browser, add) = (fixture.browser("mira"), format!("/groups/{}/add", id(1)));
+    let browser = fixture.browser("mira");
+    let add = format!("/groups/{}/add", id(1));
     let unclear = browser.open_and_submit(&add, &[("lines-people", "ada\r\nzoe\r\nexample.org")]).await;
     assert!(unclear.status == 400 && unclear.contains_text("Nobody here is called: zoe"), "{}", unclear.text);
     assert!(unclear.contains_text("Whom do you mean by “example.org”?"), "{}", unclear.text);
@@ -198,7 +201,8 @@ async fn removing_many_members_requires_confirmation_with_counts() {
     create_group(&fixture, id(1), "atlas", None);
     create_group(&fixture, id(2), "pulsars", Some(id(1)));
     create_crew(&fixture, [id(1), id(2)]);
-    let (browser, atlas) = (fixture.browser("ada"), format!("/groups/{}", id(1)));
+    let browser = fixture.browser("ada");
+    let atlas = format!("/groups/{}", id(1));
     let page = browser.get(&atlas).await;
     assert!(page.contains_text("60 members") && !page.contains_text("crew50"), "{}", page.text);
     let boxes: Vec<String> = page
@@ -229,7 +233,8 @@ fn pages_of_a_large_group_hold_each_member_once() {
     let mut lists = ListCache::default();
     while !fixture.memory.with_view(|view| lists.sync(view, 500)).unwrap() {}
     for text in ["", "crew"] {
-        let (mut found, mut after) = (Vec::new(), String::new());
+        let mut found = Vec::new();
+        let mut after = String::new();
         loop {
             let query = MemberQuery { text, soon: false, after: &after, now: 0 };
             let (rows, next) =
@@ -250,14 +255,16 @@ async fn expiry_changes_for_selected_members() {
     create_group(&fixture, id(1), "atlas", None);
     join_group(&fixture, MIRA, id(1), END_OF_JANUARY_MS);
     join_group(&fixture, BEN, id(1), 0);
-    let (browser, atlas) = (fixture.browser("ada"), format!("/groups/{}", id(1)));
+    let browser = fixture.browser("ada");
+    let atlas = format!("/groups/{}", id(1));
     let soon = browser.get(&format!("{atlas}?only=soon")).await;
     assert!(
         soon.contains_text("1 member fits.") && soon.contains_text("Mira") && !soon.contains_text(">Ben<"),
         "{}",
         soon.text
     );
-    let (mira, ben) = (format!("person-{MIRA}"), format!("person-{BEN}"));
+    let mira = format!("person-{MIRA}");
+    let ben = format!("person-{BEN}");
     let page = browser.get(&atlas).await;
     let both = [(&*mira, "true"), (&*ben, "true"), ("ends", "28.2.2027"), ("act", "end")];
     let (to, page) = follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both).await).await;
@@ -288,7 +295,8 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
     create_group(&fixture, id(2), "pulsars", None);
     create_group(&fixture, id(3), "timing", Some(id(2)));
     join_group(&fixture, MIRA, id(2), 0);
-    let (browser, pulsars) = (fixture.browser("ada"), format!("/groups/{}", id(2)));
+    let browser = fixture.browser("ada");
+    let pulsars = format!("/groups/{}", id(2));
     let name = || fixture.read_as_system(|reader| reader.full_name(id(2))).unwrap_or_default();
 
     let rename_response = browser.open_and_submit(&format!("{pulsars}/change"), &[("name", "quasars")]).await;
@@ -333,7 +341,8 @@ async fn undoing_new_expiry_keeps_subgroup_date_on_hold() {
     create_group(&fixture, id(1), "atlas", None);
     create_group(&fixture, id(2), "pulsars", Some(id(1)));
     join_group(&fixture, MIRA, id(2), END_OF_JANUARY_MS);
-    let (key, held_end) = ((vo(), MIRA, id(2)), END_OF_JANUARY_MS - 2_000);
+    let key = (vo(), MIRA, id(2));
+    let held_end = END_OF_JANUARY_MS - 2_000;
     fixture.hold_end_date(&key, held_end, END_OF_JANUARY_MS);
     let before = membership_expiries(&fixture, MIRA);
 

@@ -134,7 +134,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     if visitor.query_param("as") == "csv" {
         return download(&visitor, &tree_query).await;
     }
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
     let results = visitor.read_listings(tree_query.permission(), |reader, lists| {
         let results = tree_query.find(lists, pagination::row_range(call));
         let mut lines = Vec::with_capacity(results.ids.len());

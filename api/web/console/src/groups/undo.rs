@@ -142,7 +142,8 @@ mod tests {
 
     #[test]
     fn encoded_undo_data_round_trips() {
-        let (group, below) = (GroupId([1; 16]), GroupId([0xff; 16]));
+        let group = GroupId([1; 16]);
+        let below = GroupId([0xff; 16]);
         let previous = MembershipPeriods::from([(group, (0, 5)), (below, (0, 0))]);
         let mut before = MembershipUndo::default();
         before.record(UserId([2; 16]), &previous, &MembershipPeriods::from([(below, (0, 0))]));

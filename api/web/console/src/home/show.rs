@@ -32,13 +32,15 @@ struct HomePage {
 /// Renders the start page. With `done=tab`, it says only that the form in the other tab can now be submitted.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
     let other_tab = visitor.query_param("done") == "tab";
     let after = ClientId::parse(visitor.query_param("after")).ok();
     let template = visitor.read(|view| {
         let shell = visitor.layout(view, MenuSection::Home)?;
         if other_tab {
-            let (heading, message) = (lang.text("home-tab"), lang.text("home-tab-text"));
+            let heading = lang.text("home-tab");
+            let message = lang.text("home-tab-text");
             let paging = Pagination::from_cursor(call, None);
             return Ok(HomePage { shell, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
         }

@@ -32,7 +32,8 @@ fn format_last_day(lang: Lang, ends_ms: u64) -> String {
 
 /// Lists the caller's pending tasks, most urgent first.
 pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<UserTask>, AbortError> {
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
     let user = &visitor.session.user().row;
     let soon = view.now().plus_ms(u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;

@@ -35,7 +35,9 @@ async fn confirm(
 ) -> Result<Response, PageError> {
     let fields =
         [ACTION, KEY].map(|name| (name.to_owned(), visitor.form().get(name).unwrap_or_default().to_owned())).into();
-    let (action, back, texts) = (href(&source.id), href(&source.id), vec![plain(&texts)]);
+    let action = href(&source.id);
+    let back = href(&source.id);
+    let texts = vec![plain(&texts)];
     visitor
         .render_confirmation(
             MenuSection::IdentitySources,
@@ -73,7 +75,9 @@ pub(super) async fn submit(
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (id, source) = load_source(&visitor, &path).await?;
-    let (lang, source_key, caller) = (visitor.lang(), (visitor.realm(), &id), &visitor.caller);
+    let lang = visitor.lang();
+    let source_key = (visitor.realm(), &id);
+    let caller = &visitor.caller;
     let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.waiting);
     let outcome = match if visitor.is_redisplay() { "" } else { field_value(ACTION) } {

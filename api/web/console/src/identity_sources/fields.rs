@@ -127,10 +127,8 @@ fn is_multiline(item: &SourceSetting) -> bool {
 /// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
 /// their name.
 pub(super) fn field_name(setting: &SourceSetting) -> String {
-    let (lines, secret) = (
-        if is_multiline(setting) { "lines-" } else { "" },
-        if setting.value_type == SettingType::Secret { "secret-" } else { "" },
-    );
+    let lines = if is_multiline(setting) { "lines-" } else { "" };
+    let secret = if setting.value_type == SettingType::Secret { "secret-" } else { "" };
     format!("{lines}{secret}{}", setting.name)
 }
 
@@ -160,7 +158,8 @@ impl InitialSettings {
 
     /// Builds a setting's input, with the submitted value if there is one. Secrets are never written into a page.
     pub(super) fn input(&self, lang: Lang, setting: &SourceSetting, form: &Form) -> FormInput {
-        let (id, label) = (field_name(setting), setting_text(lang, "source-set-", setting.name));
+        let id = field_name(setting);
+        let label = setting_text(lang, "source-set-", setting.name);
         let line = FormInput {
             required: false,
             max: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },

@@ -122,7 +122,9 @@ impl SourceFormView {
                 .authorize_read(view, Permission::Administer)
                 .and_then(|_| visitor.layout(view, MenuSection::IdentitySources))
         });
-        let (shell, lang, empty) = (shell.await?, visitor.lang(), Form::default());
+        let shell = shell.await?;
+        let lang = visitor.lang();
+        let empty = Form::default();
         let form = if visitor.form().has("by") { visitor.form() } else { &empty };
         let id = FormInput {
             hint: lang.text("source-id-hint"),
@@ -186,7 +188,8 @@ impl SourceFormView {
         id: &SourceId,
         change: &SourceChange,
     ) -> Result<Response, PageError> {
-        let (lang, source_key) = (visitor.lang(), (visitor.realm(), id));
+        let lang = visitor.lang();
+        let source_key = (visitor.realm(), id);
         let mut result = Ok(());
         if !visitor.form().has(UNTESTED) {
             result = connection_test::run_before_saving(&request_context(visitor), source_key, change)
@@ -257,7 +260,8 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
 
 pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (form, preset) = (visitor.form(), visitor.form().get(PRESET).unwrap_or_default());
+    let form = visitor.form();
+    let preset = visitor.form().get(PRESET).unwrap_or_default();
     let form_view =
         SourceFormView::from_preset(&visitor, preset).ok_or_else(|| visitor.page.fail(PageErrorKind::Stale))?;
     if visitor.is_redisplay() {
@@ -298,7 +302,8 @@ pub(super) async fn update(
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
     let (id, source) = load_source(&visitor, &path).await?;
-    let (form_view, form) = (SourceFormView::from_source(&visitor, source), visitor.form());
+    let form_view = SourceFormView::from_source(&visitor, source);
+    let form = visitor.form();
     if visitor.is_redisplay() {
         return form_view.render(&visitor, SourceFormErrors::default()).await;
     }

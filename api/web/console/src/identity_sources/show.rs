@@ -132,7 +132,8 @@ pub(super) async fn render(
     let read = visitor.read(|view| {
         Ok((visitor.layout(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?))
     });
-    let ((shell, can_manage), lang) = (read.await?, visitor.lang());
+    let (shell, can_manage) = read.await?;
+    let lang = visitor.lang();
     let fact = |item: &SourceSetting| {
         Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
     };

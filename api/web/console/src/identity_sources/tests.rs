@@ -50,7 +50,8 @@ async fn every_preset_has_a_submittable_form() {
 #[tokio::test]
 async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed() {
     let fixture = ConsoleFixture::new();
-    let (ada, path) = (fixture.browser("ada"), format!("{NEW_PATH}?preset=google"));
+    let ada = fixture.browser("ada");
+    let path = format!("{NEW_PATH}?preset=google");
     let defaults: Vec<(String, &str)> = woad_identity_sources::setting::SETTINGS
         .iter()
         .filter(|setting| !["", "false"].contains(&setting.default))
@@ -83,7 +84,9 @@ async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed()
 #[tokio::test]
 async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
     let fixture = ConsoleFixture::new();
-    let (ada, path, at) = (fixture.browser("ada"), format!("{NEW_PATH}?preset=scim"), "/identity-managers/hr");
+    let ada = fixture.browser("ada");
+    let path = format!("{NEW_PATH}?preset=scim");
+    let at = "/identity-managers/hr";
     ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "hr"), ("enabled", "true"), ("scim", "true")])
         .await;
     assert!(ada.get("/overview").await.contains_text("has no SCIM key"));

@@ -87,7 +87,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let secret = ClientSecret::from_random(&visitor.page.random()?);
     let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&visitor.page.random()?) };
     let outcome = visitor.transact(|tx| register(&visitor, tx, &id, &metadata, &fresh)).await?;
-    let (lang, metrics) = (visitor.lang(), &visitor.page.services.metrics);
+    let lang = visitor.lang();
+    let metrics = &visitor.page.services.metrics;
     match outcome {
         RegisterOutcome::Created(registered) => {
             metrics.record_registration(RegistrationOutcome::Registered);
@@ -148,7 +149,8 @@ async fn render_credentials(
     registered: &RegisteredClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
-    let (lang, name) = (visitor.lang(), registered.client.client_name.as_str());
+    let lang = visitor.lang();
+    let name = registered.client.client_name.as_str();
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let dropped_scopes = &registered.rejected_scopes;
     let warning = (!dropped_scopes.is_empty())

@@ -39,7 +39,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let (client, users) = match visitor.read(|view| load_usage(&visitor, view, &id)).await? {
         Ok(usage) => usage,
         // On a repeated submission the client is already gone, which counts as success.

@@ -60,7 +60,8 @@ async fn render(
     conflicts: Vec<(&'static str, String)>,
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, id) = (visitor.lang(), &client.key.1);
+    let lang = visitor.lang();
+    let id = &client.key.1;
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::OwnApplications)).await?;
     let mut inputs = ClientFormInputs::for_client(lang, &client.row, visitor.form());
     let status = match (conflicts.is_empty(), errors.is_empty()) {
@@ -105,7 +106,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
     let client = client.map_err(|error| to_page_error(&visitor, &error))?;
     if visitor.is_redisplay() {

@@ -19,7 +19,8 @@ use super::PATH;
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, user_id) = (visitor.lang(), visitor.user_id());
+    let lang = visitor.lang();
+    let user_id = visitor.user_id();
     let id = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
     let id = id.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let access = visitor.read(|view| {
@@ -37,7 +38,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if !visitor.has_confirmed(&confirmation) {
         let organisation = organisation_name(&visitor.page.call.realm);
         let later = if access.client.row.approved_for_everybody {
-            let (name, organisation) = (("name", name), ("organisation", organisation.as_str()));
+            let name = ("name", name);
+            let organisation = ("organisation", organisation.as_str());
             message_with_two_texts(lang, "own-applications-revoke-vouched", name, organisation)
         } else {
             message_with_text(lang, "own-applications-revoke-later", "name", name)

@@ -29,7 +29,8 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<PageCall, IdPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(&visitor, &path)?;
     let secret = ClientSecret::from_random(&visitor.page.random()?);
     // `None` means that the user has not confirmed yet.
     let renewed = visitor.transact(|tx| {
@@ -58,7 +59,8 @@ pub(super) async fn submit(
 }
 
 async fn confirm(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<Response, PageError> {
-    let (lang, id) = (visitor.lang(), path_client_id(visitor, path)?);
+    let lang = visitor.lang();
+    let id = path_client_id(visitor, path)?;
     let client = visitor
         .read(|view| find_own_client(visitor, view, &id))
         .await?

@@ -114,11 +114,12 @@ fn list_own_clients(
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let template = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-        let (accesses, scope_descriptions) =
-            (reader.client_access(visitor.user_id())?, CustomScopeDescriptions::load(view, &realm.key)?);
+        let accesses = reader.client_access(visitor.user_id())?;
+        let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let allowed = accesses
             .clients
             .iter()

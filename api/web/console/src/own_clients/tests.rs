@@ -91,7 +91,8 @@ async fn edit_preserves_concurrent_changes_and_can_be_undone() {
     let page = mira.get(&href).await;
     let scope = page.field_value("scope");
     let typed = |name, back| [("name", name), ("lines-back", back), ("scope", scope.as_str())];
-    let (here, there) = ("https://sky.example/cb", "https://sky.example/other");
+    let here = "https://sky.example/cb";
+    let there = "https://sky.example/other";
     let renamed = mira.submit_form_to(&href, &page, &href, &typed("Stars", here)).await;
     let moved = mira.submit_form_to(&href, &page, &href, &typed("Sky viewer", there)).await;
     assert!(mira.get(moved.location()).await.contains_text("Saved."));

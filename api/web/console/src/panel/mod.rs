@@ -53,7 +53,8 @@ struct PanelPage {
 
 impl Panel {
     pub(crate) async fn render(self, visitor: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
-        let (shell, failed) = (visitor.read(|view| visitor.layout(view, nav)).await?, !self.errors.is_empty());
+        let shell = visitor.read(|view| visitor.layout(view, nav)).await?;
+        let failed = !self.errors.is_empty();
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let template =
             PanelPage { shell: PageLayout { failed, ..shell }, csrf, by: visitor.user_id().to_string(), panel: self };

@@ -133,7 +133,8 @@ pub(crate) fn cell_text(table: &ReportTable, row: &[Value], column: &str) -> Str
 }
 
 fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) -> TableCell {
-    let (text, code) = (cell_text(table, row, column), cell_text(table, row, "code"));
+    let text = cell_text(table, row, column);
+    let code = cell_text(table, row, "code");
     let weakness = WEAKNESSES.iter().find(|(known, _)| *known == code).map(|(_, keys)| keys);
     match (column, weakness) {
         ("finding", Some([key, _])) | ("cure", Some([_, key])) => lang.text(key).into(),

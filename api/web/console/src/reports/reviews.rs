@@ -81,7 +81,9 @@ pub(crate) fn held_counts(review: &AccessReviewView) -> FluentArgs<'static> {
 /// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
 /// extends or cancels it.
 fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<PanelPart> {
-    let (lang, id, mut parts) = (visitor.lang(), campaign.id.to_string(), Vec::new());
+    let lang = visitor.lang();
+    let id = campaign.id.to_string();
+    let mut parts = Vec::new();
     if campaign.held != 0 {
         parts.push(PanelPart::Warning(lang.format("reviews-held-count", &held_counts(campaign))));
     }
@@ -100,7 +102,8 @@ fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -
 }
 
 async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, not_found) = (visitor.lang(), || visitor.page.fail(PageErrorKind::NotFound));
+    let lang = visitor.lang();
+    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
     let reviews =
         panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
     let panel = if id.is_empty() {
@@ -167,11 +170,9 @@ async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         Ok(ends_ms) => ends_ms,
         Err(errors) => return render(visitor, "", errors).await,
     };
-    let (name, application, group) = (
-        field_value(visitor, "called").to_owned(),
-        optional_value(visitor, "application"),
-        optional_value(visitor, "group"),
-    );
+    let name = field_value(visitor, "called").to_owned();
+    let application = optional_value(visitor, "application");
+    let group = optional_value(visitor, "group");
     let new = CreateAccessReviewRequest {
         name,
         application,
@@ -200,7 +201,8 @@ async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
 }
 
 async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response, PageError> {
-    let (id, lang) = (number.to_string(), visitor.lang());
+    let id = number.to_string();
+    let lang = visitor.lang();
     let ends_ms = match panel::parse_day_end(visitor, "ends") {
         Ok(ends_ms) => ends_ms,
         Err(errors) => return render(visitor, &id, errors).await,
@@ -215,7 +217,8 @@ async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response,
 
 /// Cancels or approves a campaign after a confirmation: neither can be undone.
 async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -> Result<Response, PageError> {
-    let (id, lang) = (number.to_string(), visitor.lang());
+    let id = number.to_string();
+    let lang = visitor.lang();
     if !visitor.has_confirmed(&id) {
         let reviews = panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
         let campaign = reviews.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
@@ -242,7 +245,8 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (id, action) = (field_value(&visitor, "name"), panel::submitted_action(&visitor));
+    let id = field_value(&visitor, "name");
+    let action = panel::submitted_action(&visitor);
     let holder = UserId::parse(field_value(&visitor, "user"))
         .map(RoleHolder::User)
         .or_else(|_| GroupId::parse(field_value(&visitor, "group")).map(RoleHolder::Group));

@@ -63,7 +63,8 @@ pub(super) async fn show(
         .into_iter()
         .find(|(name, ..)| *name == path.name)
         .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let (lang, path) = (visitor.lang(), format!("/reports/{name}"));
+    let lang = visitor.lang();
+    let path = format!("/reports/{name}");
     let query: Vec<(&str, &str)> = fields
         .iter()
         .map(|(field, _)| (*field, visitor.query_param(field)))
@@ -73,7 +74,8 @@ pub(super) async fn show(
         "on" => expiry_date::parse_end_of_day(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
         _ => Some(((*field).to_owned(), (*value).to_owned())),
     };
-    let (mut parts, mut errors) = (Vec::new(), FormErrors::empty());
+    let mut parts = Vec::new();
+    let mut errors = FormErrors::empty();
     match query.iter().map(parameter).collect() {
         None => errors.push("on", lang.text("panel-day-hint")),
         // These reports need at least one parameter.
@@ -98,7 +100,8 @@ pub(super) async fn show(
     let inputs: Vec<_> =
         fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
     parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
-    let (back, notes) = (Some(("/reports", lang.text("report-title"))), vec![lang.text(intro)]);
+    let back = Some(("/reports", lang.text("report-title")));
+    let notes = vec![lang.text(intro)];
     Panel { title: lang.text(title), back, notes, action: path, parts, errors, ..Panel::default() }
         .render(&visitor, MenuSection::Reports)
         .await

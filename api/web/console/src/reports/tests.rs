@@ -32,8 +32,8 @@ async fn granted_role_appears_in_report_as_page_csv_and_json() {
     let ada = setup_role(&fixture).await;
     let report = "/reports/access?role=robot/editor";
     assert!(ada.get(report).await.contains_text("mira"));
-    let (csv, json) =
-        (ada.get(&format!("{report}&as=csv")).await.text, ada.get(&format!("{report}&as=json")).await.json());
+    let csv = ada.get(&format!("{report}&as=csv")).await.text;
+    let json = ada.get(&format!("{report}&as=json")).await.json();
     assert!(csv.lines().count() == 2 && csv.contains("mira"), "{csv}");
     assert!(json["complete"] == true && json["rows"].as_array().unwrap().len() == 1, "{json}");
     assert!(ada.get("/reports/access?role=robot/none").await.contains_text("robot/none"));
@@ -72,7 +72,8 @@ async fn webhook_key_is_shown_once() {
 #[tokio::test]
 async fn members_see_none_of_these_pages() {
     let fixture = ConsoleFixture::new();
-    let (ada, mira) = (setup_role(&fixture).await, fixture.browser("mira"));
+    let ada = setup_role(&fixture).await;
+    let mira = fixture.browser("mira");
     let reports = ["access?user=mira", "usage", "tokens", "unused-accounts", "unused-clients", "weak"]
         .map(|name| format!("/reports/{name}"));
     let others = ["roles", "role?name=robot/editor", "policies", "receivers", "organisations"]
@@ -88,7 +89,8 @@ async fn members_see_none_of_these_pages() {
 
 /// Creates two reviews of a role with twelve holders, and lets both end unanswered.
 fn create_two_held_reviews(fixture: &ConsoleFixture) {
-    let (by, staff) = (Caller::system(), role::parse_name("staff").unwrap());
+    let by = Caller::system();
+    let staff = role::parse_name("staff").unwrap();
     fixture.commit(|tx| role::define(tx, &vo(), &staff, &RoleSettings::default(), &by).unwrap());
     for number in 0..12 {
         let id = UserId([0x60 + number; 16]);

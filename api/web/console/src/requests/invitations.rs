@@ -111,7 +111,9 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, state: InvitationsPag
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
+    let lang = visitor.lang();
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let realm = &visit.call.realm;
     let can_invite_to_all = invitation::can_invite_to_any_group(view, &realm.key, caller)?;
     let groups = invitation::list_invitable_groups(view, realm, caller)?;

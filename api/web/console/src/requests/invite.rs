@@ -57,7 +57,8 @@ impl InviteForm {
         allow_other_groups: bool,
         nonce: [u8; 16],
     ) -> Self {
-        let (lang, form) = (visit.lang, &visit.call.form);
+        let lang = visit.lang;
+        let form = &visit.call.form;
         let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let selected = form.get(LANGUAGE).unwrap_or(lang.tag());
         let to_checkbox = |group: OfferedGroup| {

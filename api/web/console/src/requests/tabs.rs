@@ -35,9 +35,11 @@ pub(crate) fn build_tabs(
     view: &View<'_>,
     current: Option<RequestsTab>,
 ) -> Result<Vec<(String, String, bool)>, AbortError> {
-    let (lang, counts) = (visitor.lang(), PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?);
+    let lang = visitor.lang();
+    let counts = PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?;
     let to_tab = |(tab, href, key): (RequestsTab, &str, &str)| {
-        let (name, count) = (lang.text(key), tab.pending_count(&counts));
+        let name = lang.text(key);
+        let count = tab.pending_count(&counts);
         let mut args = FluentArgs::new();
         args.set("name", name.as_str());
         args.set("count", lang.format_number(count));

@@ -49,7 +49,8 @@ fn build_section(lang: Lang, results: SectionResults) -> ResultSection {
 /// Renders the search results.
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (lang, search) = (visitor.lang(), visitor.query_param("search"));
+    let lang = visitor.lang();
+    let search = visitor.query_param("search");
     let mut shell = visitor.read(|view| visitor.layout(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
     for entry in shell.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {

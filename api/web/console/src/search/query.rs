@@ -79,7 +79,8 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
     };
     let results = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = UserListQuery { summary_only: reader.is_summary_only(), ..query.clone() };
-        let (page, mut links) = (query.fetch_page(&lists.users), Vec::new());
+        let page = query.fetch_page(&lists.users);
+        let mut links = Vec::new();
         for id in page.ids {
             let Some(user) = reader.user(UserId(id))? else { continue };
             let email = user.row.primary_email().map(|email| email.value.clone());
@@ -93,7 +94,8 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
     });
     let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-users", all: "search-all-users" };
-    let (count, has_more) = (format_count(visitor.lang(), total), total.is_none_or(|total| total > MAX_RESULTS));
+    let count = format_count(visitor.lang(), total);
+    let has_more = total.is_none_or(|total| total > MAX_RESULTS);
     Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }
 

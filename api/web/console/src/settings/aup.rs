@@ -114,7 +114,8 @@ fn signing_reason(
             SigningReason::NewPolicy
         });
     };
-    let (old, new) = (before.terms.validity_days, after.terms.validity_days);
+    let old = before.terms.validity_days;
+    let new = after.terms.validity_days;
     (new != 0 && (old == 0 || new < old)).then_some(SigningReason::ShorterValidity)
 }
 
@@ -133,7 +134,8 @@ enum SavePlan {
 }
 
 async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let plan = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
         let before = aup::get(view, visitor.realm())?;

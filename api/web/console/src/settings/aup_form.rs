@@ -76,7 +76,8 @@ pub(super) fn build_inputs(
 /// # Errors
 /// When a field is invalid or conflicts with a concurrent change.
 pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePolicy>) -> Result<AupPatch, FormErrors> {
-    let (mut patch, mut errors) = (AupPatch::default(), FormErrors::empty());
+    let mut patch = AupPatch::default();
+    let mut errors = FormErrors::empty();
     for FormInput { id, value: current, .. } in stored_inputs(lang, aup) {
         let new = match FieldChange::from_form(form, &id, &current) {
             FieldChange::Unchanged => continue,

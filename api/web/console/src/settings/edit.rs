@@ -97,7 +97,8 @@ pub(super) async fn show(
 
 /// Collects the fields that the form changes.
 fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Vec<SettingChange>, FormErrors> {
-    let (mut changes, mut errors) = (Vec::new(), FormErrors::empty());
+    let mut changes = Vec::new();
+    let mut errors = FormErrors::empty();
     for input in stored {
         // A required choice always has a value, so a form that omits it leaves it unchanged.
         let is_required_choice =

@@ -85,10 +85,12 @@ async fn render(
     template_key: &EmailTemplateKey,
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let page_data = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
-        let (realm, caller) = (load_realm(view, visitor)?, &visitor.caller);
+        let realm = load_realm(view, visitor)?;
+        let caller = &visitor.caller;
         let Ok(text) = overrides::load(view, &realm.key, template_key, caller)? else { return Ok(None) };
         let stored_overrides = overrides::list(view, &realm.key, caller)?;
         let languages: Vec<String> =
@@ -153,8 +155,9 @@ pub(super) async fn submit(
     WithPath(call, path): WithPath<UploadCall, EmailTemplatePath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (template_key, lang, action) =
-        (path_template_key(&visitor, &path)?, visitor.lang(), visitor.form().get(ACTION));
+    let template_key = path_template_key(&visitor, &path)?;
+    let lang = visitor.lang();
+    let action = visitor.form().get(ACTION);
     if visitor.is_redisplay() || action == Some(PREVIEW) {
         return render(&visitor, &path, &template_key, FormErrors::empty()).await;
     }

@@ -142,7 +142,8 @@ pub(super) fn build_patch(
     settings: &[RealmSetting],
     changes: &[SettingChange],
 ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
-    let (mut patch, mut all) = (RealmPatch::default(), Map::new());
+    let mut patch = RealmPatch::default();
+    let mut all = Map::new();
     for SettingChange { field, to, .. } in changes {
         let Some(setting) = settings.iter().find(|setting| setting.name == field) else { continue };
         let error = SettingFormError { field: field.clone(), message: setting.error_key() };

@@ -41,14 +41,15 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let lang = visitor.lang();
     let template = visitor.read(|view| {
         visitor.authorize_read(view, Permission::ReadRealm)?;
-        let (realm, can_edit) = (load_realm(view, &visitor)?, visitor.has_permission(view, Permission::Administer)?);
+        let realm = load_realm(view, &visitor)?;
+        let can_edit = visitor.has_permission(view, Permission::Administer)?;
         let group = |title: &str, href: String, summary| SectionSummary {
             title: lang.text(title),
             href: can_edit.then_some(href),
             text: summary,
         };
-        let (mut groups, mut operator_settings) =
-            (Vec::new(), summary::describe_operator_settings(lang, view, &realm)?);
+        let mut groups = Vec::new();
+        let mut operator_settings = summary::describe_operator_settings(lang, view, &realm)?;
         for section in SECTIONS {
             if section.required_permission(&realm)? == Permission::Operate {
                 operator_settings

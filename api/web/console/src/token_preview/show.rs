@@ -60,7 +60,8 @@ fn build_page(
     query: &TokenPreviewQuery,
     errors: &FormErrors,
 ) -> Result<Option<TokenPreviewPage>, AbortError> {
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let principal = (&visitor.session, &visitor.caller);
     let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), principal)? {
         Ok(preview) => preview,

@@ -53,7 +53,8 @@ struct CreateUserPage {
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let shell = visitor.read(|view| {
         access::authorize(view, visitor.realm(), &visitor.caller, Permission::Provision)?;
         visitor.layout(view, MenuSection::Users)
@@ -164,7 +165,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 /// `POST /people/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     if visitor.is_redisplay() {
         return render(&visitor, FormErrors::empty()).await;
     }

@@ -54,7 +54,8 @@ async fn read_batch(
     after: Option<PageCursor>,
 ) -> Result<(String, Option<PageCursor>), PageError> {
     let query = &visitor.page.call.query;
-    let (filter, now_ms) = (UserFilter::from_form(query), super::cluster_time_ms(visitor).await?);
+    let filter = UserFilter::from_form(query);
+    let now_ms = super::cluster_time_ms(visitor).await?;
     let batch = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
         let user_query = apply_order(filter.to_query(reader, lists, now_ms)?, query);
         let user_query = UserListQuery { after: after.clone(), page_size: BATCH_SIZE, ..user_query };

@@ -139,7 +139,8 @@ fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'st
 /// Renders the user list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
     if visitor.query_param("as") == "csv" {
         return export::download(visitor).await;
     }

@@ -198,7 +198,8 @@ async fn render(
     user: &StoredRecord<Users>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?;
     let inputs = |fields: &[(ProfileInput, &str, &str)]| {
         fields.iter().map(|field| build_input(lang, *field, &user.row, form, &errors)).collect::<Vec<FormInput>>()
@@ -220,7 +221,8 @@ async fn render(
 
 /// Builds the patch from the fields that the form changes.
 fn build_patch(lang: Lang, form: &Form, user: &User) -> Result<UserPatch, FormErrors> {
-    let (mut patch, mut errors) = (UserPatch::default(), FormErrors::empty());
+    let mut patch = UserPatch::default();
+    let mut errors = FormErrors::empty();
     for (field, id, _) in PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS) {
         match FieldChange::from_form(form, id, &field.value(user)) {
             FieldChange::Unchanged => {}
@@ -287,7 +289,8 @@ pub(super) async fn submit(
     if visitor.is_redisplay() {
         return render(&visitor, &user, FormErrors::empty()).await;
     }
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let result = visitor.transact(|tx| {
         let reject = |errors| Ok(TxDecision::NoWrite(Err(errors)));
         let current = visitor.authorize_read(tx, Permission::ReadUser(id))?.user(id)?;

@@ -90,7 +90,8 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
 async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
     let fixture = fixture_with_atlas();
     join_atlas(&fixture, MIRA, None);
-    let (by, system) = (Provenance::Administrator, Caller::system());
+    let by = Provenance::Administrator;
+    let system = Caller::system();
     for number in 100..150 {
         let new = NewGroup { id: GroupId([number; 16]), name: format!("shift-{number}"), ..NewGroup::default() };
         fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
@@ -120,7 +121,8 @@ async fn search_counts_up_to_a_thousand_and_confirmation_has_exact_number() {
     for number in 0..1_003_u128 {
         fixture.insert_user(UserId(number.to_be_bytes()), &format!("kai{number}"), "Kai", None);
     }
-    let (ada, url) = (fixture.browser("ada"), "/people?search=k&choose=true");
+    let ada = fixture.browser("ada");
+    let url = "/people?search=k&choose=true";
     let list = ada.get(url).await;
     assert!(list.contains_text("All that the list finds: More than 1,000 people"), "{}", list.text);
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
@@ -172,8 +174,9 @@ async fn timed_out_bulk_action_is_reported_and_can_continue() {
 #[tokio::test]
 async fn profile_form_updates_only_changed_fields() {
     let fixture = ConsoleFixture::new();
-    let (first_tab, second_tab, form) =
-        (fixture.browser("ada"), fixture.browser("ada"), format!("{}/profile", user_url(MIRA)));
+    let first_tab = fixture.browser("ada");
+    let second_tab = fixture.browser("ada");
+    let form = format!("{}/profile", user_url(MIRA));
     let [first, second, third] = [first_tab.get(&form).await, second_tab.get(&form).await, second_tab.get(&form).await];
     let form_fields = |given: &'static str, email: &'static str| {
         [("given", given), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
@@ -200,10 +203,12 @@ async fn profile_form_updates_only_changed_fields() {
 #[tokio::test]
 async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
     let fixture = ConsoleFixture::new();
-    let (role, holder) = (Role::UserAdministrator, RoleHolder::User(BEN));
+    let role = Role::UserAdministrator;
+    let holder = RoleHolder::User(BEN);
     fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, holder, None, &Caller::system()));
     let ben = fixture.browser("ben");
-    let (mira, ada) = (format!("person-{MIRA}"), format!("person-{ADA}"));
+    let mira = format!("person-{MIRA}");
+    let ada = format!("person-{ADA}");
     let chosen = [("act", "suspend"), (mira.as_str(), "true"), (ada.as_str(), "true")];
     let prompt = ben.open_and_submit("/people?choose=true", &chosen).await;
     assert!(prompt.contains_text("Suspend 2 people?") && prompt.contains_text("Mira"), "{}", prompt.text);
@@ -227,7 +232,8 @@ async fn user_page_shows_only_that_users_data() {
     let fixture = fixture_with_atlas();
     join_atlas(&fixture, ADA, None);
     let ada = fixture.browser("ada");
-    let (mira, own_page) = (ada.get(&user_url(MIRA)).await, ada.get(&user_url(ADA)).await);
+    let mira = ada.get(&user_url(MIRA)).await;
+    let own_page = ada.get(&user_url(ADA)).await;
     assert!(
         mira.contains_text("mira@example.org")
             && mira.contains_text("In no group.")

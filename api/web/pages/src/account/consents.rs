@@ -19,7 +19,8 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     }
     let client = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
     let client = client.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (realm, user) = (visitor.realm(), visitor.user_id());
+    let realm = visitor.realm();
+    let user = visitor.user_id();
     let _already_gone = visitor.transact(|tx| consent::revoke(tx, realm, user, &client, &visitor.caller)).await?;
     Ok(page::see_other("/account?done=approval"))
 }

@@ -25,7 +25,8 @@ use crate::path::SecretPath;
 const EMAIL: &str = "email";
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, current) = (visitor.lang(), visitor.session.user().row.primary_email());
+    let lang = visitor.lang();
+    let current = visitor.session.user().row.primary_email();
     let email = FormInput {
         typed: InputKind::SingleLine("email"),
         value: visitor.form().get(EMAIL).unwrap_or_default().to_owned(),
@@ -70,7 +71,8 @@ pub(crate) async fn request_change(services: Services, call: PageCall) -> Result
     if visitor.is_redisplay() {
         return render(&visitor, FormErrors::empty()).await;
     }
-    let (lang, random) = (visitor.lang(), visitor.page.random()?);
+    let lang = visitor.lang();
+    let random = visitor.page.random()?;
     let address = trim(visitor.form().get(EMAIL).unwrap_or_default());
     let requested = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
@@ -146,7 +148,8 @@ pub(crate) async fn confirm(
     if visitor.is_redisplay() {
         return Ok(page::see_other(&format!("/account/email/{}", path.secret)));
     }
-    let (lang, random) = (visitor.lang(), visitor.page.random()?);
+    let lang = visitor.lang();
+    let random = visitor.page.random()?;
     let confirmed = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Ok(TxDecision::NoWrite(Err(ConfirmEmailChangeError::InvalidLink)));

@@ -21,8 +21,10 @@ pub(crate) async fn download_data(services: Services, call: PageCall) -> Result<
     let visit = PageRequest::new(services, call);
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     let Some(session) = session else { return Ok(page::see_other("/login")) };
-    let (store, request) = (&visit.services.store, visit.call.context.store_request());
-    let (subject, caller) = ((&visit.call.realm.key, session.user().key.1), visit.call.caller(Some(&session)));
+    let store = &visit.services.store;
+    let request = visit.call.context.store_request();
+    let subject = (&visit.call.realm.key, session.user().key.1);
+    let caller = visit.call.caller(Some(&session));
     let export = export_user_data(store, &request, subject, &caller).await.map_err(|error| visit.store_error(error))?;
     // The user may have been deleted in the meantime.
     Ok(export.map_or_else(

@@ -70,7 +70,8 @@ struct OwnRequestRow {
 
 /// Lists the user's groups, with those they manage first.
 fn list_group_rows(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Vec<GroupRow>, AbortError> {
-    let (lang, id) = (visitor.lang(), visitor.user_id());
+    let lang = visitor.lang();
+    let id = visitor.user_id();
     let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
     let managed: BTreeSet<GroupId> = access.managed_groups(id)?.into_iter().collect();
     let mut by_name = BTreeMap::new();
@@ -107,7 +108,8 @@ fn build_page(
     view: &View<'_>,
     errors: &FormErrors,
 ) -> Result<OwnGroupsPage, AbortError> {
-    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let lang = visitor.lang();
+    let call = &visitor.page.call;
     let submitted = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
     let request = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
         id: item.id.to_string(),

@@ -30,7 +30,9 @@ pub(super) fn suggest_groups(
 ) -> Result<Vec<(String, String)>, AbortError> {
     let needle = fold::group_name(entered.rsplit('/').find(|part| !part.is_empty()).unwrap_or_default());
     let access = visitor.authorize_read(view, Permission::ReadGroups)?;
-    let (mut found, mut after, mut scanned) = (Vec::new(), None, 0);
+    let mut found = Vec::new();
+    let mut after = None;
+    let mut scanned = 0;
     while !needle.is_empty() && found.len() < MAX_SUGGESTIONS && scanned < MAX_SCANNED_GROUPS {
         let batch = access.groups(after, SCAN_BATCH_SIZE)?;
         let Some(last) = batch.last() else { break };
@@ -67,12 +69,15 @@ const fn to_field_error(error: CreateGroupRequestError) -> (&'static str, &'stat
 
 /// Submits the join request in the form, or returns the form's errors.
 pub(super) async fn request_membership(visitor: &AuthenticatedRequest) -> Result<Result<(), FormErrors>, PageError> {
-    let (lang, form, caller) = (visitor.lang(), visitor.form(), &visitor.caller);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let caller = &visitor.caller;
     let name = trim(form.get(GROUP).unwrap_or_default()).trim_matches('/');
     if name.is_empty() {
         return Ok(Err(FormErrors::single(GROUP, lang.text("register-needed"))));
     }
-    let (notes, id) = (form.get(NOTES).unwrap_or_default(), RequestId::from_random(visitor.page.random()?));
+    let notes = form.get(NOTES).unwrap_or_default();
+    let id = RequestId::from_random(visitor.page.random()?);
     let result = visitor.transact(|tx| {
         let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
         let Some(realm) = realm::get(tx, visitor.realm())? else {
@@ -91,7 +96,8 @@ pub(super) async fn request_membership(visitor: &AuthenticatedRequest) -> Result
 /// Withdraws a request. The response is the same if it no longer exists.
 pub(super) async fn withdraw(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
     let id = RequestId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (realm, caller) = (visitor.realm(), &visitor.caller);
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
     let _already_gone = visitor.transact(|tx| group_request::withdraw(tx, realm, id, caller)).await?;
     Ok(page::see_other("/account/groups?done=withdrawn"))
 }

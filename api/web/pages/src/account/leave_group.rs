@@ -37,7 +37,8 @@ async fn groups_free_of_cedar_denials(visitor: &AuthenticatedRequest) -> Result<
 /// Removes the user from a group after a confirmation, because rejoining needs someone's approval.
 pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
     let id = GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (lang, user_id) = (visitor.lang(), visitor.user_id());
+    let lang = visitor.lang();
+    let user_id = visitor.user_id();
     let groups = visitor
         .read(|view| visitor.authorize_read(view, Permission::ManageSessions(user_id))?.user_groups(user_id))
         .await?;

@@ -67,7 +67,8 @@ pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Resp
 /// Handles `POST /account/logins/link`.
 pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (identity, lang) = (load_unlinked_identity(&visitor).await?, visitor.lang());
+    let identity = load_unlinked_identity(&visitor).await?;
+    let lang = visitor.lang();
     if visitor.is_redisplay() || !visitor.has_confirmed(&identity.to_linked_identity().subject) {
         return render_link_confirmation(&visitor, &identity).await;
     }
@@ -93,7 +94,8 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     let Some(login) = visitor.session.user().row.linked.iter().find(is_selected) else {
         return Ok(page::see_other("/account"));
     };
-    let (lang, fingerprint) = (visitor.lang(), login.subject.as_str());
+    let lang = visitor.lang();
+    let fingerprint = login.subject.as_str();
     if visitor.is_redisplay() || !visitor.has_confirmed(fingerprint) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
@@ -107,7 +109,9 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
         };
         return visitor.render_confirmation(MenuSection::Account, prompt).await;
     }
-    let (realm, id, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+    let realm = visitor.realm();
+    let id = visitor.user_id();
+    let caller = &visitor.caller;
     let result = visitor.transact(|tx| user::unlink_own_identity(tx, realm, id, login, caller)).await?;
     let outcome = match result {
         Err(UnlinkOwnIdentityError::LastSignInMethod) => FlashMessage::failure(lang.text("account-login-last")),

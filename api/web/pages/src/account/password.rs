@@ -27,7 +27,8 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     if visitor.is_redisplay() {
         return render(&visitor, AccountPageState::default()).await;
     }
-    let (visit, user) = (&visitor.page, visitor.session.user());
+    let visit = &visitor.page;
+    let user = visitor.session.user();
     let current = Zeroizing::new(visit.call.form.get(CURRENT_PASSWORD).unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
     if current.is_empty() {

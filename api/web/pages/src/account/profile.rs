@@ -35,7 +35,8 @@ enum ProfileFormField {
 impl ProfileFormField {
     /// Lists the fields that users of this realm may edit.
     fn list_editable(realm: &Realm) -> Vec<Self> {
-        let (editable, configured) = (realm.editable_fields(), realm.profile_fields());
+        let editable = realm.editable_fields();
+        let configured = realm.profile_fields();
         let need = |field: &ProfileField| {
             configured.iter().find(|(entry, _)| *entry == field).map_or(FieldRequirement::Optional, |entry| entry.1)
         };
@@ -98,7 +99,8 @@ fn with_name_part(user: &User, patch: &UserPatch, field: &ProfileFormField, valu
 
 /// Builds the patch for the changes made in the form.
 fn build_patch(lang: Lang, form: &Form, realm: &Realm, user: &User) -> Result<UserPatch, FormErrors> {
-    let (mut patch, mut errors) = (UserPatch::default(), FormErrors::empty());
+    let mut patch = UserPatch::default();
+    let mut errors = FormErrors::empty();
     for field in ProfileFormField::list_editable(realm) {
         let name = field.name();
         let new = match FieldChange::from_form(form, name, field.value(user)) {
@@ -135,7 +137,9 @@ fn build_patch(lang: Lang, form: &Form, realm: &Realm, user: &User) -> Result<Us
 /// Builds a field's input with the stored value or, if the user edited it, with their entry. After a conflict, the user
 /// has been shown the other value and decides knowing it.
 fn build_input(visitor: &AuthenticatedRequest, field: &ProfileFormField) -> FormInput {
-    let (lang, form, current) = (visitor.lang(), visitor.form(), field.value(&visitor.session.user().row));
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let current = field.value(&visitor.session.user().row);
     let stored = FormInput { was: Some(current.to_owned()), ..field.input(lang, current.to_owned()) };
     if visitor.is_redisplay() || form.parameters().is_empty() {
         return stored.with_submitted(form);
@@ -154,7 +158,8 @@ async fn render(
     status_and_error: (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let lang = visitor.lang();
+    let realm = &visitor.page.call.realm;
     let fields = ProfileFormField::list_editable(&realm.row);
     if fields.is_empty() {
         return Err(visitor.page.fail(PageErrorKind::Forbidden));
@@ -180,7 +185,8 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
     if visitor.is_redisplay() {
         return render(&visitor, (StatusCode::OK, None), FormErrors::empty()).await;
     }
-    let (lang, user) = (visitor.lang(), visitor.session.user());
+    let lang = visitor.lang();
+    let user = visitor.session.user();
     let patch = match build_patch(lang, visitor.form(), &visitor.page.call.realm.row, &user.row) {
         Ok(patch) => patch,
         Err(errors) => return render(&visitor, (StatusCode::BAD_REQUEST, None), errors).await,
@@ -189,7 +195,9 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Ok::<_, AbortError>(TxDecision::NoWrite(Err(UpdateUserError::NotFound)));
         };
-        let (id, provenance, revision) = (user.key.1, Provenance::SelfService, Some(user.revision));
+        let id = user.key.1;
+        let provenance = Provenance::SelfService;
+        let revision = Some(user.revision);
         Ok(user::update(tx, &realm, id, &patch, revision, provenance, &visitor.caller)?.map(|result| result.map(drop)))
     });
     let message_key = match result.await? {

@@ -60,7 +60,9 @@ pub(crate) async fn terminate(services: Services, call: PageCall) -> Result<Resp
         return Ok(page::see_other("/account"));
     }
     if let Some(id) = visitor.form().get("session").and_then(SessionId::parse) {
-        let (realm, user, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+        let realm = visitor.realm();
+        let user = visitor.user_id();
+        let caller = &visitor.caller;
         let _already_over = visitor.transact(|tx| session::terminate(tx, realm, user, id, caller)).await?;
         if id == visitor.session.id() {
             return Ok(signed_out_response());
@@ -75,7 +77,9 @@ pub(crate) async fn terminate_all(services: Services, call: PageCall) -> Result<
     if visitor.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    let (realm, user, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+    let realm = visitor.realm();
+    let user = visitor.user_id();
+    let caller = &visitor.caller;
     visitor.transact(|tx| session::revoke_all_access(tx, realm, user, caller)).await?;
     Ok(signed_out_response())
 }

@@ -110,8 +110,12 @@ pub(crate) async fn render(visitor: &AuthenticatedRequest, state: AccountPageSta
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
-    let (lang, visit, session) = (visitor.lang(), &visitor.page, &visitor.session);
-    let (realm, user, id) = (&visit.call.realm, session.user(), visitor.user_id());
+    let lang = visitor.lang();
+    let visit = &visitor.page;
+    let session = &visitor.session;
+    let realm = &visit.call.realm;
+    let user = session.user();
+    let id = visitor.user_id();
     let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
     let shell = visitor.layout(view, MenuSection::Account)?;
     let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));

@@ -25,7 +25,8 @@ const PRIMARY: &str = "primary";
 const FINGERPRINT: &str = "fingerprint";
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let submitted = |name: &str| form.get(name).unwrap_or_default();
     // A pasted private key must never be displayed again, not even on this page.
     let key =
@@ -98,7 +99,9 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
         return render(&visitor, FormErrors::empty()).await;
     }
     recent_login::require(&visitor).await?;
-    let (lang, id, provenance) = (visitor.lang(), visitor.user_id(), Provenance::SelfService);
+    let lang = visitor.lang();
+    let id = visitor.user_id();
+    let provenance = Provenance::SelfService;
     let added = match parse_key_form(&visitor) {
         Ok(new) => {
             let caller = &visitor.caller;
@@ -126,7 +129,9 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     let fingerprint = visitor.form().get(FINGERPRINT).unwrap_or_default();
     let existing = visitor.session.user().row.ssh_keys.iter().find(|key| key.fingerprint == fingerprint);
     let Some(existing) = existing.filter(|_| !visitor.is_redisplay()) else { return Ok(page::see_other("/account")) };
-    let (realm, id, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+    let realm = visitor.realm();
+    let id = visitor.user_id();
+    let caller = &visitor.caller;
     let _already_gone = visitor.transact(|tx| user::remove_ssh_key(tx, realm, id, fingerprint, caller)).await?;
     let mut undo_fields = vec![(KEY, existing.value.as_str()), (NAME, existing.label.as_str())];
     if existing.primary {

@@ -40,7 +40,9 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         Ok(certificate) => certificate,
         rejected => return render_link_page(&visit, &origin, &session, rejected).await,
     };
-    let (realm, user, caller) = (&visit.call.realm.key, session.user().key.1, visit.call.caller(Some(&session)));
+    let realm = &visit.call.realm.key;
+    let user = session.user().key.1;
+    let caller = visit.call.caller(Some(&session));
     let linked = visit.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
     let key = match linked {
         Ok(_) => return Ok(page::see_other(&origin.url_for("/account?done=certificate"))),
@@ -79,7 +81,8 @@ async fn render_link_page(
         submit: "certificate-link-submit",
         other: (origin.url_for("/account"), "certificate-link-other"),
     };
-    let (realm, caller) = ((&visit.call.realm.key, visit.lang), visit.call.caller(Some(session)));
+    let realm = (&visit.call.realm.key, visit.lang);
+    let caller = visit.call.caller(Some(session));
     let menu = visit.view(Freshness::Linearizable, |view| {
         let is_same_host = origin.from.is_none();
         is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(MenuSection::Account))).transpose()

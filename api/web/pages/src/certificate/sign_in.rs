@@ -87,7 +87,8 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     };
     let (token, session) =
         login::new_session(&visit, vec![Amr::Certificate], return_target.as_ref().map(ReturnTarget::continuation))?;
-    let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
+    let caller = visit.call.caller(None);
+    let device = visit.call.cookie(cookie::DEVICE);
     let result = visit
         .transact(|tx| {
             let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };

@@ -20,7 +20,9 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     let field = |name| visitor.form().get(name).unwrap_or_default();
     let identity = CertificateIdentity::from_names(field("subject"), field("issuer"));
     let identity = identity.map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (realm, user, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+    let realm = visitor.realm();
+    let user = visitor.user_id();
+    let caller = &visitor.caller;
     let result = visitor.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
     if result == Err(UnlinkOwnIdentityError::LastSignInMethod) {
         let general_error = Some(visitor.lang().text("account-certificate-last"));

@@ -57,7 +57,8 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
     if !sign_in.has_valid_csrf(&visit).await? {
         return render(&visit, &sign_in, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
     }
-    let (random, caller) = (visit.random()?, visit.call.caller(None));
+    let random = visit.random()?;
+    let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
         mfa_setup_email::send_link(tx, &realm, &sign_in.token, random, &caller)

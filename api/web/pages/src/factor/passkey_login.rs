@@ -125,7 +125,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     };
     let assertion = passkey_form::parse_assertion(&visit.call.form);
     let (token, session) = login::new_session(&visit, Vec::new(), return_target.map(ReturnTarget::continuation))?;
-    let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
+    let caller = visit.call.caller(None);
+    let device = visit.call.cookie(cookie::DEVICE);
     let sign_in = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
         signin::with_passkey(tx, &realm, (&assertion, &browser), &session, device, &caller)

@@ -55,7 +55,8 @@ async fn render(
         required_action::get_or_store_app_secret(tx, &realm, &sign_in.token, &new_seed)
     });
     let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
-    let (user, existing) = (&sign_in.pending.user, &sign_in.factors.passkeys);
+    let user = &sign_in.pending.user;
+    let existing = &sign_in.factors.passkeys;
     let passkeys = if existing.len() < MAX_PASSKEYS {
         let ceremony = PasskeyCeremony { browser_token: &sign_in.token, existing, registering_user: Some(user) };
         PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
@@ -109,7 +110,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         passwordless: form.has("alone"),
     });
     let new = passkey.as_ref().map_or(NewFactor::App(form.get(CODE).unwrap_or_default()), NewFactor::Passkey);
-    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let next_token = OpaqueToken::from_random(&visit.random()?);
+    let caller = visit.call.caller(None);
     let codes = RecoveryCodes::from_random(&visit.random()?);
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;

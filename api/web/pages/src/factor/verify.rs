@@ -48,7 +48,8 @@ async fn render(
     (status, error): (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, factors) = (visit.lang, &sign_in.factors);
+    let lang = visit.lang;
+    let factors = &sign_in.factors;
     let passkeys = if factors.passkeys.is_empty() {
         PasskeyOffer::None
     } else {
@@ -105,7 +106,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let assertion = passkey_form::has_response(form).then(|| passkey_form::parse_assertion(form));
     let presented =
         assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
-    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let next_token = OpaqueToken::from_random(&visit.random()?);
+    let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
         required_action::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
@@ -124,7 +126,8 @@ async fn reject(
     reason: VerifyFactorError,
 ) -> Result<Response, PageError> {
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "second factor rejected");
-    let (lang, user) = (visit.lang, Some(sign_in.pending.user.key.1));
+    let lang = visit.lang;
+    let user = Some(sign_in.pending.user.key.1);
     if let VerifyFactorError::Throttled(throttled) = reason {
         visit.services.metrics.record_sign_in(SignInOutcome::Throttled);
         login::record_rejection(visit, RejectionKind::SignInDelayed, user);

@@ -17,7 +17,8 @@ pub(super) async fn accept(
     token: &TokenHash,
     session: &LiveSession,
 ) -> Result<Response, PageError> {
-    let (random, caller) = (visit.random()?, visit.call.caller(Some(session)));
+    let random = visit.random()?;
+    let caller = visit.call.caller(Some(session));
     let accepted = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(invitation::accept(tx, &realm, token, random, &caller)?.map(Result::ok))

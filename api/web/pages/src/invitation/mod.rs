@@ -92,7 +92,8 @@ fn render_introduction(lang: Lang, invite: &ResolvedInvitation, organisation: &s
 
 /// Returns the notice for a signed-in user to whom the invitation was not addressed, and whether the user may accept.
 fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession) -> (Option<Safe<String>>, bool) {
-    let (user, row) = (session.user(), &invite.invitation.row);
+    let user = session.user();
+    let row = &invite.invitation.row;
     let notice = |key| Some(message_with_text(lang, key, "address", &row.email));
     if row.claimant == user.key.1.0 {
         (notice("invitation-asked"), false)
@@ -113,7 +114,8 @@ async fn render(
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
-    let (binding, action) = (visit.bind_csrf().await?, visit.call.parts.uri.path().to_owned());
+    let binding = visit.bind_csrf().await?;
+    let action = visit.call.parts.uri.path().to_owned();
     let continuation = login_redirect::create_continuation(visit, &action).await?;
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.layout(view)?;

@@ -23,7 +23,8 @@ pub(super) async fn register(
     token: &TokenHash,
     invite: &ResolvedInvitation,
 ) -> Result<Response, PageError> {
-    let (lang, form_spec) = (visit.lang, RegistrationFormSpec::for_invitation(visit));
+    let lang = visit.lang;
+    let form_spec = RegistrationFormSpec::for_invitation(visit);
     let registration = match RegistrationSubmission::parse(visit, &form_spec) {
         Ok(RegistrationSubmission(registration)) => registration,
         Err(errors) => return render(visit, invite, (StatusCode::BAD_REQUEST, None), errors).await,
@@ -33,7 +34,8 @@ pub(super) async fn register(
         return render(visit, invite, (StatusCode::BAD_REQUEST, form_error), FormErrors::empty()).await;
     }
     let ids = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
-    let (randomness, caller) = (LinkRandomness::new(visit.random()?, visit.random()?), visit.call.caller(None));
+    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
+    let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(invitation::register(tx, &realm, token, &registration, ids, &randomness, &caller)?.map(Some))

@@ -104,8 +104,8 @@ pub(super) async fn sign_in(
             return Ok(Err(throttled.into()));
         }
     };
-    let (source_context, account) =
-        (SourceRequestContext::anonymous(&visit.services, &visit.call.context), (&visit.call.realm.key, login));
+    let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
+    let account = (&visit.call.realm.key, login);
     let proof =
         match woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await {
             Ok(proof) => proof,

@@ -67,8 +67,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render_form(&visit, &step, (StatusCode::FORBIDDEN, error)).await;
     }
     let version = parse_version(&visit)?;
-    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
-    let (realm, token) = (&visit.call.realm.key, &step.token);
+    let next_token = OpaqueToken::from_random(&visit.random()?);
+    let caller = visit.call.caller(None);
+    let realm = &visit.call.realm.key;
+    let token = &step.token;
     let signed =
         visit.transact(|tx| required_action::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
     match signed {

@@ -35,7 +35,8 @@ async fn render(
     status_and_error: (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (user_name, organisation) = (&step.pending.user.row.user_name, layout::organisation_name(&visit.call.realm));
+    let user_name = &step.pending.user.row.user_name;
+    let organisation = layout::organisation_name(&visit.call.realm);
     let request = step.next.as_ref().and_then(ReturnTarget::request);
     let prompt = PasswordPrompt {
         title: "login-choose-title",
@@ -82,8 +83,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return reject(errors).await;
     }
     let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, replaces_revision: replaced_revision };
-    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
-    let (realm, token) = (&visit.call.realm.key, &step.token);
+    let next_token = OpaqueToken::from_random(&visit.random()?);
+    let caller = visit.call.caller(None);
+    let realm = &visit.call.realm.key;
+    let token = &step.token;
     let set = visit
         .transact(|tx| required_action::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller))
         .await?;
@@ -109,7 +112,8 @@ pub(crate) async fn finish(
     return_target: Option<&ReturnTarget>,
 ) -> Result<Response, PageError> {
     let (token, new) = new_session(visit, Vec::new(), None)?;
-    let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
+    let caller = visit.call.caller(None);
+    let device = visit.call.cookie(cookie::DEVICE);
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(required_action::finish(tx, &realm, &pending.hash(), &new, device, &caller)?.map(Result::ok))

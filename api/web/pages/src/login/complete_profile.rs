@@ -36,7 +36,8 @@ async fn render(
     status_and_error: (StatusCode, Option<String>),
     errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, form) = (visit.lang, &visit.call.form);
+    let lang = visit.lang;
+    let form = &visit.call.form;
     let input = |field: &ProfileField| {
         let value = form.get(field.name()).unwrap_or_default().to_owned();
         profile_inputs::build_input(lang, field, FieldRequirement::Mandatory, value)
@@ -77,7 +78,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let error = Some(visit.lang.text("shell-expired"));
         return render(&visit, &step, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
-    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let next_token = OpaqueToken::from_random(&visit.random()?);
+    let caller = visit.call.caller(None);
     let value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {

@@ -86,8 +86,8 @@ async fn render(
 ) -> Result<Response, PageError> {
     let binding = visit.bind_csrf().await?;
     let loaded = visit.view(Freshness::Local, |view| {
-        let (realm, requested_domain) =
-            (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
+        let realm = &visit.call.realm.key;
+        let requested_domain = visit.call.query.get("organisation").unwrap_or_default();
         let user_organisation = organisation::find_by_domain(
             view,
             realm,
@@ -100,10 +100,8 @@ async fn render(
             Some(return_target.as_ref().map_or("", ReturnTarget::continuation)),
             source_id,
         )?;
-        let (finds, shell) = (
-            user_organisation.is_none() && organisation::has_any(view, realm)?,
-            visit.layout(view)?.with_organisation(user_organisation),
-        );
+        let finds = user_organisation.is_none() && organisation::has_any(view, realm)?;
+        let shell = visit.layout(view)?.with_organisation(user_organisation);
         Ok((shell, signin::accepts_certificates(view), factor::is_passkey_available(visit, view), providers, finds))
     });
     let (shell, certificates, passkeys, providers, finds_organisation) = loaded.await?;

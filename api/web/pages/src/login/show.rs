@@ -40,8 +40,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(return_target) = &return_target {
         visit.set_language(return_target.ui_locales());
     }
-    let (issuer, continuation) =
-        (visit.call.query.get("aarc_idp_hint"), return_target.as_ref().map_or("", ReturnTarget::continuation));
+    let issuer = visit.call.query.get("aarc_idp_hint");
+    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
     let load = |view: &View<'_>| {
         Ok((
             provider::redirect_to_hinted(&visit, view, issuer, continuation)?,

@@ -75,7 +75,8 @@ pub(crate) async fn submit(
     if visit.call.form.has(CLAIM_FIELD) {
         return merge(&visit, &hash, &linked).await;
     }
-    let (random, caller) = (visit.random()?, visit.call.caller(None));
+    let random = visit.random()?;
+    let caller = visit.call.caller(None);
     let confirmed = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(false)) };
         Ok(registration::confirm(tx, &realm, &hash, random, &caller)?.map(|result| result.is_ok()))

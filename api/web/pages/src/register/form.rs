@@ -90,7 +90,8 @@ impl RegistrationForm {
         csrf: String,
         errors: FormErrors,
     ) -> Result<Self, AbortError> {
-        let (lang, form) = (visit.lang, &visit.call.form);
+        let lang = visit.lang;
+        let form = &visit.call.form;
         let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let certificate = attached_certificate(visit);
         Ok(Self {

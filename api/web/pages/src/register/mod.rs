@@ -60,7 +60,8 @@ async fn render(
         Ok(RegistrationMode::Off) | Err(_) => return render_closed(visit).await,
     };
     let binding = visit.bind_csrf().await?;
-    let (lang, proof) = (visit.lang, &binding.token);
+    let lang = visit.lang;
+    let proof = &binding.token;
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.layout(view)?;
         let member = visit
@@ -97,7 +98,8 @@ async fn render(
 
 /// Renders the page for realms in which registration is closed.
 async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
-    let (lang, realm) = (visit.lang, &visit.call.realm);
+    let lang = visit.lang;
+    let realm = &visit.call.realm;
     let organisation = crate::layout::organisation_name(realm);
     let contact =
         support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");

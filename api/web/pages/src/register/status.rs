@@ -113,7 +113,9 @@ pub(super) async fn render(
     linked: &LinkedRegistration,
     (status, error): (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let (lang, row, path) = (visit.lang, &linked.request.row, visit.call.parts.uri.path());
+    let lang = visit.lang;
+    let row = &linked.request.row;
+    let path = visit.call.parts.uri.path();
     let binding = visit.bind_csrf().await?;
     let continuation = login_redirect::create_continuation(visit, path).await?;
     let template = visit.view(Freshness::Local, |view| {

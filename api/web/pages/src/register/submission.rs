@@ -20,7 +20,8 @@ pub(crate) struct RegistrationSubmission(pub(crate) NewRegistration);
 impl RegistrationSubmission {
     /// Parses the posted form. Missing fields are returned as errors; the domain layer validates the rest.
     pub(crate) fn parse(visit: &PageRequest, form_spec: &RegistrationFormSpec) -> Result<Self, FormErrors> {
-        let (lang, form) = (visit.lang, &visit.call.form);
+        let lang = visit.lang;
+        let form = &visit.call.form;
         let value = |name: &str| trim(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
         let all_inputs = build_inputs(lang, form, form_spec, &RegistrationPrefill::default())
             .into_iter()

@@ -45,7 +45,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let form_error = Some(visit.lang.text("register-once-more"));
         return render(&visit, (StatusCode::BAD_REQUEST, form_error), FormErrors::empty()).await;
     }
-    let (id, user_id) = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
+    let id = RequestId::from_random(visit.random()?);
+    let user_id = UserId::from_random(visit.random()?);
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {

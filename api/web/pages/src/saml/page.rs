@@ -45,7 +45,8 @@ pub(crate) async fn render_external_logout(
     (name, url): (&str, String),
     cookie_value: &str,
 ) -> Result<Response, PageError> {
-    let (lang, refresh) = (visit.lang, HeaderValue::from_str(&format!("0; url={url}")));
+    let lang = visit.lang;
+    let refresh = HeaderValue::from_str(&format!("0; url={url}"));
     let message = PageMessage {
         title: lang.text("saml-leaving-title"),
         text: vec![message_with_text(lang, "saml-leaving", "provider", name)],

@@ -27,7 +27,8 @@ pub(super) struct ConfigClient<'a> {
 }
 
 fn split_into_batches(items: &[DesiredItem]) -> Vec<Vec<DesiredItem>> {
-    let (mut all, mut bytes) = (Vec::<Vec<DesiredItem>>::new(), 0);
+    let mut all = Vec::<Vec<DesiredItem>>::new();
+    let mut bytes = 0;
     for item in items {
         let item_bytes = json!(item).to_string().len();
         if let Some(last) =
@@ -89,13 +90,16 @@ impl ConfigClient<'_> {
 
     /// Fetches a whole section, with the position from before it was read.
     async fn fetch_section(&self, section: ConfigSection) -> Result<(BTreeMap<String, ItemFields>, u64), CliError> {
-        let (mut all, mut after, mut position) = (BTreeMap::new(), None, u64::MAX);
+        let mut all = BTreeMap::new();
+        let mut after = None;
+        let mut position = u64::MAX;
         loop {
             let page: ConfigSectionPage = self
                 .call(|| ApiCall::new(&EXPORT, &[self.realm, section.name()]).query_opt("after", after.as_ref()))
                 .await?;
             all.extend(page.items);
-            (after, position) = (page.next, position.min(page.position));
+            after = page.next;
+            position = position.min(page.position);
             if after.is_none() {
                 return Ok((all, position));
             }

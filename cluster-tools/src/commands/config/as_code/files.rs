@@ -77,7 +77,8 @@ fn resolve_reference(value: &Value, dir: &Path) -> Result<Option<Zeroizing<Strin
 }
 
 fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &Path) -> Result<DesiredItem, CliError> {
-    let (mut fields, mut secrets) = (ItemFields::new(), BTreeMap::new());
+    let mut fields = ItemFields::new();
+    let mut secrets = BTreeMap::new();
     for (field, value) in raw_fields {
         match resolve_reference(&value, dir)? {
             Some(text) if matches!(section, ConfigSection::Clients | ConfigSection::IdentitySources) => {

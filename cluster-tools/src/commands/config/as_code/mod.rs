@@ -91,8 +91,8 @@ fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
 }
 
 fn ensure_confirmed(steps: &[PlanStep], id: &str, args: &ApplyConfigArgs) -> Result<(), CliError> {
-    let (deletions, manual_changes) =
-        (steps.iter().map(|step| step.deletions).sum::<usize>(), steps.iter().filter(|step| step.by_hand).count());
+    let deletions = steps.iter().map(|step| step.deletions).sum::<usize>();
+    let manual_changes = steps.iter().filter(|step| step.by_hand).count();
     let cause = if args.plan.as_ref().is_some_and(|expected_id| expected_id.trim() != id) {
         "the realm or the files have changed since that plan was created: review this plan".to_owned()
     } else if manual_changes != 0 && !args.overwrite {
@@ -120,7 +120,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
         }
         AsCodeCommand::Drift(target) => (target, false),
     };
-    let (client, files) = (ConfigClient { operator, realm: &target.realm }, ConfigFiles::read(&target.files)?);
+    let client = ConfigClient { operator, realm: &target.realm };
+    let files = ConfigFiles::read(&target.files)?;
     let items = client.list_items_with_deletions(&files).await?;
     let mut plan = client.plan(&items, files.exported_at).await?;
     if simulates {

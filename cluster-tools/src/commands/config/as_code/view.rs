@@ -22,7 +22,8 @@ pub(super) fn plan_id(steps: &[PlanStep]) -> String {
 
 fn render_difference(form: SectionFormat, FieldDifference { field, from, to }: &FieldDifference) -> Vec<String> {
     let lines = |value: &Value| value.as_str().unwrap_or_default().lines().map(str::to_owned).collect::<Vec<_>>();
-    let (old, new) = (lines(from), lines(to));
+    let old = lines(from);
+    let new = lines(to);
     let missing_from = |sign, source: &[String], other: &[String]| -> Vec<String> {
         source.iter().filter(|line| !other.contains(line)).map(|line| format!("  {sign} {line}")).collect()
     };
@@ -74,8 +75,9 @@ pub(super) fn render_step(step: &PlanStep) -> String {
 
 pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> String {
     let count = |action| steps.iter().filter(|step| step.action == action).count();
-    let (created, changed, deleted) =
-        (count(PlanAction::Create), count(PlanAction::Update), steps.iter().map(|step| step.deletions).sum::<usize>());
+    let created = count(PlanAction::Create);
+    let changed = count(PlanAction::Update);
+    let deleted = steps.iter().map(|step| step.deletions).sum::<usize>();
     let summary = if created + changed + deleted == 0 {
         "nothing to change\n".to_owned()
     } else {

@@ -207,7 +207,8 @@ mod tests {
         let config = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();
         let config =
             config.unwrap().dangerous().with_custom_certificate_verifier(Arc::new(SignatureOnlyVerifier(provider)));
-        let (config, name) = (Arc::new(config.with_no_client_auth()), ServerName::try_from("voms.example").unwrap());
+        let config = Arc::new(config.with_no_client_auth());
+        let name = ServerName::try_from("voms.example").unwrap();
         let timeout = Duration::from_millis(200);
         let reached = connect_to_first_responsive([first, second], &name, &config, timeout).unwrap();
         assert_eq!(reached.sock.peer_addr().unwrap(), second);

@@ -36,7 +36,8 @@ struct CertificateSummary {
 impl CheckReport {
     pub(super) fn new(server: &ServerAddress) -> Self {
         let server = server.to_string();
-        let (warnings, findings) = (Vec::new(), Vec::new());
+        let warnings = Vec::new();
+        let findings = Vec::new();
         Self { server, credential_origin: None, user: None, warnings, certificate: None, findings, proxy: None }
     }
 

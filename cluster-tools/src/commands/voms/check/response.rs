@@ -41,7 +41,8 @@ impl VomsResponse {
 /// Returns the text of every XML element with this name. Elements in VOMS responses have no attributes and are never
 /// nested in themselves.
 fn find_elements<'a>(body: &'a str, name: &str) -> impl Iterator<Item = String> + use<'a> {
-    let (open_tag, close_tag) = (format!("<{name}>"), format!("</{name}>"));
+    let open_tag = format!("<{name}>");
+    let close_tag = format!("</{name}>");
     let mut rest = body;
     std::iter::from_fn(move || {
         let (_, after) = rest.split_once(&open_tag)?;

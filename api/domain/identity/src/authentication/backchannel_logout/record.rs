@@ -143,7 +143,8 @@ pub(crate) fn mark_terminated(
     let mut entries = get(tx, key)?;
     let mut changed = false;
     for entry in entries.iter_mut().filter(|entry| !entry.terminated && matches_sid(&entry.sid)) {
-        (entry.terminated, changed) = (true, true);
+        entry.terminated = true;
+        changed = true;
     }
     if changed { put(tx, key, entries) } else { Ok(()) }
 }

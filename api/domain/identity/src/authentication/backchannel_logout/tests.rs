@@ -29,7 +29,8 @@ fn setup() -> FlowFixture {
 
 /// Signs in to `web`, and returns the `sid` of its ID token.
 fn sign_in_for_sid(flow: &FlowFixture) -> String {
-    let (permit, realm) = (flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit, flow.fixture.realm());
+    let permit = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit;
+    let realm = flow.fixture.realm();
     let client = flow.authenticate_client("web");
     let signer =
         flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
@@ -70,7 +71,8 @@ fn sign_out(flow: &FlowFixture) {
 
 /// Signs a user in, using the browser that has the flow's session.
 fn sign_in_in_same_browser(flow: &FlowFixture, user_id: crate::UserId) {
-    let (realm, hash) = (flow.fixture.realm(), TokenHash::digest(&flow.unique_bytes::<8>()));
+    let realm = flow.fixture.realm();
+    let hash = TokenHash::digest(&flow.unique_bytes::<8>());
     let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
     flow.fixture.commit(|tx| {
         let user = user::get(tx, &vo(), user_id).unwrap().unwrap();
@@ -97,7 +99,8 @@ fn c8_signing_out_everywhere_sends_one_message_per_session_including_timed_out_o
 #[test]
 fn c9_token_revocation_does_not_end_the_session_or_notify_clients() {
     let flow = setup();
-    let (sid, code) = (sign_in_for_sid(&flow), flow.issue_code(&WEB_QUERY.replace("=web", "=other")));
+    let sid = sign_in_for_sid(&flow);
+    let code = flow.issue_code(&WEB_QUERY.replace("=web", "=other"));
     let token = flow.redeem_with("other", &code, |_| {}).unwrap().refresh.unwrap().reveal().to_owned();
     let client = flow.authenticate_client("other");
     flow.fixture
@@ -142,11 +145,13 @@ fn ir11_jw09_each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout()
     let flow = setup();
     let sid = sign_in_for_sid(&flow);
     sign_out(&flow);
-    let (message, fixture) = (enqueue_and_list_messages(&flow).remove(0), &flow.fixture);
+    let message = enqueue_and_list_messages(&flow).remove(0);
+    let fixture = &flow.fixture;
     let attempt = |random| {
         fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap()
     };
-    let (logout_token, other) = (attempt(1).unwrap(), attempt(2).unwrap());
+    let logout_token = attempt(1).unwrap();
+    let other = attempt(2).unwrap();
     let header = BASE64_URL_SAFE_NO_PAD.decode(logout_token.split('.').next().unwrap()).unwrap();
     assert_eq!(serde_json::from_slice::<Value>(&header).unwrap()["typ"], "logout+jwt");
     let claims = decode_claims(&logout_token);

@@ -75,7 +75,9 @@ pub(crate) fn add_app(
     options: FirstFactorOptions<'_>,
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<bool, AddFactorError>, AbortError> {
-    let (realm, user, now) = (&key.0, key.1, tx.now());
+    let realm = &key.0;
+    let user = key.1;
+    let now = tx.now();
     let Some(seed) = load_pending_secret(tx, key)? else { return Ok(Err(AddFactorError::NoPendingSecret)) };
     let Some(last_step) = seed.find_step(&normalise_code(code), now) else { return Ok(Err(AddFactorError::WrongCode)) };
     tx.delete::<PendingAuthenticatorApps>(key)?;
@@ -113,7 +115,8 @@ pub(crate) fn add_passkey(
     if !challenge::consume(tx, &realm.key, browser, &authenticator_response.challenge)? {
         return Ok(Err(PasskeyError::InvalidChallenge.into()));
     }
-    let (label, passwordless) = (new.label.clone(), new.passwordless);
+    let label = new.label.clone();
+    let passwordless = new.passwordless;
     let passkey = Passkey { label, signs_in_alone: passwordless, created_ms: tx.now().0, ..passkey };
     store_factor(
         tx,

@@ -38,7 +38,8 @@ impl PublicKey {
                 ParsedPublicKey::new(&ED25519, bytes(-2).filter(|point| point.len() == 32)?).ok().map(Self::Curve)
             }
             (iana::KeyType::RSA, Algorithm::RS256) => {
-                let (n, e) = (bytes(-1)?.to_vec(), bytes(-2)?.to_vec());
+                let n = bytes(-1)?.to_vec();
+                let e = bytes(-2)?.to_vec();
                 ((256..=1024).contains(&n.len()) && e == [1, 0, 1])
                     .then_some(Self::Rsa(RsaPublicKeyComponents { n, e }))
             }

@@ -62,7 +62,8 @@ fn lg19_c5_assertions_for_other_sites_or_users_or_without_user_presence_are_reje
 fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     let fixture = setup();
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
-    let (response, realm) = (sign_challenge(&fixture, &mut passkey), fixture.realm());
+    let response = sign_challenge(&fixture, &mut passkey);
+    let realm = fixture.realm();
     let at = |tx: &mut raft_store_core::Tx<'_>, browser: TokenHash, session: &[u8]| {
         with_passkey(tx, &realm, (&response, &browser), &new_session(session), None, &root())
     };

@@ -67,7 +67,8 @@ fn each_requirement_applies_to_the_right_users() {
             needs_factor(&fixture, ANNA)
         });
         assert_eq!(outcomes, expected, "{role:?}");
-        let (realm, patch) = (fixture.realm(), UserPatch { service_account: Some(true), ..UserPatch::default() });
+        let realm = fixture.realm();
+        let patch = UserPatch { service_account: Some(true), ..UserPatch::default() };
         fixture
             .transact(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root()))
             .unwrap();

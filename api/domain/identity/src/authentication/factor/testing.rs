@@ -29,7 +29,8 @@ pub(crate) fn current_code(fixture: &TestRealm, app: &device::AuthenticatorApp) 
 
 /// Adds an app for a user, and advances the clock past the time step of its first code. `session` is kept.
 pub(crate) fn enrol_app(fixture: &TestRealm, user: UserId, session: Option<&TokenHash>) -> device::AuthenticatorApp {
-    let (seed, at) = (TotpSecret::from_random(&[9; 20]), (vo(), user, browser()));
+    let seed = TotpSecret::from_random(&[9; 20]);
+    let at = (vo(), user, browser());
     let app = device::AuthenticatorApp::new(&seed.reveal());
     let code = current_code(fixture, &app);
     fixture.commit(|tx| store_pending_secret(tx, at.clone(), &seed).unwrap());
@@ -106,13 +107,15 @@ pub(crate) fn new_session(name: &[u8]) -> NewSession {
 
 /// Signs in with only this assertion.
 pub(crate) fn sign_in(fixture: &TestRealm, assertion: &Assertion) -> Result<SignInProgress, PasskeySignInError> {
-    let (realm, new) = (fixture.realm(), new_session(&assertion.signature));
+    let realm = fixture.realm();
+    let new = new_session(&assertion.signature);
     fixture.transact(|tx| with_passkey(tx, &realm, (assertion, &browser()), &new, None, &Caller::anonymous(None, "")))
 }
 
 /// Sets the realm's MFA requirement.
 pub(crate) fn require_mfa(fixture: &TestRealm, required_for: &str, groups: &str) -> Result<(), UpdateRealmError> {
-    let (second_factor_for, second_factor_groups) = (Some(required_for.to_owned()), Some(groups.to_owned()));
+    let second_factor_for = Some(required_for.to_owned());
+    let second_factor_groups = Some(groups.to_owned());
     let settings = SettingsPatch { second_factor_for, second_factor_groups, ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).map(drop)

@@ -65,7 +65,8 @@ pub(crate) fn verify_code(
     input: &str,
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<(), VerifyFactorError>, AbortError> {
-    let (code, now) = (normalise_code(input), tx.now().0);
+    let code = normalise_code(input);
+    let now = tx.now().0;
     let is_totp = code.len() == DIGITS && code.bytes().all(|byte| byte.is_ascii_digit());
     if !is_totp && code.len() != recovery::LENGTH {
         return Ok(Err(VerifyFactorError::MalformedCode));
@@ -119,7 +120,8 @@ fn verify_totp_code(
     let seed = tx.open::<SecondFactors>(&(realm.clone(), user), &SealedValue(app.sealed_secret.clone()))?;
     Ok(match TotpSecret(Zeroizing::new(seed.to_vec())).find_step(code, tx.now()) {
         Some(step) if step > app.last_step => {
-            (app.last_step, app.used_ms) = (step, tx.now().0);
+            app.last_step = step;
+            app.used_ms = tx.now().0;
             Ok(())
         }
         Some(_) => Err(VerifyFactorError::CodeAlreadyUsed),
@@ -137,7 +139,8 @@ fn verify_recovery_code(
     code: &str,
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<(), VerifyFactorError>, AbortError> {
-    let (hash, before) = (recovery::hash_code(tx, realm, user, code)?, factors.recovery_codes.len());
+    let hash = recovery::hash_code(tx, realm, user, code)?;
+    let before = factors.recovery_codes.len();
     factors.recovery_codes.retain(|stored_hash| !bool::from(stored_hash.ct_eq(&hash)));
     let remaining = factors.recovery_codes.len();
     if remaining == before {
@@ -182,8 +185,8 @@ pub(crate) fn verify_passkey(
     for (kind, _) in changes.into_iter().filter(|(_, changed)| *changed) {
         allowed.record_event(tx, "user.passkey_changed", &user.to_string(), json!({ "kind": kind }))?;
     }
-    (passkey.counter, passkey.backup_eligible) =
-        (authenticator_response.counter, authenticator_response.backup_eligible);
+    passkey.counter = authenticator_response.counter;
+    passkey.backup_eligible = authenticator_response.backup_eligible;
     passkey.used_ms = tx.now().0;
     save_after_success(tx, &realm.key, user, factors)?;
     Ok(Ok(if authenticator_response.user_verified {

@@ -130,7 +130,8 @@ fn redeeming_a_link_terminates_the_users_sessions() {
 /// Replaces Anna's email addresses, and returns them as they are stored.
 fn set_emails(fixture: &TestRealm, addresses: &[&str]) -> Vec<Email> {
     let emails = addresses.iter().map(|address| Email { value: (*address).into(), ..Email::default() }).collect();
-    let (realm, patch) = (fixture.realm(), UserPatch { emails: Some(emails), ..UserPatch::default() });
+    let realm = fixture.realm();
+    let patch = UserPatch { emails: Some(emails), ..UserPatch::default() };
     fixture
         .transact(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root()))
         .unwrap()

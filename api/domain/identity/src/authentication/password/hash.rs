@@ -194,7 +194,8 @@ pub fn verify(hash: &PasswordHash, password: &str) -> PasswordVerification {
 
 fn verify_argon2(memory: &mut HashMemory, hash: &PasswordHash, password: &[u8]) -> Option<bool> {
     let parsed = phc::PasswordHash::new(&hash.0).ok()?;
-    let (salt, expected) = (parsed.salt?, parsed.hash?);
+    let salt = parsed.salt?;
+    let expected = parsed.hash?;
     let algorithm = Algorithm::try_from(parsed.algorithm.as_str()).ok()?;
     // In the PHC string format, an absent version means the first version.
     let version = parsed.version.map_or(Ok(Version::V0x10), Version::try_from).ok()?;

@@ -56,7 +56,8 @@ pub fn needs_email_confirmation(
     realm: &StoredRecord<Realms>,
     pending: &LivePendingSignIn,
 ) -> Result<bool, AbortError> {
-    let (user, record) = (&pending.user, &pending.record);
+    let user = &pending.user;
+    let record = &pending.record;
     Ok(pending.required_action == Some(AccessBlocker::FactorMissing)
         && !record.email_confirmed
         && factor::first_factor_needs_email(&realm.row, user)
@@ -170,7 +171,8 @@ pub fn add_factor(
     caller: &Caller,
 ) -> TxResult<bool, AddFactorStepError> {
     let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError.into()) };
-    let (user, session) = (pending.user.key.1, TokenHash::from_stored(&pending.record.session));
+    let user = pending.user.key.1;
+    let session = TokenHash::from_stored(&pending.record.session);
     let caller = caller.as_user(user);
     let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
     let options = FirstFactorOptions { recovery_codes: Some(codes), keep_session: session.as_ref() };

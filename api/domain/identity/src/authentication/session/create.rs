@@ -42,11 +42,13 @@ pub(crate) fn create(
     earlier: &[AuthenticationEvidence],
 ) -> Result<LiveSession, AbortError> {
     let now = tx.now();
-    let (mut inherited_sid, mut idp_session) = (String::new(), None);
+    let mut inherited_sid = String::new();
+    let mut idp_session = None;
     if let Some(old) = old {
         match validate_ignoring_blockers(tx, &realm.key, old)? {
             Ok(previous) if previous.user().key == user.key => {
-                (inherited_sid, idp_session) = (previous.sid(), previous.record().idp_session.clone());
+                inherited_sid = previous.sid();
+                idp_session = previous.record().idp_session.clone();
             }
             Ok(previous) => backchannel_logout::mark_terminated(tx, &previous.user().key, |sid| sid == previous.sid())?,
             Err(_) => {}

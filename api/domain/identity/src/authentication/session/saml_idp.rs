@@ -67,7 +67,8 @@ pub fn set_idp_session(
     token: &TokenHash,
     idp_session: &SamlIdpSession,
 ) -> Result<(), AbortError> {
-    let (key, idp) = ((realm.clone(), *token), Some(Box::new(idp_session.clone())));
+    let key = (realm.clone(), *token);
+    let idp = Some(Box::new(idp_session.clone()));
     // Cannot fail with `DuplicateKeyError`: neither table has a unique index.
     if let Some(session) = tx.get::<Sessions>(&key)? {
         let row = Session { idp_session: idp, ..session.row };

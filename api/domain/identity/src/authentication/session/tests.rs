@@ -191,7 +191,8 @@ fn revoking_all_access_revokes_the_tokens_of_clients() {
     for signed_in in [true, false] {
         let flow = FlowFixture::new();
         let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
-        let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+        let access = flow.issue_access_token(&redeemed.permit);
+        let token = redeemed.refresh.unwrap();
         let code = flow.issue_code(WEB_QUERY);
         if !signed_in {
             flow.fixture.transact(|tx| sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();

@@ -39,7 +39,8 @@ fn link_certificate(fixture: &TestRealm, identity: CertificateIdentity) {
 
 #[test]
 fn a_linked_certificate_signs_its_owner_in_while_they_are_active() {
-    let (fixture, presented) = (setup(), certificate());
+    let fixture = setup();
+    let presented = certificate();
     assert_eq!(sign_in(&fixture, &presented), Err(CertificateSignInError::NotLinked));
     link_certificate(&fixture, CertificateIdentity { pem: String::new(), ..presented.clone() });
     let session = sign_in(&fixture, &presented).unwrap().session;
@@ -54,7 +55,8 @@ fn a_linked_certificate_signs_its_owner_in_while_they_are_active() {
 
 #[test]
 fn the_latest_certificate_is_kept_with_its_label() {
-    let (fixture, presented) = (setup(), certificate());
+    let fixture = setup();
+    let presented = certificate();
     link_certificate(&fixture, CertificateIdentity { pem: String::new(), ..presented.clone() });
     let stored_certificate = || {
         let user = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap();
@@ -73,7 +75,8 @@ fn the_latest_certificate_is_kept_with_its_label() {
 
 #[test]
 fn users_link_and_unlink_certificates_only_in_their_own_browser() {
-    let (fixture, presented) = (setup(), certificate());
+    let fixture = setup();
+    let presented = certificate();
     let idle = crate::ids::UserId([2; 16]);
     link_certificate(&fixture, presented.clone());
     let session = sign_in(&fixture, &presented).unwrap().session;

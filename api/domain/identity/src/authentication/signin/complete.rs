@@ -120,7 +120,8 @@ pub fn complete(
             Ok(authenticated) => authenticated,
             Err(error) => return reject(error),
         };
-    let (device, source) = (attempt.device, attempt.source());
+    let device = attempt.device;
+    let source = attempt.source();
     let context = SignInContext { user: user_id, previous_login, required_action, device, certificate: None, source };
     Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

@@ -78,7 +78,8 @@ pub(super) fn start_session_or_pending(
         let completed = begin_session(tx, realm, context, (new, &[]), caller)?;
         return Ok(SignInProgress::SignedIn(Box::new(completed)));
     };
-    let (user, now) = (context.user.key.1, tx.now());
+    let user = context.user.key.1;
+    let now = tx.now();
     let row = PendingSignIn {
         user: user.0.to_vec(),
         evidence: new.params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now)).collect(),
@@ -126,7 +127,8 @@ fn begin_session(
     (new, earlier): (&NewSession, &[AuthenticationEvidence]),
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
-    let (id, previous_login) = (context.user.key.1, context.previous_login);
+    let id = context.user.key.1;
+    let previous_login = context.previous_login;
     let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.new_device_id))?;
     let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;
     let mut changes = Map::new();

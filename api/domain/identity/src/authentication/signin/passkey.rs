@@ -43,7 +43,8 @@ pub fn with_passkey(
     let Some(user) = id.map(|id| user::get(tx, &realm.key, id)).transpose()?.flatten() else {
         return reject(PasskeyError::UnknownCredential.into());
     };
-    let (id, user_caller) = (user.key.1, caller.as_user(user.key.1));
+    let id = user.key.1;
+    let user_caller = caller.as_user(user.key.1);
     let allowed = WriteAccess::from_verified_secret(&realm.key, &user_caller);
     let amr = match factor::verify_passkey(tx, realm, (id, browser), (assertion, true), &allowed)? {
         Ok(amr) => amr,

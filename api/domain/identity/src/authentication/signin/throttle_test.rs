@@ -136,12 +136,14 @@ fn account_allows_at_most_a_hundred_guesses_in_twelve_hours() {
 #[test]
 fn a_second_name_is_worth_a_second_network() {
     for networks in [1, 2, 10, 100] {
-        let (one_name, two_names) = (setup(), setup());
+        let one_name = setup();
+        let two_names = setup();
         let by_one = attack(&one_name, 2 * networks, COUNTER_LIFETIME_MS / 1000, &["anna"]);
         let by_both = attack(&two_names, networks, COUNTER_LIFETIME_MS / 1000, &["anna", "anna@example.org"]);
         assert!(by_both <= by_one && by_both <= 100, "{networks} networks: {by_both}; twice as many: {by_one}");
     }
-    let (one_name, two_names) = (setup(), setup());
+    let one_name = setup();
+    let two_names = setup();
     let attack_briefly = |fixture: &TestRealm, logins: &[&str]| attack(fixture, 1, 1, logins);
     let by_both = attack_briefly(&two_names, &["anna", "anna@example.org"]);
     assert_eq!(by_both, attack_briefly(&one_name, &["anna"]) + FREE_ATTEMPTS_PER_NAME_AND_NETWORK + 1);

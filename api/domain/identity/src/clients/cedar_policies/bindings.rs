@@ -73,7 +73,8 @@ pub fn load_bindings(
     read: &impl Read,
     version: &StoredRecord<PolicyVersions>,
 ) -> Result<BTreeMap<String, FileBindings>, AbortError> {
-    let ((realm, client, _), mut all) = (&version.key, version.row.bindings.clone());
+    let (realm, client, _) = &version.key;
+    let mut all = version.row.bindings.clone();
     for (name, written_in) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
         let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written_in))?;
         let file = file.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
@@ -131,7 +132,8 @@ impl FileBindings {
         if renamed.is_empty() {
             return Ok(text);
         }
-        let (mut rendered, mut copied) = (String::new(), 0);
+        let mut rendered = String::new();
+        let mut copied = 0;
         for literal in entity_literals(file, &text).into_iter().filter(|literal| literal.kind == "Group") {
             if let Some(quoted) = renamed.get(&literal.id) {
                 rendered.extend([text.get(copied..literal.span.start).unwrap_or_default(), quoted]);

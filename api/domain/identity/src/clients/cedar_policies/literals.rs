@@ -39,7 +39,8 @@ fn tokenize(text: &str) -> impl Iterator<Item = (usize, &str)> {
             first if is_word(first) => rest.find(|c| !is_word(c)).unwrap_or(rest.len()),
             first => first.len_utf8(),
         };
-        let (start, (token, tail)) = (text.len() - rest.len(), rest.split_at(length));
+        let start = text.len() - rest.len();
+        let (token, tail) = rest.split_at(length);
         rest = tail;
         Some((start, token))
     })
@@ -47,7 +48,8 @@ fn tokenize(text: &str) -> impl Iterator<Item = (usize, &str)> {
 
 /// Returns the value of a quoted Cedar string, which has Rust's escape sequences.
 fn unescape(token: &str) -> Option<String> {
-    let (mut chars, mut value) = (token.strip_prefix('"')?.strip_suffix('"')?.chars(), String::new());
+    let mut chars = token.strip_prefix('"')?.strip_suffix('"')?.chars();
+    let mut value = String::new();
     let from_hex = |digits: String| char::from_u32(u32::from_str_radix(&digits, 16).ok()?);
     while let Some(next) = chars.next() {
         value.push(match next {
@@ -70,8 +72,11 @@ fn unescape(token: &str) -> Option<String> {
 /// enumerates.
 #[must_use]
 pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> {
-    let (mut previous, mut is_in_list, mut literals) = ([""; 3], false, Vec::new());
-    let (mut depth, mut case_field) = (0_usize, "");
+    let mut previous = [""; 3];
+    let mut is_in_list = false;
+    let mut literals = Vec::new();
+    let mut depth = 0_usize;
+    let mut case_field = "";
     for (start, token) in tokenize(text) {
         match token {
             "{" => depth += 1,

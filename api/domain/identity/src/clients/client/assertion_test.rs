@@ -48,7 +48,8 @@ fn base64url(bytes: &[u8]) -> String {
 fn jwks() -> Vec<Value> {
     let keys = keys();
     let rsa = keys.rsa.public_key();
-    let (n, e) = (rsa.modulus(), rsa.exponent());
+    let n = rsa.modulus();
+    let e = rsa.exponent();
     let ec = |crv: &str, pair: &EcdsaKeyPair| {
         let point = &pair.public_key().as_ref()[1..];
         let (x, y) = point.split_at(point.len() / 2);
@@ -68,7 +69,8 @@ pub(super) fn key_set_json() -> String {
 }
 
 fn sign_message(alg: AssertionAlg, message: &[u8]) -> Vec<u8> {
-    let (keys, random) = (keys(), SystemRandom::new());
+    let keys = keys();
+    let random = SystemRandom::new();
     let rsa = |algorithm: &'static dyn signature::RsaEncoding| {
         let mut out = vec![0; keys.rsa.public_modulus_len()];
         keys.rsa.sign(algorithm, &random, message, &mut out).unwrap();
@@ -147,7 +149,8 @@ impl TestRealm {
     }
 
     pub(super) fn update_robot(&self, fields: Value) -> Result<Client, ClientOperationError<InvalidClientError>> {
-        let (realm, patch) = (self.realm(), serde_json::from_value(fields).unwrap());
+        let realm = self.realm();
+        let patch = serde_json::from_value(fields).unwrap();
         self.transact(|tx| update(tx, &realm, &id("robot"), &patch, &root()))
     }
 
@@ -295,7 +298,8 @@ fn a_key_is_found_by_its_id() {
         key
     };
     let other = json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[2; 32])});
-    let (mine, unnamed) = (key_with_id("mine", 1), jwks()[1].clone());
+    let mine = key_with_id("mine", 1);
+    let unnamed = jwks()[1].clone();
     let wrong = Err(ClientAuthError::WrongKey);
     let correct = Ok(AuthMethod::PrivateKeyJwt);
     let set_alg = |mut key: Value, alg: &str| {

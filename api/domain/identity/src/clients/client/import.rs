@@ -81,7 +81,8 @@ fn adapt_fields(
     imported: &ImportedClient,
     (realm, level): (&Realm, ClusterLevel),
 ) -> Result<Result<(ClientPatch, Vec<String>), InvalidClientError>, AbortError> {
-    let (mut fields, mut notes) = (imported.fields.clone(), Vec::new());
+    let mut fields = imported.fields.clone();
+    let mut notes = Vec::new();
     for name in ["redirect_uris", "post_logout_redirect_uris"] {
         let reason = "it must be exact, and http is allowed only for loopback addresses";
         retain_supported(&mut fields, (name, reason), |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
@@ -161,7 +162,8 @@ pub fn create_client(
         Err(error) => return reject(error),
     };
     if plain.is_none() {
-        (row.secrets, row.sealed_secret) = (Vec::new(), Vec::new());
+        row.secrets = Vec::new();
+        row.sealed_secret = Vec::new();
     }
     let method = row.auth_method()?;
     match (plain, &imported.secret) {

@@ -59,7 +59,8 @@ impl Jws {
             return Err(malformed);
         }
         let alg = AssertionAlg::from_name(&header.alg).ok_or(JwsError::UnsupportedAlgorithm)?;
-        let (claims, signature) = (decode(claims)?, decode(signature)?);
+        let claims = decode(claims)?;
+        let signature = decode(signature)?;
         Ok((Self { signing_input: signing_input.to_owned(), signature, alg, kid: header.kid, jwk: header.jwk }, claims))
     }
 

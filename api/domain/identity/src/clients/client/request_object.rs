@@ -114,7 +114,8 @@ impl RequestObject {
         if !aud.values().iter().any(|item| item.trim_end_matches('/') == issuer.trim_end_matches('/')) {
             return Err(RequestObjectError::WrongAudience);
         }
-        let (earliest, latest) = (now.seconds().saturating_sub(LEEWAY_SECONDS), now.seconds() + LEEWAY_SECONDS);
+        let earliest = now.seconds().saturating_sub(LEEWAY_SECONDS);
+        let latest = now.seconds() + LEEWAY_SECONDS;
         if exp.0 <= earliest || exp.0 > latest + MAX_LIFETIME_SECONDS || nbf.is_some_and(|nbf| nbf.0 > latest) {
             return Err(RequestObjectError::InvalidTime);
         }

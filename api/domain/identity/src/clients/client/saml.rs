@@ -163,7 +163,8 @@ impl ClientPatch {
         row.grant_types = vec![GrantType::AuthorizationCode.stored()];
         row.token_endpoint_auth_method = AuthMethod::ClientSecretBasic.stored();
         row.code_challenge_method = 0;
-        (row.require_pushed_authorization_requests, row.require_signed_request_object) = (false, false);
+        row.require_pushed_authorization_requests = false;
+        row.require_signed_request_object = false;
         row.response_types.clear();
         row.secrets.clear();
         saml.validate()

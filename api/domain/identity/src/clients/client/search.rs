@@ -71,7 +71,8 @@ impl ClientSearch {
     /// Returns a match if the client satisfies the search.
     #[must_use]
     pub fn match_client(&self, client: &StoredRecord<Clients>) -> Option<ClientMatch> {
-        let (id, row) = (&client.key.1, &client.row);
+        let id = &client.key.1;
+        let row = &client.row;
         let is_included = self.only_ids.as_ref().is_none_or(|ids| ids.contains(id));
         if !is_included || (self.registered_only && !row.dynamically_registered) || !self.matches_text(id, row) {
             return None;

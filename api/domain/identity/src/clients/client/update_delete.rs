@@ -233,7 +233,8 @@ pub(super) fn diff_fields(id: &ClientId, old: &Client, new: &Client) -> Result<V
         Ok(Value::Object(fields)) => Ok(fields),
         _ => Err(AbortError::corrupt("client")),
     };
-    let (old, new) = (fields(old)?, fields(new)?);
+    let old = fields(old)?;
+    let new = fields(new)?;
     let mut changes: serde_json::Map<String, Value> =
         old.keys().filter(|name| !new.contains_key(*name)).map(|name| (name.clone(), Value::Null)).collect();
     changes.extend(new.into_iter().filter(|(name, value)| old.get(name) != Some(value)));

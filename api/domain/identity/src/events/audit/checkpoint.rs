@@ -69,7 +69,8 @@ pub fn load_verification_info(read: &impl Read, chain: &AuditChain) -> Result<Ch
 /// # Errors
 /// When storage fails.
 pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<CheckpointTask>, AbortError> {
-    let (now, name) = (view.now(), chain.name().to_owned());
+    let now = view.now();
+    let name = chain.name().to_owned();
     let task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, due_at: now });
     let head = view.audit_head(chain.name())?;
     let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();

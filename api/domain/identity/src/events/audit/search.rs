@@ -146,7 +146,8 @@ pub(crate) fn revision_before(
 
 /// Returns the number of the first event in a range that happened at or after a time. Events are ordered by time.
 fn first_event_at(view: &View<'_>, chain: &str, range: std::ops::Range<u64>, at: Timestamp) -> Result<u64, AbortError> {
-    let (mut low, mut high) = (range.start, range.end);
+    let mut low = range.start;
+    let mut high = range.end;
     while low < high {
         let middle = low.midpoint(high);
         match view.audit_events(chain, middle, 1)?.first() {

@@ -92,7 +92,8 @@ fn events_are_found_by_user_actor_name_time_and_ip_address() {
 #[test]
 fn rejections_are_found_by_subject_and_ip_address() {
     let fixture = setup();
-    let (rejections, address) = (RejectionCounter::default(), "192.0.2.9".parse::<IpAddr>().unwrap());
+    let rejections = RejectionCounter::default();
+    let address = "192.0.2.9".parse::<IpAddr>().unwrap();
     rejections.record(Some(&vo()), RejectionKind::SignIn, &ALICE.to_string(), Some(address));
     for (chain, batch) in rejections.pending_batches(false) {
         fixture
@@ -110,7 +111,8 @@ fn rejections_are_found_by_subject_and_ip_address() {
 #[test]
 fn a_search_resumes_where_it_stopped_and_scans_a_bounded_number_of_events() {
     let fixture = setup();
-    let (mut before, mut numbers) = (None, Vec::new());
+    let mut before = None;
+    let mut numbers = Vec::new();
     loop {
         let page = run_search(&fixture, &AuditFilter { limit: 4, before, ..AuditFilter::default() });
         numbers.extend(page.events.iter().map(|event| event.number));
@@ -155,7 +157,8 @@ fn erased_events_match_only_by_time_and_pruned_ones_never() {
 
 #[test]
 fn searching_requires_permission_to_read_the_realm() {
-    let (fixture, anonymous) = (setup(), Caller::anonymous(None, "r3"));
+    let fixture = setup();
+    let anonymous = Caller::anonymous(None, "r3");
     let denied = |result: Result<AuditSearchPage, StoreError>| matches!(result, Err(StoreError::Denied(_)));
     let filter = AuditFilter { limit: 1, ..AuditFilter::default() };
     let see =

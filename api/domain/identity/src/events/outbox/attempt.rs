@@ -68,7 +68,9 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
     }
     stored.row.state = MessageState::InFlight.stored().into();
     stored.row.attempts += 1;
-    (stored.row.node, stored.row.process, stored.row.since_ms) = (sender.node, sender.process, now.0);
+    stored.row.node = sender.node;
+    stored.row.process = sender.process;
+    stored.row.since_ms = now.0;
     write_row(tx, key, stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -95,7 +97,8 @@ pub fn record_outcome(
     }
     if !claimed {
         stored.row.attempts += 1;
-        (stored.row.node, stored.row.process) = (sender.node, sender.process);
+        stored.row.node = sender.node;
+        stored.row.process = sender.process;
     }
     settle(tx, stored, outcome.clone())?;
     Ok(TxDecision::Commit(()))
@@ -166,7 +169,8 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
 
 /// Holds a message for an operator's decision.
 fn mark_in_doubt(tx: &mut Tx<'_>, mut stored: StoredMessage, reason: String) -> Result<(), AbortError> {
-    (stored.row.state, stored.row.since_ms) = (MessageState::InDoubt.stored().into(), tx.now().0);
+    stored.row.state = MessageState::InDoubt.stored().into();
+    stored.row.since_ms = tx.now().0;
     stored.row.answer = truncate_response(reason);
     write_row(tx, &stored.key, stored.row)
 }
@@ -177,7 +181,8 @@ fn requeue(tx: &mut Tx<'_>, mut stored: StoredMessage, next: Timestamp) -> Resul
     if restore::is_pre_restore(tx, stored.revision)? {
         return mark_in_doubt(tx, stored, RESTORED_REASON.to_owned());
     }
-    let (realm, topic) = (stored.key.0.clone(), stored.row.topic.clone());
+    let realm = stored.key.0.clone();
+    let topic = stored.row.topic.clone();
     if !topic.is_empty() && tx.find::<MessageByTopic>(&(realm, topic))?.is_some_and(|newer| newer.key != stored.key) {
         return finish(tx, stored, MessageState::Replaced, None);
     }
@@ -209,7 +214,8 @@ pub(super) fn finish(
         tx.delete::<MessageContents>(&stored.key)?;
     }
     stored.row.state = state.stored().into();
-    (stored.row.since_ms, stored.row.retain_until_ms) = (now.0, kept_until_ms);
+    stored.row.since_ms = now.0;
+    stored.row.retain_until_ms = kept_until_ms;
     if let Some(response) = response {
         stored.row.answer = truncate_response(response);
     }

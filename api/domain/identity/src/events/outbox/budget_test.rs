@@ -7,7 +7,8 @@ use crate::ids::{MessageId, RealmId};
 use crate::testing::{TestRealm, root, vo};
 
 fn email() -> MessageContent {
-    let (to, subject) = ("ann@example.org".into(), "Hello".into());
+    let to = "ann@example.org".into();
+    let subject = "Hello".into();
     MessageContent::Email(EmailContent { to, subject, text: "Hello".into(), html: String::new() })
 }
 
@@ -94,7 +95,8 @@ fn a_growing_queue_rejects_one_priority_after_the_other_and_affects_no_other_que
 
 #[test]
 fn messages_in_doubt_hold_back_no_job() {
-    let (fixture, sender) = (TestRealm::new(), SenderProcess { node: 1, process: 1 });
+    let fixture = TestRealm::new();
+    let sender = SenderProcess { node: 1, process: 1 };
     let first = enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap();
     fixture.transact(|tx| claim(tx, &first, &sender)).unwrap();
     fixture

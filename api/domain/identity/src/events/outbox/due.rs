@@ -51,7 +51,8 @@ pub fn list_due(view: &View<'_>) -> Result<DueMessages, AbortError> {
     if !queue::is_indexed(view)? {
         return list_due_by_destination(view);
     }
-    let (mut messages, now) = (DueMessages::default(), view.now().0);
+    let mut messages = DueMessages::default();
+    let now = view.now().0;
     for head in queue::list_heads(view)? {
         if head.row.has_state(MessageState::Waiting) && head.row.next_ms <= now {
             let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());

@@ -83,10 +83,13 @@ pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(),
     // Neither write can fail with `DuplicateKeyError`: no other message with this topic is waiting.
     let _ = tx.put::<MessageContents>(key.clone(), SealedContent { retain_until_ms: 0, ..content.row })?;
     stored.row.state = MessageState::Waiting.stored().into();
-    (stored.row.next_ms, stored.row.since_ms, stored.row.retain_until_ms) = (now.0, now.0, 0);
+    stored.row.next_ms = now.0;
+    stored.row.since_ms = now.0;
+    stored.row.retain_until_ms = 0;
     stored.row.deadline_ms = deadline_ms(now, stored.row.valid_until_ms);
     // The backoff starts again.
-    (stored.row.attempts, stored.row.deferrals) = (0, 0);
+    stored.row.attempts = 0;
+    stored.row.deferrals = 0;
     write_row(tx, key, stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -85,7 +85,8 @@ pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, AbortError> {
 /// it.
 pub(super) fn list_heads(view: &View<'_>) -> Result<Vec<StoredMessage>, AbortError> {
     let last_id = (String::new(), MessageId([0xff; 16]));
-    let (mut heads, mut cursor) = (Vec::new(), None);
+    let mut heads = Vec::new();
+    let mut cursor = None;
     while let Some(head) = view.page_index::<MessagesByQueue>(&(), cursor.as_ref().map(|key| (key, &last_id)), 1)?.pop()
     {
         let rank = rank(&head.row).ok_or_else(|| AbortError::corrupt(MessagesByQueue::NAME))?;

@@ -95,7 +95,8 @@ fn resolve_late(
 #[test]
 fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     let fixture = TestRealm::new();
-    let (email_content, webhook_content) = (email_to("ann@example.org"), webhook_to("https://hooks.example.org/a"));
+    let email_content = email_to("ann@example.org");
+    let webhook_content = webhook_to("https://hooks.example.org/a");
     let [email, webhook] =
         [email_content, webhook_content].map(|content| enqueue_message(&fixture, &content, "").unwrap());
     for key in [&email, &webhook] {

@@ -53,7 +53,8 @@ pub fn write_batch(
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RejectionBatches>(key, LastBatch { run: run.id.to_vec(), number: batch.number })?;
-    let (node, batch) = (run.node.to_string(), without_erased(tx, chain, batch)?);
+    let node = run.node.to_string();
+    let batch = without_erased(tx, chain, batch)?;
     event::record(tx, chain, "refused", &node, to_changes(run, &batch), &Caller::system())?;
     Ok(TxDecision::Commit(()))
 }

@@ -130,7 +130,8 @@ impl ScheduleCursor {
 
     /// Returns the next users and groups whose times may have changed, and the cursor after them.
     fn advance(mut self, view: &View<'_>, realm: &RealmId) -> Result<(Self, BTreeSet<RoleHolder>), AbortError> {
-        let (chain, mut holders) = (realm.as_str(), BTreeSet::new());
+        let chain = realm.as_str();
+        let mut holders = BTreeSet::new();
         let pruned = view.audit_base(chain)?.head.count;
         let Some(position) = self.position.filter(|position| *position >= pruned) else {
             return Ok((Self { position: Some(view.audit_head(chain)?.count), ..Self::default() }, holders));

@@ -57,7 +57,8 @@ pub(super) fn list_upcoming(
 
 /// Whether a due transition took place. Its time may have been changed, or its target deleted, since it was scheduled.
 pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvents>) -> Result<bool, AbortError> {
-    let ((realm, holder, transition), ScheduledEvent { due_ms, created_revision }) = (&event.key, event.row);
+    let (realm, holder, transition) = &event.key;
+    let ScheduledEvent { due_ms, created_revision } = event.row;
     if !holder_exists(read, realm, *holder)? {
         return Ok(false);
     }
@@ -99,7 +100,8 @@ pub(super) fn record_transition(
     access: &WriteAccess<'_>,
     event: &StoredRecord<ScheduledEvents>,
 ) -> Result<(), AbortError> {
-    let ((_, holder, transition), due_ms) = (&event.key, event.row.due_ms);
+    let (_, holder, transition) = &event.key;
+    let due_ms = event.row.due_ms;
     let by_holder =
         |user_event, group_event| if matches!(holder, RoleHolder::User(_)) { user_event } else { group_event };
     let id = holder.to_string();

@@ -40,7 +40,8 @@ pub struct UsageStats {
 pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<UsageStats, AbortError> {
     let permissions =
         access::check_permissions(view, realm, caller, &[Permission::ReadUsers, Permission::ReadClients])?;
-    let (can_read_users, can_read_clients) = (permissions.first() == Some(&true), permissions.get(1) == Some(&true));
+    let can_read_users = permissions.first() == Some(&true);
+    let can_read_clients = permissions.get(1) == Some(&true);
     let today = day_number(view.now());
     let first = today.saturating_sub(u32::try_from(2 * WINDOW_DAYS).unwrap_or_default());
     let mut days = vec![UsageCounts::default(); 2 * WINDOW_DAYS];

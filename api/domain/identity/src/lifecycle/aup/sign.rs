@@ -74,7 +74,8 @@ pub(crate) fn accept(
     if shown_version.is_some_and(|shown_version| shown_version != aup.terms.effective_at_ms) {
         return Ok(Err(SignAupError::VersionChanged));
     }
-    let (at, id) = (tx.now().0, user.key.1);
+    let at = tx.now().0;
+    let id = user.key.1;
     allowed.record_event(tx, "rules.sign", &id.to_string(), Value::Null)?;
     write_signature(tx, user, at).map(Ok)
 }

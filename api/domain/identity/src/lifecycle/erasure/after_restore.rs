@@ -49,7 +49,8 @@ pub fn list_erased_since(
     if pending.is_empty() {
         return Ok(Vec::new());
     }
-    let (hasher, mut after) = (FingerprintHasher::load(last, realm)?, None);
+    let hasher = FingerprintHasher::load(last, realm)?;
+    let mut after = None;
     let mut match_user = |id: UserId| -> Result<(), AbortError> {
         let Some(repeated) = pending.get_mut(&hasher.hash_id(id)) else { return Ok(()) };
         // A user who was readmitted, and returned with their previous ID, is kept.
@@ -77,7 +78,8 @@ pub fn list_erased_since(
 /// # Errors
 /// When storage fails.
 pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), AbortError> {
-    let ((realm, pseudonym), record) = (&repeated.erased.key, &repeated.erased.row);
+    let (realm, pseudonym) = &repeated.erased.key;
+    let record = &repeated.erased.row;
     let account = repeated.user_id.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
     // A state from before the last upgrade cannot record erasures, so the user is only deleted there.
     if tx.level() >= ErasedUsers::SINCE {

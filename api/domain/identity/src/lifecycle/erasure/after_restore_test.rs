@@ -65,7 +65,8 @@ fn a_user_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
 fn revocations_by_a_user_who_was_later_erased_do_not_block_a_restore() {
     let fixture = setup();
     let before = fork_restore_point(&fixture);
-    let (chain, mira) = (AuditChain::Realm("vo".to_owned()), Caller::anonymous(None, "r5").as_user(MIRA));
+    let chain = AuditChain::Realm("vo".to_owned());
+    let mira = Caller::anonymous(None, "r5").as_user(MIRA);
     fixture.commit(|tx| {
         event::record(tx, &chain, "consent.remove", &MIRA.to_string(), json!({ "client": "fts" }), &mira).unwrap();
     });

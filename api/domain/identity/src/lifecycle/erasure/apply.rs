@@ -101,7 +101,8 @@ pub fn apply_step(
         ErasureStep::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
         ErasureStep::Finish => {
             sets::remove_sets_and_marker(tx, &erased, &identifiers)?;
-            (row.traces, row.done_ms) = (None, tx.now().0);
+            row.traces = None;
+            row.done_ms = tx.now().0;
             let removed: Value =
                 row.removed.iter().map(|RemovalCount { kind, count }| (kind.clone(), json!(count))).collect();
             let chain = AuditChain::Realm(realm.to_string());

@@ -13,7 +13,8 @@ pub(super) fn clear_manager(tx: &mut Tx<'_>, user: &[u8], pseudonym: UserId) -> 
     let Some(enterprise) = row.enterprise.as_mut().filter(|details| details.manager == pseudonym.to_string()) else {
         return Ok(());
     };
-    (enterprise.manager, enterprise.manager_name) = (String::new(), String::new());
+    enterprise.manager = String::new();
+    enterprise.manager_name = String::new();
     row.enterprise = row.enterprise.filter(|details| *details != EnterpriseAttributes::default());
     // Cannot fail with `DuplicateKeyError`: neither a name nor an identity changed.
     let _ = tx.put::<Users>(user.key, row)?;

@@ -46,12 +46,14 @@ fn neither_scim_nor_an_import_reuses_an_erased_users_name() {
 fn an_erased_user_cannot_return_until_readmitted() {
     let fixture = setup();
     erase_completely(&fixture, MIRA, PSEUDONYM);
-    let (other, rejected) = (UserId([0xcc; 16]), Err(CreateUserError::Erased));
+    let other = UserId([0xcc; 16]);
+    let rejected = Err(CreateUserError::Erased);
     assert_eq!(try_import(&fixture, other, "MVogt", &[]), rejected);
     assert_eq!(try_import(&fixture, other, "mvogt2", &["MVOGT@example.org"]), rejected);
     assert_eq!(try_import(&fixture, MIRA, "mira", &[]), rejected, "the erased user's id is blocked too");
     assert_eq!(try_import(&fixture, other, "mira", &["mira@example.org"]), Ok(()));
-    let (realm, renamed) = (fixture.realm(), UserPatch { user_name: Some("mvogt".into()), ..UserPatch::default() });
+    let realm = fixture.realm();
+    let renamed = UserPatch { user_name: Some("mvogt".into()), ..UserPatch::default() };
     let by = Provenance::Provisioning;
     let update = || fixture.transact(|tx| user::update(tx, &realm, other, &renamed, None, by, &root())).map(drop);
     assert_eq!(update(), Err(UpdateUserError::Erased));

@@ -40,7 +40,8 @@ fn administrator() -> Caller {
 
 /// Completes all erasures, as the job does, and returns the counts of removed records.
 pub(super) fn run_erasure_job(fixture: &TestRealm) -> Vec<(String, u64)> {
-    let (mut removed_counts, job) = (Vec::new(), Caller::job("erasures"));
+    let mut removed_counts = Vec::new();
+    let job = Caller::job("erasures");
     for key in fixture.store.with_view(list_in_progress).unwrap() {
         let mut scan = ErasureScan::new(key.clone());
         loop {
@@ -127,7 +128,8 @@ pub(super) fn setup() -> TestRealm {
         event::record(tx, &chain, "registration.apply", &applied, account, &stranger).unwrap();
         event::record(tx, &chain, "registration.confirm", &applied, Value::Null, &stranger).unwrap();
         let mail = EmailContent { to: "mvogt@example.org".into(), subject: "Hello".into(), ..EmailContent::default() };
-        let (content, valid_until) = (MessageContent::Email(mail), None);
+        let content = MessageContent::Email(mail);
+        let valid_until = None;
         let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
         outbox::enqueue(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
         let one_time = one_time_link::OneTimeLink {
@@ -176,11 +178,13 @@ fn the_state_reveals_neither_an_erased_user_nor_their_ip_address() {
 
 /// Signs a user in from an IP address, with a user agent.
 fn sign_in_from(fixture: &TestRealm, user_id: UserId, ip: &str, browser: &str) {
-    let (realm, address) = (fixture.realm(), ip.parse().ok());
+    let realm = fixture.realm();
+    let address = ip.parse().ok();
     let user = fixture.store.with_view(|view| user::get(view, &vo(), user_id)).unwrap().unwrap();
     let hash = TokenHash::digest(browser.as_bytes());
     let seed = SessionParams { hash, amr: vec![Amr::Password], ip: address, user_agent: browser.into() };
-    let (chain, mira_caller) = (AuditChain::Realm("vo".to_owned()), Caller::anonymous(address, "r6").as_user(user_id));
+    let chain = AuditChain::Realm("vo".to_owned());
+    let mira_caller = Caller::anonymous(address, "r6").as_user(user_id);
     fixture.commit(|tx| {
         start_session(tx, &realm, user.clone(), &seed, None).unwrap();
         event::record(tx, &chain, "session.start", &user_id.to_string(), Value::Null, &mira_caller).unwrap();
@@ -217,7 +221,8 @@ fn other_users_lose_only_their_erased_manager() {
     let physics = EnterpriseAttributes { department: "Physics".into(), ..EnterpriseAttributes::default() };
     let below = EnterpriseAttributes { manager: MIRA.to_string(), manager_name: "Mira Vogt".into(), ..physics.clone() };
     let patch = UserPatch { enterprise: Some(below), ..UserPatch::default() };
-    let (realm, by) = (fixture.realm(), Provenance::Provisioning);
+    let realm = fixture.realm();
+    let by = Provenance::Provisioning;
     let before = fixture.transact(|tx| user::update(tx, &realm, BERT, &patch, None, by, &root())).unwrap().row;
     erase_completely(&fixture, MIRA, PSEUDONYM);
     let after = fixture.store.with_view(|view| user::get(view, &vo(), BERT)).unwrap().unwrap().row;
@@ -230,7 +235,8 @@ fn not_even_the_hash_of_a_former_email_remains() {
     create_user(&fixture, MIRA, "mira", None);
     let moved = Email { value: "mira@lab.example".into(), ..Email::default() };
     let patch = UserPatch { emails: Some(vec![moved]), ..UserPatch::default() };
-    let (realm, by) = (fixture.realm(), Provenance::Provisioning);
+    let realm = fixture.realm();
+    let by = Provenance::Provisioning;
     fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &root())).unwrap();
     assert!(
         !fixture.state_contains(&user::email_key("mira@example.org"))

@@ -20,7 +20,8 @@ const MIRA: UserId = UserId([1; 16]);
 fn setup_with_grace(grace: u32) -> TestRealm {
     let fixture = TestRealm::new();
     let fields = UserPatch { user_name: Some("mira".into()), ..UserPatch::default() };
-    let (realm, new) = (fixture.realm(), NewUser { id: MIRA, fields, provenance: Provenance::Import });
+    let realm = fixture.realm();
+    let new = NewUser { id: MIRA, fields, provenance: Provenance::Import };
     fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
     set_grace_days(&fixture, grace);
     fixture

@@ -197,7 +197,8 @@ mod tests {
             notified_count: 4,
             first_notified: vec![vec![5; 16]],
         };
-        let (request, notice) = (hex(&request.encode_to_vec()), hex(&notice.encode_to_vec()));
+        let request = hex(&request.encode_to_vec());
+        let notice = hex(&notice.encode_to_vec());
         compare("records-group-requests.txt", &format!("request: {request}\nnotice: {notice}\n"));
     }
 }

@@ -55,7 +55,8 @@ pub fn create_user(
     caller: &Caller,
 ) -> TxResult<Vec<String>, CreateUserError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
-    let (mut realm, mut notes) = (realm.clone(), Vec::new());
+    let mut realm = realm.clone();
+    let mut notes = Vec::new();
     realm.row.default_groups.clear();
     let mut new = NewUser { id: imported.id, fields: imported.fields.clone(), provenance: Provenance::Import };
     let factors = imported.factors.filter_usable(&realm.row);

@@ -30,7 +30,8 @@ impl TrustAnchor {
     /// Parses all anchors in a setting. Returns `None` if it does not follow [`TRUST_ANCHORS_FORMAT`].
     #[must_use]
     pub fn parse_all(text: &str) -> Option<Vec<Self>> {
-        let (mut rest, mut anchors) = (Some(text.trim()).filter(|text| text.len() <= MAX_BYTES)?, Vec::new());
+        let mut rest = Some(text.trim()).filter(|text| text.len() <= MAX_BYTES)?;
+        let mut anchors = Vec::new();
         while !rest.is_empty() {
             let (id, after) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
             let mut anchor = Self { id: Some(id).filter(|id| is_entity_id(id))?.to_owned(), keys: None };

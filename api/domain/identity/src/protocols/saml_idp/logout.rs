@@ -67,8 +67,8 @@ pub fn build_soap_request(
         find_client(read, &realm, &logout.client)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
     let idp = realm::get(read, &realm)?.map(|realm| load_provider(read, &realm)).transpose()?.flatten();
     let (Some(idp), Some(saml)) = (idp, client.and_then(|client| client.row.saml)) else { return Ok(None) };
-    let (index, id) =
-        (build_session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
+    let index = build_session_index(read, &(realm, user), &logout.client, &logout.sid)?;
+    let id = format!("_{}", hex(random));
     Ok(idp
         .single_logout(&saml.service_provider)
         .build_soap_request(&logout.url, (name, &index), &id, read.now().seconds())

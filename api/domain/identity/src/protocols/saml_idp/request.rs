@@ -70,7 +70,8 @@ impl PendingSamlRequest {
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
     /// if it does not.
     pub(super) fn select_authn_context(&self, methods: &[Amr]) -> Option<String> {
-        let (requested, actual) = (&self.request.contexts, Acr::from_methods(methods));
+        let requested = &self.request.contexts;
+        let actual = Acr::from_methods(methods);
         let is_satisfied = |class: &&String| match class.strip_prefix(CLASS_PREFIX) {
             Some("unspecified") => true,
             Some("Password" | "PasswordProtectedTransport") => methods.contains(&Amr::Password),

@@ -133,7 +133,8 @@ pub fn resolve_attributes(
         (0, end) | (end, 0) => end,
         (account, membership) => account.min(membership),
     };
-    let (mut fqans, mut generic) = (Vec::new(), Vec::new());
+    let mut fqans = Vec::new();
+    let mut generic = Vec::new();
     let mut omitted = selected_count - selected.len();
     omitted += fill_within_limit(&mut fqans, selected.iter().map(|fqan| fqan.format(vo.row.short_fqans)), String::len);
     let (user, row) = (user.key.1, user.row);
@@ -156,7 +157,8 @@ pub fn resolve_attributes(
 
 /// Adds items until their total size reaches [`MAX_BYTES`], and returns how many were omitted.
 fn fill_within_limit<T>(into: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
-    let (mut bytes, mut omitted) = (0, 0);
+    let mut bytes = 0;
+    let mut omitted = 0;
     for item in items {
         bytes += size(&item);
         if bytes <= MAX_BYTES {

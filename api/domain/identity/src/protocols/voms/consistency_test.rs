@@ -28,7 +28,8 @@ enum Operation {
 }
 
 fn any_operation() -> impl Strategy<Value = Operation> {
-    let (user, group) = (1..=USERS, 0..=GROUPS);
+    let user = 1..=USERS;
+    let group = 0..=GROUPS;
     let period = proptest::option::weighted(0.4, (0..20_u64, 1..40_u64));
     prop_oneof![
         6 => (user.clone(), group.clone(), period).prop_map(|(user, group, period)| Operation::Join { user, group, span: period }),
@@ -80,8 +81,8 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
             .unwrap();
         format!(" wlcg.groups:/{name}")
     });
-    let (plain, all_groups) =
-        (groups("openid wlcg.groups")?, groups(&format!("openid{}", by_name.collect::<String>()))?);
+    let plain = groups("openid wlcg.groups")?;
+    let all_groups = groups(&format!("openid{}", by_name.collect::<String>()))?;
     Some((plain.clone(), all_groups.difference(&plain).cloned().collect()))
 }
 
@@ -98,13 +99,15 @@ fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>
         let full_names = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
         Some(full_names.collect::<BTreeSet<_>>())
     };
-    let (plain, all) = (reported(false)?, reported(true)?);
+    let plain = reported(false)?;
+    let all = reported(true)?;
     Some((plain.clone(), all.difference(&plain).cloned().collect()))
 }
 
 fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
     for user in 1..=USERS {
-        let (token, certificate) = (token_groups(fixture, user), certificate_groups(fixture, user));
+        let token = token_groups(fixture, user);
+        let certificate = certificate_groups(fixture, user);
         // Tokens have no roles: a role that is not optional is a group that they always include.
         let reported = |group_sets: Option<(BTreeSet<String>, BTreeSet<String>)>| {
             group_sets.map(|(plain, requested)| {

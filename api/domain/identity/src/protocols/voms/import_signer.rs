@@ -74,7 +74,8 @@ pub fn import(
         Ok(warnings) => warnings,
         Err(failure) => return reject(failure.into()),
     };
-    let (subject, issuer) = (new.subject().to_openssl(), new.issuer().to_openssl());
+    let subject = new.subject().to_openssl();
+    let issuer = new.issuer().to_openssl();
     let current =
         get_signer(tx, &vo, SignerSlot::Current)?.map(|stored| stored.row.certificate_info()).transpose()?.flatten();
     // Sites compare these strings with their `.lsc` file.

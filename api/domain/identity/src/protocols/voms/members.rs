@@ -79,7 +79,8 @@ pub(crate) fn list_members(
         return Ok(Err(MemberListError::FqanNotFound));
     }
     let Some(realm_record) = realm::get(view, realm)? else { return Ok(Err(MemberListError::NotPublished)) };
-    let (now, page) = (view.now(), group::list_members(view, realm, group.key.1, after, limit)?);
+    let now = view.now();
+    let page = group::list_members(view, realm, group.key.1, after, limit)?;
     let next = if page.len() < limit { None } else { page.last().map(|last| last.key.1) };
     let mut members = Vec::with_capacity(page.len());
     for membership in page.into_iter().filter(|item| item.row.starts_ms <= now.0) {

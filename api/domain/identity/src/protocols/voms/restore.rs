@@ -20,7 +20,8 @@ pub(crate) fn copy_latest_signers(
         }
         let mut differs = false;
         for slot in SignerSlot::ALL {
-            let (current, latest) = (get_signer(tx, &vo, slot)?, get_signer(last, &vo, slot)?);
+            let current = get_signer(tx, &vo, slot)?;
+            let latest = get_signer(last, &vo, slot)?;
             if current.as_ref().map(|current| &current.row) == latest.as_ref().map(|latest| &latest.row) {
                 continue;
             }

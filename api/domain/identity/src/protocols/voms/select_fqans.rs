@@ -24,7 +24,8 @@ pub struct FqanRequest {
 /// # Errors
 /// Returns the text of a requested FQAN that the user does not have.
 pub(super) fn select<'a>(user_fqans: &'a [(Fqan, FqanKind)], request: &FqanRequest) -> Result<Vec<&'a Fqan>, String> {
-    let (mut selected, mut seen) = (Vec::new(), BTreeSet::new());
+    let mut selected = Vec::new();
+    let mut seen = BTreeSet::new();
     let mut add = |fqan: &'a Fqan| {
         if seen.insert(fqan) {
             selected.push(fqan);

@@ -137,7 +137,8 @@ fn signer_with_another_issuer_waits_for_the_switch() {
 
 #[test]
 fn cached_signer_matches_the_stored_one() {
-    let (cms, cache) = (VoFixture::migrated(), SignerCache::default());
+    let cms = VoFixture::migrated();
+    let cache = SignerCache::default();
     let current = || cms.0.store.with_view(|view| cache.current(view, &cms.vo())).unwrap().unwrap();
     let first = current();
     assert!(std::sync::Arc::ptr_eq(&first, &current()));
@@ -150,7 +151,8 @@ fn cached_signer_matches_the_stored_one() {
 fn signer_that_sites_would_reject_is_not_stored() {
     let cms = VoFixture::migrated();
     let key_pem = keys()[2].serialize_pem();
-    let (good, elsewhere) = (issue_certificate(2, "CA 1", HOST), issue_certificate(2, "CA 1", "other.example.org"));
+    let good = issue_certificate(2, "CA 1", HOST);
+    let elsewhere = issue_certificate(2, "CA 1", "other.example.org");
     let other_key = SignerError::KeyMismatch(format!("/CN={HOST}"));
     for (certificate, key, error) in [
         ("", None, VoError::InvalidSigner(SignerError::NoCertificate)),
@@ -195,7 +197,8 @@ fn keys_are_sealed_and_deleted_with_their_vo() {
 
 #[test]
 fn restored_cluster_uses_the_signer_that_sites_know() {
-    let (new, last) = (VoFixture::migrated(), VoFixture::migrated());
+    let new = VoFixture::migrated();
+    let last = VoFixture::migrated();
     last.import(&issue_certificate(1, "CA 2", HOST), None).unwrap();
     last.switch().unwrap();
     let take = || {

@@ -19,7 +19,8 @@ pub fn switch_signer(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &C
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
     let Some(next) = get_signer(tx, &vo, SignerSlot::Next)? else { return reject(VoError::NoNextSigner) };
-    let (now, new) = (tx.now(), load_signer(tx, &next)?);
+    let now = tx.now();
+    let new = load_signer(tx, &next)?;
     if let Err(error) = new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
         return reject(error.into());
     }

@@ -51,7 +51,8 @@ impl VoFixture {
 
     pub(super) fn add_labelled_group(&self, n: u8, name: &str, parent: Option<u8>, labels: &[&str]) {
         let label = |name: &&str| Label { name: (*name).to_owned(), ..Label::default() };
-        let (name, parent) = (name.to_owned(), parent.map(gid));
+        let name = name.to_owned();
+        let parent = parent.map(gid);
         let new =
             NewGroup { id: gid(n), name, parent, labels: labels.iter().map(label).collect(), ..NewGroup::default() };
         self.transact(|tx| group::create(tx, &realm(), &new, &root())).unwrap();
@@ -73,7 +74,8 @@ impl VoFixture {
         subject: &str,
         request: &FqanRequest,
     ) -> Result<VomsAttributes, VomsDenial> {
-        let (vo, holder) = (self.vo(), CertificateIdentity::from_names(subject, "CN=CA").unwrap());
+        let vo = self.vo();
+        let holder = CertificateIdentity::from_names(subject, "CN=CA").unwrap();
         self.store.with_view(|view| resolve_attributes(view, &vo, &holder, request)).unwrap()
     }
 
@@ -400,7 +402,8 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
     fixture.add_user(2, "ben");
     fixture.join(2, 5);
     let page = |fqan_filter: &str, after, limit| {
-        let (vo, fqan_filter) = (fixture.vo(), Fqan::parse(fqan_filter).ok());
+        let vo = fixture.vo();
+        let fqan_filter = Fqan::parse(fqan_filter).ok();
         fixture.store.with_view(|view| list_members(view, &vo, fqan_filter.as_ref(), after, limit)).unwrap()
     };
     let first = page("", None, 1).unwrap();

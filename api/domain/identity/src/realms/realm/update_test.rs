@@ -183,14 +183,16 @@ fn a_logo_is_a_small_png() {
     let stored = || fixture.store.with_view(|view| get_logo(view, &vo())).unwrap().map(|stored| stored.row.png);
     let with = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
     let picture = png(64, 64);
-    let (realm, before) = (fixture.realm(), fixture.revision());
+    let realm = fixture.realm();
+    let before = fixture.revision();
     assert_eq!(patch_realm(&fixture, &with(&picture)).unwrap(), realm, "the realm record is unchanged");
     assert_eq!(stored().as_ref(), Some(&picture));
     assert_ne!(fixture.revision(), before);
     let before = fixture.revision();
     patch_realm(&fixture, &with(&picture)).unwrap();
     assert_eq!(fixture.revision(), before, "nothing to do");
-    let (mut large, short) = (png(64, 64), &picture[..20]);
+    let mut large = png(64, 64);
+    let short = &picture[..20];
     large.resize(MAX_LOGO_BYTES + 1, 0);
     for (bad, reason) in [
         (&b"<svg/>"[..], LogoError::NotPng),

@@ -17,7 +17,8 @@ pub(super) fn repeat(
     revocation: &Revocation,
 ) -> Result<bool, AbortError> {
     let Some(stored) = user::get(tx, realm, id)? else { return Ok(false) };
-    let (key, mut row) = (stored.key, stored.row.clone());
+    let key = stored.key;
+    let mut row = stored.row.clone();
     match revocation.kind {
         // A deleted user is restored as suspended: their data may be the reason for the restore.
         RevocationKind::Suspension | RevocationKind::Deletion if row.status()? == UserStatus::Active => {

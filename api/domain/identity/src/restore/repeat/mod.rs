@@ -137,7 +137,8 @@ fn repeat_in_realm(
             Ok(true)
         }
         RevocationTarget::Role(target) => {
-            let (key, end_ms) = ((realm.clone(), target.0, target.1), revocation.end_ms);
+            let key = (realm.clone(), target.0, target.1);
+            let end_ms = revocation.end_ms;
             if end_ms > tx.now().0 {
                 let later =
                     tx.get::<RoleGrants>(&key)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
@@ -153,7 +154,8 @@ fn repeat_in_realm(
             Ok(deleted)
         }
         RevocationTarget::AppRole(target) => {
-            let (key, ends_ms) = ((realm.clone(), target.0, target.1.clone()), revocation.end_ms);
+            let key = (realm.clone(), target.0, target.1.clone());
+            let ends_ms = revocation.end_ms;
             if ends_ms <= tx.now().0 {
                 return tx.delete::<RoleAssignments>(&key);
             }

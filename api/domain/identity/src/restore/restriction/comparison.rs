@@ -38,7 +38,8 @@ impl<'a> StateComparison<'a> {
         last: &'a View<'a>,
         revocations: &'a Revocations,
     ) -> Result<Self, AbortError> {
-        let (mut revoked, mut left_groups) = (BTreeSet::new(), BTreeSet::new());
+        let mut revoked = BTreeSet::new();
+        let mut left_groups = BTreeSet::new();
         for revocation in revocations.iter().chain(revocations.excluded()) {
             revoked.insert((revocation.kind, &*revocation.realm, &revocation.target));
             if let RevocationTarget::Member(removal) = &revocation.target {

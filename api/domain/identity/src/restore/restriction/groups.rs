@@ -62,7 +62,8 @@ const fn is_shorter((starts_ms, ends_ms): (u64, u64), (new_start, new_end): (u64
 }
 
 pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
-    let ((realm, user, group), now) = (&change.key, states.last_state.now().0);
+    let (realm, user, group) = &change.key;
+    let now = states.last_state.now().0;
     if group::get(states.restore_point, realm, *group)?.is_none() || !states.has_user(realm, *user)? {
         return Ok(None);
     }
@@ -94,7 +95,8 @@ pub(crate) fn compare_organisation(
     change: &RowChange<Organisations>,
 ) -> ComparisonResult {
     let routing = |row: &Organisation| (row.domains.clone(), row.source.clone());
-    let (before, after) = (change.before.as_ref().map(routing), change.after.as_ref().map(routing));
+    let before = change.before.as_ref().map(routing);
+    let after = change.after.as_ref().map(routing);
     let Some(verb) = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
     Ok(Some(AccessReduction::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }
@@ -105,7 +107,8 @@ pub(crate) fn compare_assignment(
     states: &StateComparison<'_>,
     change: &RowChange<RoleAssignments>,
 ) -> ComparisonResult {
-    let ((realm, holder, role), now) = (&change.key, states.last_state.now().0);
+    let (realm, holder, role) = &change.key;
+    let now = states.last_state.now().0;
     let description = match (&change.before, &change.after) {
         (Some(before), Some(after)) if is_shorter((before.starts_ms, 0), (after.starts_ms, 0), now) => {
             format!("the role {role} starts later")

@@ -199,7 +199,8 @@ impl ChangeHistories {
         states: &StateComparison<'_>,
         revocations: &Revocations,
     ) -> Result<Vec<Restriction>, AbortError> {
-        let (excluded, repeated) = (&revocations.excluded_authors, repeated_removals(states.last_state, revocations)?);
+        let excluded = &revocations.excluded_authors;
+        let repeated = repeated_removals(states.last_state, revocations)?;
         let mut restrictions = Vec::new();
         for ((realm, subject, _), history) in &self.0 {
             let (heading, cause, hidden): (_, _, Vec<_>) = if subject_exists(states.last_state, realm, subject)? {

@@ -111,7 +111,8 @@ pub(super) fn list_excluded(
 ) -> Result<Vec<Restriction>, AbortError> {
     let mut restrictions = Vec::new();
     for revocation in revocations.excluded() {
-        let (realm, kind) = (RealmId::parse(&revocation.realm).ok(), revocation.kind.name());
+        let realm = RealmId::parse(&revocation.realm).ok();
+        let kind = revocation.kind.name();
         let for_holder = |holder: RoleHolder, role: String| match holder {
             RoleHolder::User(id) => AccessReduction::for_user(id, format!("{kind} {role}")),
             RoleHolder::Group(id) => AccessReduction::new(format!("{kind} {role} of group {id}")),

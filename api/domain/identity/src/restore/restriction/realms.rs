@@ -62,7 +62,8 @@ pub(crate) fn compare_identity_source(
     change: &RowChange<IdentitySources>,
 ) -> ComparisonResult {
     let effect = |row: &IdentitySource| IdentitySource { modified_ms: 0, ..row.clone() };
-    let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
+    let before = change.before.as_ref().map(effect);
+    let after = change.after.as_ref().map(effect);
     let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
     Ok(verb.map(|verb| AccessReduction::new(format!("identity source {}: {verb}", change.key.1))))
 }
@@ -83,7 +84,8 @@ pub(crate) fn compare_saml_idp(_: &StateComparison<'_>, change: &RowChange<SamlI
 
 pub(crate) fn compare_vo(_: &StateComparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {
     let effect = |row: &Vo| Vo { modified_ms: 0, ..row.clone() };
-    let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
+    let before = change.before.as_ref().map(effect);
+    let after = change.after.as_ref().map(effect);
     let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
     Ok(verb.map(|verb| AccessReduction::new(format!("VO {}: {verb}", change.key.1))))
 }
@@ -91,7 +93,8 @@ pub(crate) fn compare_vo(_: &StateComparison<'_>, change: &RowChange<Vos>) -> Co
 /// Compares an event subscription. A SCIM target that the restored cluster does not know keeps its accounts, and
 /// nothing will ever deactivate them.
 pub(crate) fn compare_subscription(_: &StateComparison<'_>, change: &RowChange<Subscriptions>) -> ComparisonResult {
-    let (before, after) = (change.before.as_ref(), change.after.as_ref());
+    let before = change.before.as_ref();
+    let after = change.after.as_ref();
     let is_forgotten = after.is_some_and(|new| {
         new.kind == "scim" && before.is_none_or(|old| (old.created_ms, &old.url) != (new.created_ms, &new.url))
     });

@@ -114,7 +114,8 @@ pub(crate) fn list_client_access(
             )?
             .is_ok()
         {
-            let (since_ms, until_ms) = (exchange.since_ms, Some(exchange.until_ms));
+            let since_ms = exchange.since_ms;
+            let until_ms = Some(exchange.until_ms);
             records.families.push(AccessRecord {
                 scopes: exchange.scopes()?,
                 granted_ms: since_ms,
@@ -124,7 +125,8 @@ pub(crate) fn list_client_access(
         by_client.insert(consent.key.2, records);
     }
     for family in read.all::<FamiliesOfUser>(&(realm.clone(), user))? {
-        let (grant, row) = (family.row.grant()?, &family.row);
+        let grant = family.row.grant()?;
+        let row = &family.row;
         let Ok(active) = grant::validate_user_grant(read, realm, grant, AccessMethod::RefreshToken)? else { continue };
         let record =
             AccessRecord { scopes: grant.scopes()?, granted_ms: row.created_ms, expires_ms: Some(row.expires_ms) };

@@ -37,7 +37,8 @@ pub(crate) fn record(
     expires_ms: u64,
     path_scopes: &[String],
 ) -> Result<(), AbortError> {
-    let (user, id) = (new_grant.user()?, new_grant.client()?);
+    let user = new_grant.user()?;
+    let id = new_grant.client()?;
     let key = (realm.clone(), user, id.clone());
     // Each file has its own path, so record the client's covering scopes, which stay the same.
     let client_scopes = client.scopes()?;

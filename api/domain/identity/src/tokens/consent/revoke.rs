@@ -47,7 +47,8 @@ pub fn revoke(
     let Consent { approvals, exchange } = tx.get::<Consents>(&key)?.map(|consent| consent.row).unwrap_or_default();
     tx.delete::<Consents>(&key)?;
     tx.touch::<ConsentNotBefore>(&key);
-    let (remembered, exchanged) = (!approvals.is_empty(), exchange.is_some());
+    let remembered = !approvals.is_empty();
+    let exchanged = exchange.is_some();
     let changes = json!({
         "client": client.as_str(), "remembered": remembered, "families": families, "exchanged": exchanged,
     });

@@ -104,7 +104,8 @@ fn revoking_consent_takes_effect_immediately() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
-    let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    let access = flow.issue_access_token(&redeemed.permit);
+    let token = redeemed.refresh.unwrap();
     let code = flow.issue_code(WEB_QUERY);
     let remove = |client| flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id(client), &root()));
     assert_eq!(remove("other"), Err(AccessNotFoundError));

@@ -74,7 +74,8 @@ pub(crate) fn authorize_token(
             amr: grant.amr()?,
         })
     } else {
-        let (user, amr) = (grant.user()?, grant.amr()?);
+        let user = grant.user()?;
+        let amr = grant.amr()?;
         let groups = requested.group_limit.cloned();
         TokenSubject::User(UserSubject {
             user,

@@ -37,9 +37,11 @@ type NamedWrite<'a> = (&'a str, &'a dyn Fn(&mut Tx<'_>) -> Result<TxDecision<()>
 fn revocation_conflicts_with_concurrent_issuance() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some(("openid profile offline_access", ConsentDuration::UntilRevoked))).unwrap();
-    let (token, unused) = (flow.issue_refresh_token("web"), flow.issue_code(WEB_QUERY));
-    let (realm, client, request) =
-        (flow.fixture.realm(), flow.authenticate_client("web"), flow.parse_request(WEB_QUERY));
+    let token = flow.issue_refresh_token("web");
+    let unused = flow.issue_code(WEB_QUERY);
+    let realm = flow.fixture.realm();
+    let client = flow.authenticate_client("web");
+    let request = flow.parse_request(WEB_QUERY);
     let audience = Audience::default();
     let group = GroupId([7; 16]);
     let new = NewGroup { id: group, name: "cms".into(), ..NewGroup::default() };

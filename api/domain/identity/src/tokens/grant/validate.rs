@@ -90,7 +90,8 @@ pub(crate) fn validate(
     grant: &Grant,
     method: AccessMethod,
 ) -> Result<Result<(StoredRecord<Clients>, GrantSubject), InactiveGrantReason>, AbortError> {
-    let (id, created) = (grant.client()?, Revision(grant.created_revision));
+    let id = grant.client()?;
+    let created = Revision(grant.created_revision);
     if !restore::is_revision_retained(read, created)? {
         return Ok(Err(InactiveGrantReason::AfterRestorePoint));
     }

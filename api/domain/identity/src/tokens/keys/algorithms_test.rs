@@ -31,7 +31,8 @@ fn create_client(fixture: &TokenFixture, name: &str, alg: &str, method: &str) ->
 /// Returns the signed userinfo response for the client.
 fn signed_userinfo(fixture: &TokenFixture, name: &str) -> String {
     let permit = fixture.redeem(name, 1, &scope_list(SCOPE), GrantType::AuthorizationCode).unwrap();
-    let (realm, signer) = (fixture.realm(), fixture.signer());
+    let realm = fixture.realm();
+    let signer = fixture.signer();
     let access = token::issue(&permit, &signer, [3; 16], None).unwrap().sign(&signer).unwrap();
     let userinfo = fixture.store.with_view(|view| {
         let access = token::verify(view, &realm, &fixture.keys, &access)?.unwrap();
@@ -130,8 +131,8 @@ fn unusable_algorithm_is_rejected() {
     }
     // Only the hash of this client's secret is stored.
     create_client(&fixture, "a", "RS256", "client_secret_basic").unwrap();
-    let (realm, patch) =
-        (fixture.realm(), ClientPatch { id_token_signed_response_alg: Some("HS256".into()), ..ClientPatch::default() });
+    let realm = fixture.realm();
+    let patch = ClientPatch { id_token_signed_response_alg: Some("HS256".into()), ..ClientPatch::default() };
     fixture.transact(|tx| client::update(tx, &realm, &id("a"), &patch, &root())).unwrap();
     assert_eq!(issue_id_token(&fixture, "a"), Err(KeyUnavailableError::SecretNotStored));
 }

@@ -67,7 +67,8 @@ pub(super) fn from_ec_pair(pair: &EcdsaKeyPair, kid: Kid) -> Result<GeneratedKey
 
 pub(super) fn from_rsa_pair(pair: &RsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
     let private: Pkcs8V1Der<'_> = pair.as_der().map_err(|_| KeyError)?;
-    let (public, alg) = (pair.public_key(), SigningAlg::Rs256);
+    let public = pair.public_key();
+    let alg = SigningAlg::Rs256;
     let jwk = json!({
         "kty": "RSA", "use": "sig", "kid": kid.as_str(),
         "e": BASE64_URL_SAFE_NO_PAD.encode(public.exponent().big_endian_without_leading_zero()),
@@ -78,7 +79,8 @@ pub(super) fn from_rsa_pair(pair: &RsaKeyPair, kid: Kid) -> Result<GeneratedKey,
 }
 
 fn from_ed25519_pair(pair: &Ed25519KeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
-    let (private, alg) = (pair.to_pkcs8v1().map_err(|_| KeyError)?, SigningAlg::EdDsa);
+    let private = pair.to_pkcs8v1().map_err(|_| KeyError)?;
+    let alg = SigningAlg::EdDsa;
     let jwk = json!({
         "kty": "OKP", "use": "sig", "crv": "Ed25519", "kid": kid.as_str(),
         "x": BASE64_URL_SAFE_NO_PAD.encode(pair.public_key().as_ref()), "alg": alg.name(),

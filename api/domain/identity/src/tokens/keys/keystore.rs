@@ -119,7 +119,8 @@ fn parse_key(key: &PrivateKey) -> Result<GeneratedKey, KeystoreError> {
     let kid =
         key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SUFFIX_LEN).and_then(|kid| Kid::parse(kid).ok());
     let kid = kid.ok_or(KeystoreError::InvalidKid)?;
-    let (rsa, ec) = (key.kty == "RSA", key.kty == "EC" && key.crv.as_deref() == Some("P-256"));
+    let rsa = key.kty == "RSA";
+    let ec = key.kty == "EC" && key.crv.as_deref() == Some("P-256");
     if !rsa && !ec {
         return Err(KeystoreError::UnsupportedKeyType(kid));
     }
@@ -137,7 +138,9 @@ fn decode_base64url(text: &str) -> Option<Zeroizing<Vec<u8>>> {
 }
 
 fn read_ec(key: &PrivateKey, kid: &Kid) -> Option<GeneratedKey> {
-    let (d, x, y) = (decode_base64url(&key.d)?, decode_base64url(&key.x)?, decode_base64url(&key.y)?);
+    let d = decode_base64url(&key.d)?;
+    let x = decode_base64url(&key.x)?;
+    let y = decode_base64url(&key.y)?;
     let point = [&[4], x.as_slice(), y.as_slice()].concat();
     let pair = EcdsaKeyPair::from_private_key_and_public_key(&ECDSA_P256_SHA256_FIXED_SIGNING, &d, &point).ok()?;
     from_ec_pair(&pair, kid.clone()).ok()

@@ -37,7 +37,8 @@ fn negate(s: [u8; SCALAR_LEN]) -> [u8; SCALAR_LEN] {
     for (digit, subtrahend) in out.iter_mut().zip(s).rev() {
         let (first, underflow) = digit.overflowing_sub(subtrahend);
         let (second, second_underflow) = first.overflowing_sub(u8::from(borrow));
-        (*digit, borrow) = (second, underflow || second_underflow);
+        *digit = second;
+        borrow = underflow || second_underflow;
     }
     out
 }

@@ -107,7 +107,9 @@ pub(super) fn replace(
     old: StoredRecord<SigningKeys>,
     next: StoredRecord<SigningKeys>,
 ) -> Result<(), AbortError> {
-    let (now, kid, replaced) = (tx.now().0, next.key.1.to_string(), old.key.1.to_string());
+    let now = tx.now().0;
+    let kid = next.key.1.to_string();
+    let replaced = old.key.1.to_string();
     put_key(tx, old.key, SigningKey { replaced_ms: now, ..with_state(old.row, KeyState::Published)? })?;
     put_key(tx, next.key, SigningKey { activated_ms: now, ..with_state(next.row, KeyState::Active)? })?;
     allowed.record_event(tx, "key.activate", &kid, json!({ "replaces": replaced }))

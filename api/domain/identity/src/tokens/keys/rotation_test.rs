@@ -26,7 +26,9 @@ fn token_kid(token: &str) -> String {
 fn service_that_fetches_the_key_set_daily_never_rejects_a_token() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
-    let (mut cached_kids, mut signers, mut generated_keys) = (Vec::new(), std::collections::BTreeSet::new(), 0);
+    let mut cached_kids = Vec::new();
+    let mut signers = std::collections::BTreeSet::new();
+    let mut generated_keys = 0;
     // The keys of unexpired tokens, with the hour in which those tokens expire.
     let mut living: Vec<(u64, String)> = Vec::new();
     for hour in 0..540 * 24_u64 {

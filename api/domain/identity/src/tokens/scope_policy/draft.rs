@@ -61,7 +61,8 @@ impl ScopePolicyDraft {
 
     /// Returns the scopes that the changed policy names, and those of `others` that it matches.
     pub(crate) fn affected_scopes(&self, others: Vec<Scope>) -> Result<ScopeList, AbortError> {
-        let (mut scopes, mut matchers) = (others, Vec::new());
+        let mut scopes = others;
+        let mut matchers = Vec::new();
         for row in &self.changed {
             scopes.extend(list_named_scopes(row)?);
             matchers.push((ScopeMatcher::from_policy(row)?, row.rule()?));

@@ -101,7 +101,8 @@ impl ApplicablePolicies {
         let mut policies = Vec::new();
         for stored in stored_policies {
             let Some(level) = find_level(&stored.row, facts)? else { continue };
-            let (rule, matcher) = (stored.row.rule()?, ScopeMatcher::from_policy(&stored.row)?);
+            let rule = stored.row.rule()?;
+            let matcher = ScopeMatcher::from_policy(&stored.row)?;
             let group = if let UserSelector::Group(group) = stored.row.selector()? { Some(group) } else { None };
             policies.push(CompiledPolicy { level, group, id: stored.key.1, rule, matcher });
         }

@@ -89,7 +89,8 @@ fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
 #[test]
 fn two_hundred_combinations_match_the_model() {
     let mut rng = TestRng(7);
-    let (mut empty, mut full) = (0, 0);
+    let mut empty = 0;
+    let mut full = 0;
     for round in 0..200 {
         let fixture = TokenFixture::new(&new_realm("vo"), "openid profile compute.read storage.read:/");
         fixture.add_user(2, "bob");

@@ -101,8 +101,8 @@ impl DpopProof {
         possession: ProofOfPossession,
     ) -> Result<Result<ProofOfPossession, DpopError>, AbortError> {
         let at = |seconds: u64| Timestamp(seconds.saturating_mul(1000));
-        let (valid_from, valid_until) =
-            (at(self.iat.saturating_sub(LEEWAY_SECONDS)), at(self.iat.saturating_add(LEEWAY_SECONDS)));
+        let valid_from = at(self.iat.saturating_sub(LEEWAY_SECONDS));
+        let valid_until = at(self.iat.saturating_add(LEEWAY_SECONDS));
         if tx.now() < valid_from || tx.now() >= valid_until {
             return Ok(Err(DpopError::OutsideTimeWindow));
         }

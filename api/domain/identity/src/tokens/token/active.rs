@@ -90,7 +90,8 @@ pub fn check_active(
     realm: &RealmId,
     token: &VerifiedToken,
 ) -> Result<Result<ActiveToken, InactiveTokenReason>, AbortError> {
-    let (claims, now) = (&token.claims, read.now().seconds());
+    let claims = &token.claims;
+    let now = read.now().seconds();
     if now >= claims.exp {
         return Ok(Err(InactiveTokenReason::Expired));
     }

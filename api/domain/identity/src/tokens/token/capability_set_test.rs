@@ -63,7 +63,9 @@ fn refresh_with_the_set_gets_no_more_than_was_granted() {
     let fixture = setup();
     let scope =
         fixture.explain("app", 1, &format!("offline_access storage.read:/alarm {SET}")).outcome.unwrap().to_string();
-    let (realm, app, created_revision) = (fixture.realm(), fixture.login("app").unwrap(), fixture.revision().0);
+    let realm = fixture.realm();
+    let app = fixture.login("app").unwrap();
+    let created_revision = fixture.revision().0;
     let stored_grant =
         Grant { client_id: "app".into(), user: uid(1).0.to_vec(), scope, created_revision, ..Grant::default() };
     let token = fixture
@@ -81,7 +83,8 @@ fn refresh_with_the_set_gets_no_more_than_was_granted() {
             Some(&["storage.read:/later"]),
         )
         .unwrap();
-    let (scopes, audience) = (scope_list(SET), Audience::default());
+    let scopes = scope_list(SET);
+    let audience = Audience::default();
     let presented = PresentedRefresh {
         token: token.reveal(),
         scopes: Some(&scopes),

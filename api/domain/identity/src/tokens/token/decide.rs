@@ -330,7 +330,8 @@ pub(super) fn decide_with(
     realm: &StoredRecord<Realms>,
     request: &DecisionInput<'_>,
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
-    let (client, settings) = (&request.client.row, &realm.row);
+    let client = &request.client.row;
+    let settings = &realm.row;
     if request.client.key.0 != realm.key {
         return Err(AbortError::corrupt("client of another realm"));
     }

@@ -134,7 +134,8 @@ pub(super) fn evaluate(
     realm: &StoredRecord<Realms>,
     input: &EvaluationInput<'_>,
 ) -> Result<TokenEvaluation, AbortError> {
-    let (held, path_scopes) = (input.client.row.scopes()?, realm.row.path_scopes.as_slice());
+    let held = input.client.row.scopes()?;
+    let path_scopes = realm.row.path_scopes.as_slice();
     let profile = JwtProfile::choose(&held, realm.row.default_profile()?);
     let (token_user, user_error) = load_user(read, realm, input)?;
     let mut error = check_client(input).or(user_error);
@@ -150,8 +151,8 @@ pub(super) fn evaluate(
             verdicts
         }
         (Some(_), Some(token_user)) => {
-            let (policies, roles) =
-                (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
+            let policies = token_user.load_policies(read, realm)?;
+            let roles = load_roles(read, realm, token_user, &held)?;
             let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
             let verdicts = evaluate_scopes((&held, path_scopes), input.scopes, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
@@ -178,7 +179,8 @@ pub(super) fn current_user_scopes(
     scopes: &ScopeList,
 ) -> Result<ScopeList, AbortError> {
     let held = client.row.scopes()?;
-    let (policies, roles) = (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
+    let policies = token_user.load_policies(read, realm)?;
+    let roles = load_roles(read, realm, token_user, &held)?;
     let verdicts = evaluate_scopes((&held, &realm.row.path_scopes), ScopeSource::Grant(scopes), |scope| {
         evaluate_for_user(&policies, token_user, &roles, scope)
     });
@@ -280,7 +282,8 @@ fn expand_capability_sets(
             *verdict = ScopeVerdict::Rejected(ScopeRequestError::NotMember(scope.clone()));
             continue;
         };
-        let (permitted, held) = (policies.scopes_permitted_to(group, held), HeldScopes::new(held, path_scopes));
+        let permitted = policies.scopes_permitted_to(group, held);
+        let held = HeldScopes::new(held, path_scopes);
         additional.extend(
             permitted
                 .iter()

@@ -115,7 +115,8 @@ fn issue_through_endpoints(
     requested: &ScopeList,
 ) -> Result<(ScopeList, Vec<String>), IssueTokenError> {
     let Some(user) = user else {
-        let (realm, client) = (fixture.realm(), fixture.login(app).unwrap());
+        let realm = fixture.realm();
+        let client = fixture.login(app).unwrap();
         let request = IssueTokenRequest {
             client: &client,
             subject: TokenSubject::Client,
@@ -175,7 +176,9 @@ fn explain_request(fixture: &TokenFixture, app: &str, user: Option<u8>, requeste
 #[test]
 fn an_explanation_equals_what_is_issued() {
     let mut rng = TestRng(11);
-    let (mut issued_count, mut rejected_count, mut dropped) = (0, 0, 0);
+    let mut issued_count = 0;
+    let mut rejected_count = 0;
+    let mut dropped = 0;
     for fixture_index in 0..FIXTURES {
         let fixture = random_fixture(&mut rng);
         for case in 0..CASES {

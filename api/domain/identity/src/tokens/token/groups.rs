@@ -26,7 +26,8 @@ pub(super) fn select(scopes: &ScopeList, groups: &[TokenGroup]) -> Vec<String> {
             out.push(name);
         }
     };
-    let (mut has_group_scope, mut has_plain_scope) = (false, false);
+    let mut has_group_scope = false;
+    let mut has_plain_scope = false;
     for scope in scopes.iter().filter_map(parse_group_scope) {
         has_group_scope = true;
         match scope {

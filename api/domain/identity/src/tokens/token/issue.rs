@@ -168,7 +168,8 @@ pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<
 /// the groups and attributes that belong to the token's profile.
 fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
     let Some(user_login) = &permit.login else { return Map::new() };
-    let (profile, include_authn_info) = (permit.profile, permit.authn_info);
+    let profile = permit.profile;
+    let include_authn_info = permit.authn_info;
     let mut out = user_login.user.token_claims(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.

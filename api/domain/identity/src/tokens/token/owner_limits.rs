@@ -29,7 +29,8 @@ fn load_active_owners(
     client: &StoredRecord<Clients>,
     method: AccessMethod,
 ) -> Result<Option<Vec<StoredRecord<Users>>>, AbortError> {
-    let ((realm, id), mut owners) = (&client.key, Vec::new());
+    let (realm, id) = &client.key;
+    let mut owners = Vec::new();
     for id in registration::list_accountable_owners(read, realm, id)? {
         let Some(owner) = load_active_user(read, realm, id, method)? else { return Ok(None) };
         owners.push(owner);
@@ -39,7 +40,8 @@ fn load_active_owners(
 
 /// Lists the owners whose status prevents a client from getting the scopes that its owners chose.
 pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Vec<UserId>, AbortError> {
-    let ((realm, id), mut blocked) = (&client.key, Vec::new());
+    let (realm, id) = &client.key;
+    let mut blocked = Vec::new();
     if client.row.can_act_for_itself() && !client.row.owner_scope.is_empty() {
         for id in registration::list_accountable_owners(read, realm, id)? {
             let owner =
@@ -72,7 +74,8 @@ pub(super) fn apply(
     };
     for owner in owners {
         let owner = TokenUser::load(read, realm, owner)?;
-        let (policies, roles) = (owner.load_policies(read, realm)?, load_roles(read, realm, &owner, &chosen)?);
+        let policies = owner.load_policies(read, realm)?;
+        let roles = load_roles(read, realm, &owner, &chosen)?;
         for (scope, verdict) in verdicts.iter_mut().filter(is_limited) {
             *verdict = evaluate_for_user(&policies, &owner, &roles, scope);
         }

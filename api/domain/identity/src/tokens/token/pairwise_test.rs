@@ -11,10 +11,9 @@ use crate::testing::{id, root};
 const SCOPES: &str = "openid aarc";
 
 fn set_sector(fixture: &TokenFixture, sector: &str) {
-    let (realm, patch) = (
-        fixture.realm(),
-        ClientPatch { pairwise_sector: Some(sector.into()), allow_introspection: Some(true), ..ClientPatch::default() },
-    );
+    let realm = fixture.realm();
+    let patch =
+        ClientPatch { pairwise_sector: Some(sector.into()), allow_introspection: Some(true), ..ClientPatch::default() };
     fixture.transact(|tx| client::update(tx, &realm, &id("app"), &patch, &root())).unwrap();
 }
 
@@ -55,7 +54,8 @@ fn c10_logout_and_requests_understand_a_pairwise_subject() {
     let flow = FlowFixture::new();
     flow.patch_client("web", &ClientPatch { pairwise_sector: Some("rp.example".into()), ..ClientPatch::default() });
     let permit = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit;
-    let (inner_fixture, realm) = (&flow.fixture, flow.fixture.realm());
+    let inner_fixture = &flow.fixture;
+    let realm = flow.fixture.realm();
     let signer = inner_fixture.store.with_view(|view| {
         inner_fixture.keys.id_token_signer(view, &realm.row, flow.authenticate_client("web").stored())
     });

@@ -189,7 +189,8 @@ mod tests {
     fn preview_matches_the_endpoints() {
         let fixture = TokenFixture::with_default_realm("openid profile email storage.read:/");
         fixture.transact(|tx| registration::add_owner(tx, &vo(), &id("app"), uid(1), &root())).unwrap();
-        let (realm, session) = (fixture.realm(), start_session(&fixture, 1));
+        let realm = fixture.realm();
+        let session = start_session(&fixture, 1);
         let caller = Caller::session(&session, None, "r");
         let requested = scope_list("openid profile");
         let preview = fixture.store.with_view(|view| {
@@ -209,7 +210,8 @@ mod tests {
     fn users_cannot_preview_other_users_clients() {
         let fixture = TokenFixture::with_default_realm("openid");
         fixture.add_client("robot", "storage.read:/", ClientPatch::default());
-        let (realm, session) = (fixture.realm(), start_session(&fixture, 1));
+        let realm = fixture.realm();
+        let session = start_session(&fixture, 1);
         let caller = Caller::session(&session, None, "r");
         let look = |id: Option<&ClientId>| {
             fixture

@@ -58,8 +58,8 @@ impl Table for ErasedSubjects {
 
 /// Keeps a user on the revocation list when their marker is about to be erased.
 pub(crate) fn record_erased_user(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
-    let (at, expires_ms) =
-        ((realm.clone(), pairwise::to_subject(tx, realm, ERASED_SECTOR, user)?), tx.now().plus_ms(RETENTION_MS).0);
+    let at = (realm.clone(), pairwise::to_subject(tx, realm, ERASED_SECTOR, user)?);
+    let expires_ms = tx.now().plus_ms(RETENTION_MS).0;
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     tx.put::<ErasedSubjects>(at, RevokedGrant { expires_ms }).map(drop)
 }
@@ -197,7 +197,8 @@ pub fn build_revocation_page(
     }
     let expired =
         audit::revision_before(view, realm.key.as_str(), Timestamp(view.now().0.saturating_sub(RETENTION_MS)))?;
-    let (sector, entries) = (caller.record().pairwise_sector.as_str(), BTreeMap::new());
+    let sector = caller.record().pairwise_sector.as_str();
+    let entries = BTreeMap::new();
     let mut builder = PageBuilder {
         view,
         realm: &realm.key,

@@ -64,7 +64,8 @@ mod tests {
 
     #[test]
     fn record_is_deleted_once_all_tokens_have_expired() {
-        let (fixture, grant) = (TestRealm::new(), GrantId([7; 16]));
+        let fixture = TestRealm::new();
+        let grant = GrantId([7; 16]);
         let revoked = |fixture: &TestRealm, revision| {
             fixture.store.with_view(|view| is_revoked(view, &vo(), grant, revision)).unwrap()
         };

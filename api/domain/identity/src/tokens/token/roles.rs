@@ -32,7 +32,8 @@ impl TokenRoles {
         (token_user, profile): (&TokenUser, JwtProfile),
         applications: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, AbortError> {
-        let (mut catalogues, mut relevant) = (CatalogueCache::new(read, &client.key.0), Vec::new());
+        let mut catalogues = CatalogueCache::new(read, &client.key.0);
+        let mut relevant = Vec::new();
         let clients =
             applications.into_iter().filter(|id| access::can_carry_roles(client, id) && ClientId::parse(id).is_ok());
         for application in clients.chain((profile == JwtProfile::Kc).then_some("")) {
@@ -73,7 +74,8 @@ impl TokenRoles {
         for EffectiveAppRole { role, .. } in &self.0 {
             by_application.entry(role.application()).or_default().insert(role.name());
         }
-        let (realm_roles, mut out) = (by_application.remove(""), Map::new());
+        let realm_roles = by_application.remove("");
+        let mut out = Map::new();
         by_application.retain(|application, _| applications.contains(application));
         if profile == JwtProfile::Kc {
             out.extend(realm_roles.map(|names| (REALM_ACCESS.to_owned(), json!({ ROLES: names }))));

@@ -40,8 +40,8 @@ fn evaluate_policies(
     (token_user, policies): (&TokenUser, &[StoredRecord<ScopePolicies>]),
     scopes: &ScopeList,
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
-    let (policies, roles) =
-        (ApplicablePolicies::for_user(policies, token_user.facts())?, load_roles(read, realm, token_user, scopes)?);
+    let policies = ApplicablePolicies::for_user(policies, token_user.facts())?;
+    let roles = load_roles(read, realm, token_user, scopes)?;
     let decision = |scope: &Scope| match evaluate_for_user(&policies, token_user, &roles, scope) {
         ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)) => Some((scope.clone(), decision)),
         _ => None,
@@ -105,7 +105,8 @@ impl ScopePolicySimulation {
                 .map(|(scope, _)| scope)
                 .collect())
         };
-        let (before, after) = (granted_under(&self.draft.before)?, granted_under(&self.draft.after)?);
+        let before = granted_under(&self.draft.before)?;
+        let after = granted_under(&self.draft.after)?;
         let difference =
             |some: &[Scope], others: &[Scope]| some.iter().filter(|item| !others.contains(item)).cloned().collect();
         Ok([difference(&after, &before), difference(&before, &after)])

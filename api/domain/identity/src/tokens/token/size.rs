@@ -36,10 +36,12 @@ pub fn estimate_size(
     audience: &Audience,
 ) -> Result<Option<TokenSizeEstimate>, AbortError> {
     let (Some(user), Ok(scopes)) = (request.user, preview_scopes(read, realm, request)?) else { return Ok(None) };
-    let (grant, amr) = (GrantId([0; 16]), vec![Amr::Password, Amr::OneTimePassword]);
+    let grant = GrantId([0; 16]);
+    let amr = vec![Amr::Password, Amr::OneTimePassword];
     let subject =
         TokenSubject::User(UserSubject { user, grant_id: grant, auth_time_ms: read.now().0, amr, group_limit: None });
-    let (client, method) = (request.client, request.client.row.auth_method()?);
+    let client = request.client;
+    let method = request.client.row.auth_method()?;
     let input = DecisionInput {
         client,
         auth_method: method,

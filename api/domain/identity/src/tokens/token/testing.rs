@@ -145,7 +145,8 @@ impl TokenFixture {
     }
 
     pub(crate) fn explain(&self, app: &str, user: u8, scopes: &str) -> TokenExplanation {
-        let (realm, scopes) = (self.realm(), scope_list(scopes));
+        let realm = self.realm();
+        let scopes = scope_list(scopes);
         let explanation = self.store.with_view(|view| {
             let client = client::get(view, &vo(), &id(app))?.unwrap();
             let request = PreviewRequest {
@@ -170,7 +171,8 @@ impl TokenFixture {
         scopes: &ScopeList,
         by: GrantType,
     ) -> Result<TokenPermit, IssueTokenError> {
-        let (realm, client) = (self.realm(), self.login(app).unwrap());
+        let realm = self.realm();
+        let client = self.login(app).unwrap();
         let subject = UserSubject {
             user: uid(user),
             grant_id: GrantId([9; 16]),

@@ -147,7 +147,9 @@ fn scopes_removed_from_a_client_are_removed_from_its_tokens() {
 #[test]
 fn introspection_needs_permission() {
     let fixture = setup();
-    let (realm, robot, token) = (fixture.realm(), fixture.login("robot").unwrap(), fixture.issue_token("robot"));
+    let realm = fixture.realm();
+    let robot = fixture.login("robot").unwrap();
+    let token = fixture.issue_token("robot");
     let response = fixture.store.with_view(|view| introspect(view, &realm, &fixture.keys, &robot, &token)).unwrap();
     assert_eq!(response, Err(IntrospectionDenial::NotAllowed));
 }
@@ -178,7 +180,8 @@ fn token_expires_by_cluster_time() {
 #[test]
 fn revoked_token_is_inactive_and_remembered_until_it_expires() {
     let fixture = setup();
-    let (token, other) = (fixture.issue_token("robot"), fixture.issue_token("storage"));
+    let token = fixture.issue_token("robot");
+    let other = fixture.issue_token("storage");
     assert_eq!(fixture.revoke("robot", &token), RevocationOutcome::Revoked);
     assert!(!fixture.is_active(&token));
     assert!(fixture.is_active(&other));
@@ -188,7 +191,8 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
 
     let tables = crate::tables();
     let swept = |fixture: &TestRealm| {
-        let (now, snapshot) = (fixture.store.with_view(|view| Ok(view.now())).unwrap(), fixture.store.kv().snapshot());
+        let now = fixture.store.with_view(|view| Ok(view.now())).unwrap();
+        let snapshot = fixture.store.kv().snapshot();
         let attempt = raft_store_core::AttemptId([0; 16]);
         sweep::build_next_entry(&snapshot, &tables, 1, now, attempt, now.plus_ms(1_000))
             .unwrap()

@@ -239,7 +239,8 @@ fn grant_without_scopes_yields_a_token_without_scopes() {
 fn later_policy_applies_to_refresh_introspection_and_userinfo() {
     let fixture = TokenFixture::with_default_realm(ALL);
     let requested = "openid profile email storage.read:/x";
-    let (permit, token) = (fixture.permit(requested), fixture.issue_access_token(requested));
+    let permit = fixture.permit(requested);
+    let token = fixture.issue_access_token(requested);
     assert_eq!(permit.scopes().to_string(), requested);
     let selector = UserSelector::Group(gid(1));
     fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Path, selector, Some(&["storage.read:/"])).unwrap();
@@ -367,8 +368,8 @@ fn at_hash_is_the_left_half_of_the_tokens_hash() {
 fn id_token_and_access_token_are_not_interchangeable() {
     for fixture in [TokenFixture::with_default_realm(ALL), wlcg_fixture(), fixture_with_authn_info(JwtProfile::Iam)] {
         let permit = fixture.permit("openid profile email wlcg.groups");
-        let (id_token, access) =
-            (fixture.issue_id_token(&permit, Some("n"), true), fixture.issue_access_token("openid profile"));
+        let id_token = fixture.issue_id_token(&permit, Some("n"), true);
+        let access = fixture.issue_access_token("openid profile");
         let realm = fixture.realm();
         let as_access =
             |text: &str| fixture.store.with_view(|view| verify(view, &realm, &fixture.keys, text)).unwrap().err();
@@ -414,7 +415,8 @@ fn revoking_a_user_token_makes_it_inactive() {
 #[test]
 fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let (realm, app) = (fixture.realm(), fixture.login("app").unwrap());
+    let realm = fixture.realm();
+    let app = fixture.login("app").unwrap();
     let requested = "openid profile offline_access";
     let access = fixture.issue_access_token(requested);
     let record = grant::Grant {
@@ -462,7 +464,8 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
 #[test]
 fn user_with_the_maximum_number_of_groups_can_sign_in() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let (more, by) = (u16::try_from(group::MAX_MEMBERSHIPS - 3).unwrap(), Provenance::Administrator);
+    let more = u16::try_from(group::MAX_MEMBERSHIPS - 3).unwrap();
+    let by = Provenance::Administrator;
     for n in 0..more {
         let mut id = GroupId([7; 16]);
         id.0[..2].copy_from_slice(&n.to_be_bytes());
@@ -535,14 +538,15 @@ fn path_parameters_do_not_bypass_a_denial() {
 
 #[test]
 fn an_unverified_email_address_is_marked_wherever_it_appears() {
-    let (fixture, email) = (TokenFixture::with_default_realm(ALL), "director@example.org");
+    let fixture = TokenFixture::with_default_realm(ALL);
+    let email = "director@example.org";
     let emails = Some(vec![user::Email { value: email.into(), primary: true, ..user::Email::default() }]);
     let patch = user::UserPatch { emails, ..user::UserPatch::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
     let permit = fixture.permit("openid email");
-    let (id_token, access_token) =
-        (fixture.issue_id_token(&permit, None, false), fixture.issue_access_token("openid email"));
+    let id_token = fixture.issue_id_token(&permit, None, false);
+    let access_token = fixture.issue_access_token("openid email");
     for claims in [
         crate::protocols::oauth::authorize::testing::decode_claims(&id_token),
         fixture.userinfo(&access_token).unwrap(),

@@ -87,7 +87,8 @@ pub fn build_userinfo(
         out.insert("aud".into(), active.client.key.1.as_str().into());
     }
     out.extend(build_claims(&token_user, &scopes, &token.claims));
-    let (profile, client_ids) = (JwtProfile::from_claims(&token.claims), [active.client.key.1.as_str()]);
+    let profile = JwtProfile::from_claims(&token.claims);
+    let client_ids = [active.client.key.1.as_str()];
     let roles = TokenRoles::load(read, &active.client, (&token_user, profile), client_ids)?;
     if !roles.is_empty()
         && (Amr::is_multi_factor(&token.authentication().1)

@@ -60,7 +60,8 @@ impl Fixture {
             let grant_types = Some(grants.map(|grant| grant.name().to_owned()).collect());
             fixture.flow().patch_client(client, &ClientPatch { grant_types, ..ClientPatch::default() });
         }
-        let (rule, description) = (PolicyRule::Permit, String::new());
+        let rule = PolicyRule::Permit;
+        let description = String::new();
         let any = ExchangePolicyFields {
             description,
             rule,
@@ -150,7 +151,8 @@ impl Fixture {
     /// Gives Anna what she needs for an access method. The returned closure tells whether she gets access.
     #[expect(clippy::too_many_lines, reason = "a few lines for each way")]
     fn prepare(&self, method: AccessMethod) -> Box<dyn Fn() -> bool + '_> {
-        let (flow, fixture) = (self.flow(), self.test_realm());
+        let flow = self.flow();
+        let fixture = self.test_realm();
         let request = DirectGrantRequest {
             scopes: None,
             audience: Box::leak(Box::new(Audience::default())),
@@ -164,15 +166,18 @@ impl Fixture {
                 matches!(complete_attempt(fixture, &attempt, true, None), Ok(SignInProgress::SignedIn(_)))
             }),
             AccessMethod::Certificate => Box::new(move || {
-                let (realm, new) = (fixture.realm(), self.new_session(Amr::Certificate));
+                let realm = fixture.realm();
+                let new = self.new_session(Amr::Certificate);
                 let outcome = fixture.transact(|tx| {
                     with_certificate(tx, &realm, &self.certificate, &new, None, &Caller::anonymous(None, ""))
                 });
                 matches!(outcome, Ok(SignInProgress::SignedIn(_)))
             }),
             AccessMethod::Provider => Box::new(move || {
-                let (realm, new) = (fixture.realm(), self.new_session(Amr::External));
-                let (by, anonymous) = (crate::SourceId::parse("lab").unwrap(), Caller::anonymous(None, ""));
+                let realm = fixture.realm();
+                let new = self.new_session(Amr::External);
+                let by = crate::SourceId::parse("lab").unwrap();
+                let anonymous = Caller::anonymous(None, "");
                 let outcome = fixture.transact(|tx| {
                     let anna = user::get(tx, &vo(), ANNA)?.unwrap();
                     crate::authentication::signin::with_provider(tx, &realm, (anna, &by), &new, None, &anonymous)
@@ -202,7 +207,8 @@ impl Fixture {
                 })
             }
             AccessMethod::OneTimeLink => {
-                let (token, kind) = (TokenHash::digest(b"link"), LinkKind::SetPassword);
+                let token = TokenHash::digest(b"link");
+                let kind = LinkKind::SetPassword;
                 fixture.transact(|tx| one_time_link::create(tx, &vo(), ANNA, kind, (token, HOUR), &root())).unwrap();
                 Box::new(move || {
                     fixture.store.with_view(|view| one_time_link::validate(view, &vo(), &token)).unwrap().is_ok()
@@ -213,12 +219,14 @@ impl Fixture {
                 let anna = Caller::session(&session, None, "r");
                 Box::new(move || {
                     let attempt = begin_attempt(fixture, "anna", HOME_IP, None).unwrap();
-                    let (realm, new) = (fixture.realm(), correct_password_hash());
+                    let realm = fixture.realm();
+                    let new = correct_password_hash();
                     fixture.transact(|tx| change_password(tx, &realm, &attempt, &VERIFIED_PROOF, &new, &anna)).is_ok()
                 })
             }
             AccessMethod::PasswordGrant => Box::new(move || {
-                let (realm, client) = (fixture.realm(), flow.authenticate_client("web"));
+                let realm = fixture.realm();
+                let client = flow.authenticate_client("web");
                 let attempt = fixture
                     .transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP)))
                     .unwrap();
@@ -226,7 +234,8 @@ impl Fixture {
                 fixture.transact(|tx| redeem_password(tx, &realm, &client, &presented)).is_ok()
             }),
             AccessMethod::CertificateGrant => Box::new(move || {
-                let (realm, client) = (fixture.realm(), flow.authenticate_client("web"));
+                let realm = fixture.realm();
+                let client = flow.authenticate_client("web");
                 let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000);
                 let presented =
                     PresentedCertificate { certificate: &self.certificate, expires_at: ends, fqans: None, request };
@@ -264,7 +273,8 @@ impl Fixture {
                         grant_id: GrantId([6; 16]),
                         refresh_secret: &[5; 32],
                     };
-                    let (realm, client) = (fixture.realm(), flow.authenticate_client("other"));
+                    let realm = fixture.realm();
+                    let client = flow.authenticate_client("other");
                     fixture.transact(|tx| exchange::redeem(tx, &realm, &fixture.keys, &client, &presented)).is_ok()
                 })
             }

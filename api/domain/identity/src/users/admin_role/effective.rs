@@ -76,7 +76,8 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     if group_grants.is_empty() {
         return Ok(grants);
     }
-    let (now, memberships) = (read.now(), group::list_memberships(read, realm, user)?);
+    let now = read.now();
+    let memberships = group::list_memberships(read, realm, user)?;
     let started = memberships.iter().filter(|item| item.row.starts_ms <= now.0);
     let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.key.2, item.row.ends_ms)).collect();
     for (group, role) in group_grants {

@@ -177,7 +177,8 @@ pub fn grant(
     if ends_ms.is_some_and(|end| end <= tx.now().0) {
         return reject(RoleError::AlreadyExpired);
     }
-    let (key, ends_ms) = ((realm.clone(), holder, role), ends_ms.unwrap_or_default());
+    let key = (realm.clone(), holder, role);
+    let ends_ms = ends_ms.unwrap_or_default();
     let old = tx.get::<RoleGrants>(&key)?;
     if old.as_ref().is_some_and(|old| old.row.ends_ms == ends_ms) {
         return Ok(TxDecision::NoWrite(Ok(())));

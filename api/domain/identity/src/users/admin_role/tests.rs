@@ -120,7 +120,8 @@ fn roles_are_deleted_with_their_holder_or_managed_group() {
 #[test]
 fn invalid_grants_are_rejected() {
     let scene = fixture();
-    let (ben, team) = (RoleHolder::User(BEN), RoleHolder::Group(TEAM));
+    let ben = RoleHolder::User(BEN);
+    let team = RoleHolder::Group(TEAM);
     for (role, holder, ends_ms, expected) in [
         (Role::Auditor, RoleHolder::User(uid(99)), None, RoleError::UserNotFound),
         (Role::Auditor, RoleHolder::Group(gid(99)), None, RoleError::GroupNotFound),
@@ -150,7 +151,8 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
     let level = ClusterLevel(2);
     let at = scene.store.with_view(|view| Ok(view.position())).unwrap();
     scene.store.kv().write(Batch { writes: vec![ApplyPosition { level, ..at }.to_write_op()] }).unwrap();
-    let (ben, soon) = (RoleHolder::User(BEN), Some(START.0 + 9_000));
+    let ben = RoleHolder::User(BEN);
+    let soon = Some(START.0 + 9_000);
     for (role, holder, ends_ms) in [
         (Role::Auditor, ben, None),
         (Role::UserAdministrator, ben, None),

@@ -75,7 +75,8 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
         role_revision: u64,
         is_requested: &dyn Fn(&str) -> bool,
     ) -> Result<BTreeSet<RoleName>, AbortError> {
-        let (mut found, mut pending) = (BTreeSet::new(), vec![(role.clone(), role_revision)]);
+        let mut found = BTreeSet::new();
+        let mut pending = vec![(role.clone(), role_revision)];
         while let Some((role, role_revision)) = pending.pop() {
             // Only realm roles can include roles of other applications.
             if found.contains(&role) || !(role.application().is_empty() || is_requested(role.application())) {
@@ -101,7 +102,8 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
         user: UserId,
         is_requested: &dyn Fn(&str) -> bool,
     ) -> Result<Vec<EffectiveAppRole>, AbortError> {
-        let (read, realm) = (self.read, self.realm);
+        let read = self.read;
+        let realm = self.realm;
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
         if has_group_assignments(read, realm)? {
             let groups = group::effective_groups(read, realm, user)?;
@@ -161,7 +163,8 @@ pub fn assigned_to_groups(
     realm: &RealmId,
     groups: &[GroupId],
 ) -> Result<BTreeSet<RoleName>, AbortError> {
-    let (mut catalogues, mut roles) = (CatalogueCache::new(read, realm), BTreeSet::new());
+    let mut catalogues = CatalogueCache::new(read, realm);
+    let mut roles = BTreeSet::new();
     if has_group_assignments(read, realm)? {
         for group in groups {
             for StoredRecord { key: (_, _, role), row, .. } in list_assignments(read, realm, RoleHolder::Group(*group))?

@@ -105,8 +105,8 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         let Some(expiry) = view.get::<ExpiryStates>(&(user.key.0.clone(), LifecycleSubject::User(user.key.1)))? else {
             return Ok(Value::Null);
         };
-        let (stage, cause) =
-            (expiry.row.stage().ok().map(ExpiryStage::name), expiry.row.cause().ok().map(ExpiryCause::name));
+        let stage = expiry.row.stage().ok().map(ExpiryStage::name);
+        let cause = expiry.row.cause().ok().map(ExpiryCause::name);
         let timestamps = [("since_ms", expiry.row.since_ms), ("until_ms", expiry.row.until_ms)];
         let fields = [("stage", json!(stage)), ("cause", json!(cause))];
         Ok(object(fields.into_iter().chain(timestamps.map(|(name, at)| (name, json!(at))))))

@@ -65,7 +65,8 @@ pub(super) fn remove(
     caller: &Caller,
     allowed: &WriteAccess<'_>,
 ) -> TxResult<(), DeleteGroupError> {
-    let (realm, id) = (&stored.key.0, stored.key.1);
+    let realm = &stored.key.0;
+    let id = stored.key.1;
     if !access::can_delete_referenced_group(caller, &stored.row)
         && let Some(referrers) = list_blockers(tx, realm, &ReferenceTarget::Group(id))?
     {

@@ -48,7 +48,8 @@ impl<'a> GroupList<'a> {
         read: &impl Read,
         realm: &RealmId,
     ) -> Result<(Vec<StoredRecord<Groups>>, Vec<&'a str>), AbortError> {
-        let (mut found, mut missing): (Vec<StoredRecord<Groups>>, _) = (Vec::new(), Vec::new());
+        let mut found: Vec<StoredRecord<Groups>> = Vec::new();
+        let mut missing = Vec::new();
         for entry in &self.0 {
             let by_id = GroupId::parse(entry).map_or(Ok(None), |id| get(read, realm, id))?;
             match by_id.map_or_else(|| find_by_full_name(read, realm, entry), |group| Ok(Some(group)))? {

@@ -57,7 +57,8 @@ mod tests {
         let settings = SettingsPatch { default_groups: Some(groups), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
         fixture.transact(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
-        let (id, realm) = (UserId([7; 16]), fixture.realm());
+        let id = UserId([7; 16]);
+        let realm = fixture.realm();
         let fields = UserPatch { user_name: Some("mira".into()), ..UserPatch::default() };
         let new = NewUser { id, fields, provenance: Provenance::Provisioning };
         fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();

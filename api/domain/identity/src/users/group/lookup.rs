@@ -207,7 +207,8 @@ pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
     let mut out = Vec::new();
     for (id, group) in &groups {
         if let Some(full_name) = effective_full_name(&groups, *id) {
-            let (labels, ends_ms) = (group.labels.clone(), started.get(id).copied().unwrap_or_default());
+            let labels = group.labels.clone();
+            let ends_ms = started.get(id).copied().unwrap_or_default();
             out.push(EffectiveGroup { id: *id, full_name, optional: group.is_optional(), labels, ends_ms });
         }
     }

@@ -339,7 +339,8 @@ impl DescendantCache {
     }
 
     fn contains(&mut self, tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
-        let (mut visited, mut next) = (Vec::new(), Some(id));
+        let mut visited = Vec::new();
+        let mut next = Some(id);
         let is_descendant = loop {
             let Some(id) = next else { break false };
             if let Some(existing) = self.cached.get(&id) {
@@ -369,7 +370,8 @@ pub fn memberships_within(
     user: UserId,
     group: GroupId,
 ) -> Result<Vec<GroupId>, AbortError> {
-    let (mut groups, mut descendants) = (Vec::new(), DescendantCache::new(group));
+    let mut groups = Vec::new();
+    let mut descendants = DescendantCache::new(group);
     for StoredRecord { key: (.., id), .. } in list_memberships(tx, realm, user)? {
         if id == group || descendants.contains(tx, realm, id)? {
             groups.push(id);

@@ -133,7 +133,8 @@ mod tests {
 
     #[test]
     fn invalid_leaf_names_are_rejected() {
-        let (long, huge) = ("x".repeat(MAX_LEAF_NAME + 1), "x".repeat(10_000_000));
+        let long = "x".repeat(MAX_LEAF_NAME + 1);
+        let huge = "x".repeat(10_000_000);
         for bad in [
             "",
             ".",

@@ -254,7 +254,8 @@ mod tests {
     }
 
     fn join_group(fixture: &TestRealm, user: UserId, n: u8, period: MembershipPeriod) {
-        let (group, by) = (GroupId([n; 16]), Provenance::Administrator);
+        let group = GroupId([n; 16]);
+        let by = Provenance::Administrator;
         fixture.transact(|tx| add_member(tx, &vo(), user, group, Some(period), by, &root())).unwrap();
     }
 

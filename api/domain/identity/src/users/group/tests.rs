@@ -15,7 +15,8 @@ pub(super) fn uid(n: u8) -> UserId {
 
 pub(super) fn create_user(fixture: &TestRealm, n: u8) {
     let fields = UserPatch { user_name: Some(format!("user{n}")), ..UserPatch::default() };
-    let (realm, new) = (fixture.realm(), NewUser { id: uid(n), fields, provenance: Provenance::Import });
+    let realm = fixture.realm();
+    let new = NewUser { id: uid(n), fields, provenance: Provenance::Import };
     fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
 }
 
@@ -119,7 +120,9 @@ fn siblings_have_different_names() {
 fn only_one_of_two_concurrent_creations_with_the_same_name_succeeds() {
     let world = fixture();
     let new = |n, name: &str| NewGroup { id: gid(n), name: name.into(), parent: Some(gid(1)), ..NewGroup::default() };
-    let (first, same_name, other_name) = (new(8, "x"), new(9, "X"), new(9, "y"));
+    let first = new(8, "x");
+    let same_name = new(9, "X");
+    let other_name = new(9, "y");
     assert!(world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &same_name, &root())));
     assert!(!world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &other_name, &root())));
 }

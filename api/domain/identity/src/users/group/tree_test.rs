@@ -25,7 +25,9 @@ enum Operation {
 }
 
 fn any_operation() -> impl Strategy<Value = Operation> {
-    let (group, user, name) = (1..=GROUPS, 1..=USERS, 0..4_u8);
+    let group = 1..=GROUPS;
+    let user = 1..=USERS;
+    let name = 0..4_u8;
     let ends = proptest::option::weighted(0.3, 1..60_u64);
     prop_oneof![
         4 => (group.clone(), proptest::option::of(group.clone()), name.clone())

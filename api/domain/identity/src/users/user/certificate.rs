@@ -62,7 +62,8 @@ impl CertificateIdentity {
             return Err(CertificateError::NotPem);
         }
         let name = |name| DistinguishedName::from_x509(name).map_err(|_| CertificateError::InvalidName);
-        let (subject, issuer) = (name(certificate.subject())?, name(certificate.issuer())?);
+        let subject = name(certificate.subject())?;
+        let issuer = name(certificate.issuer())?;
         Ok(Self { subject, issuer, pem: String::new() })
     }
 

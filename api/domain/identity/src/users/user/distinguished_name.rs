@@ -245,7 +245,8 @@ fn parse_value(text: &str) -> Result<(AttributeValue, Option<char>, &str), Inval
 
 /// Returns the offset of the first separator that is neither escaped nor quoted, or the text's length if there is none.
 fn find_value_end(text: &str) -> Result<usize, InvalidDnError> {
-    let (mut escaped, mut quoted) = (false, false);
+    let mut escaped = false;
+    let mut quoted = false;
     for (position, c) in text.char_indices() {
         match c {
             _ if escaped => escaped = false,

@@ -47,7 +47,8 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     tx.put::<crate::users::app_role::RoleAssignments>(editor, crate::users::app_role::RoleAssignment::default())
         .unwrap()
         .unwrap();
-    let (user, realm) = (user_id.0.to_vec(), vo);
+    let user = user_id.0.to_vec();
+    let realm = vo;
     let hash = password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [4; 16], "tea-pot at 5").unwrap();
     password::put(tx, &vo(), user_id, &hash, 0).unwrap();
     let _ = tx.put::<Memberships>((realm(), user_id, GROUP), Membership::default()).unwrap();
@@ -119,7 +120,8 @@ fn tables_referring_to(fixture: &TestRealm, user_id: UserId) -> BTreeSet<TableId
 #[test]
 fn deletion_leaves_only_what_the_tables_declare() {
     let fixture = TestRealm::new();
-    let (anna, ben) = (uid(0xa1), uid(0xb2));
+    let anna = uid(0xa1);
+    let ben = uid(0xb2);
     create_user(&fixture, &new_user(0xa1, "s3cret-anna", &["s3cret-anna@example.org"])).unwrap();
     create_user(&fixture, &new_user(0xb2, "ben", &[])).unwrap();
     fixture.commit(|tx| put_all_user_records(tx, anna, ben));
@@ -176,7 +178,8 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
         fixture.commit(|tx| tx.put::<RefreshFamilies>((vo(), GrantId([n; 16])), family.clone()).unwrap().unwrap());
         uid(n)
     });
-    let (began, index) = (layout::row_key(Backfills::ID, &0_u16.to_bytes()), layout::index_key(EXCHANGED_BY_USER, &[]));
+    let began = layout::row_key(Backfills::ID, &0_u16.to_bytes());
+    let index = layout::index_key(EXCHANGED_BY_USER, &[]);
     let later = fixture.store.kv().dump().into_iter().filter(|(_, key, _)| *key == began || key.starts_with(&index));
     let writes: Vec<WriteOp> = later.map(|(space, key, _)| WriteOp::Set(space, key, None)).collect();
     assert_eq!(writes.len(), 3);

@@ -290,8 +290,8 @@ fn commit_link(
         return reject(LinkIdentityError::TooMany(kind));
     }
     let (realm, id) = &stored.key;
-    let (before, now) =
-        (UserByLinkedIdentity::keys(&stored.key, &stored.row), UserByLinkedIdentity::keys(&stored.key, &row));
+    let before = UserByLinkedIdentity::keys(&stored.key, &stored.row);
+    let now = UserByLinkedIdentity::keys(&stored.key, &row);
     for (_, kind_byte, first, second) in now.into_iter().filter(|key| !before.contains(key)) {
         if erasure::is_identity_of_erased(tx, realm, &(kind_byte, first, second))? {
             return reject(LinkIdentityError::Erased(kind));

@@ -71,7 +71,8 @@ pub fn find_by_identity(
         let normalise = |name: &str| {
             DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.normalised().into())
         };
-        let (normalised_subject, normalised_issuer) = (normalise(&subject), normalise(&issuer));
+        let normalised_subject = normalise(&subject);
+        let normalised_issuer = normalise(&issuer);
         if (&normalised_subject, &normalised_issuer) != (&subject, &issuer) {
             holder =
                 read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, normalised_subject, normalised_issuer))?;

@@ -62,7 +62,8 @@ pub(super) fn resolve_status(
     active: bool,
     caller: &Caller,
 ) -> Result<UserStatus, ManagedBySourceError> {
-    let (is_local, suspended_locally) = (is_managed_by_other(row, caller), row.is_suspended_locally());
+    let is_local = is_managed_by_other(row, caller);
+    let suspended_locally = row.is_suspended_locally();
     let is_active = match &mut row.managed {
         None => active,
         Some(managed) if is_local => {
@@ -73,7 +74,8 @@ pub(super) fn resolve_status(
             active
         }
         Some(managed) => {
-            (managed.suspended, managed.suspended_locally) = (!active, !active && suspended_locally);
+            managed.suspended = !active;
+            managed.suspended_locally = !active && suspended_locally;
             active && !suspended_locally
         }
     };
@@ -95,7 +97,8 @@ pub fn set_source_link(
     if user.row.managed == managed {
         return Ok(Ok(user.clone()));
     }
-    let (key, row) = (user.key.clone(), User { managed, ..user.row.clone() });
+    let key = user.key.clone();
+    let row = User { managed, ..user.row.clone() };
     Ok(tx.put::<Users>(key.clone(), row.clone())?.map(|()| StoredRecord::uncommitted(key, row)))
 }
 

@@ -40,7 +40,8 @@ pub fn move_issuer(
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
-    let (mut row, now) = (stored.row.clone(), raft_store_core::Read::now(tx).0);
+    let mut row = stored.row.clone();
+    let now = raft_store_core::Read::now(tx).0;
     let mut certificates: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
     for certificate in row.certificates.drain(..) {
         let certificate = if is_issued_by(from, &certificate) {

@@ -27,7 +27,8 @@ fn normalised_words(name: &str) -> Vec<String> {
 /// Returns the keys that similar names share: the first word of the given name and one word of the family name, in
 /// either order. So `Mira Vogt`, `Vogt, Mira`, `Mira Anna VOGT` and `Mira Vogt-Lund` are similar.
 fn similarity_keys(name: &NameParts) -> BTreeSet<String> {
-    let (mut given, mut family) = (normalised_words(&name.given), normalised_words(&name.family));
+    let mut given = normalised_words(&name.given);
+    let mut family = normalised_words(&name.family);
     if given.is_empty() && family.is_empty() {
         given = normalised_words(&name.formatted);
         family = given.split_off(given.len().min(1)).pop().into_iter().collect();

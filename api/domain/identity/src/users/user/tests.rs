@@ -162,7 +162,8 @@ fn users_and_clients_never_share_an_id() {
     fixture.create_client(&client, grants.clone()).unwrap();
     assert_eq!(create_user(&fixture, &new_user(2, "bob", &[])), Err(CreateUserError::IdInUse));
 
-    let (realm, secret) = (fixture.realm(), crate::clients::client::ClientSecret::from_random(&[1; 64]));
+    let realm = fixture.realm();
+    let secret = crate::clients::client::ClientSecret::from_random(&[1; 64]);
     let id = ClientId::parse(&uid(3).to_string()).unwrap();
     let client = crate::clients::client::NewClient { id, fields: grants, dynamically_registered: false };
     let conflicts = fixture.has_conflict(
@@ -274,7 +275,8 @@ fn audit_event_names_changed_fields_but_not_their_values() {
     let row = update_user(&fixture, 1, &patch).unwrap();
     assert_eq!((row.title.as_str(), row.user_name.as_str()), ("Queen", "alicia"));
     let events = fixture.events();
-    let (created, changed) = (&events[events.len() - 2], &events[events.len() - 1]);
+    let created = &events[events.len() - 2];
+    let changed = &events[events.len() - 1];
     assert_eq!(created["what"], "user.create");
     assert_eq!(created["object"], uid(1).to_string());
     assert_eq!(created["changes"].to_string(), r#"{"fields":["userName","emails"],"active":true,"password":false}"#);
@@ -288,7 +290,8 @@ fn audit_event_names_changed_fields_but_not_their_values() {
 fn update_without_changes_writes_nothing() {
     let fixture = TestRealm::new();
     create_user(&fixture, &new_user(1, "alice", &["a@example.org"])).unwrap();
-    let (before, events) = (fixture.revision(), fixture.events().len());
+    let before = fixture.revision();
+    let events = fixture.events().len();
     let stored = find_user(&fixture, 1).unwrap();
     let realm = fixture.realm();
     let same = UserPatch { active: Some(true), ..rename_patch("alice") };
@@ -301,7 +304,8 @@ fn update_without_changes_writes_nothing() {
 fn stale_revision_is_reported() {
     let fixture = TestRealm::new();
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
-    let (realm, stored) = (fixture.realm(), find_user(&fixture, 1).unwrap());
+    let realm = fixture.realm();
+    let stored = find_user(&fixture, 1).unwrap();
     let with = |revision| {
         let patch = UserPatch { title: Some(format!("{revision:?}")), ..UserPatch::default() };
         fixture.transact(|tx| update(tx, &realm, uid(1), &patch, Some(revision), Provenance::Administrator, &root()))

@@ -68,7 +68,8 @@ fn build_patch(
     old: Option<&StoredItem>,
     metadata: Option<&Secret>,
 ) -> Result<ClientPatch, Problem> {
-    let (mut all, stored) = (desired.clone(), old.map(|old| old.fields.clone()).unwrap_or_default());
+    let mut all = desired.clone();
+    let stored = old.map(|old| old.fields.clone()).unwrap_or_default();
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| all.contains_key(*field)) {
         return Err(bad_request(format!(
             "{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
@@ -103,8 +104,10 @@ pub(super) fn write(
     if let Some(other) = secrets.keys().find(|field| ![SECRET, METADATA].contains(&field.as_str())) {
         return Err(bad_request(format!("{other}: only {SECRET} and {METADATA} can be given by reference")).into());
     }
-    let (id, realm, caller, mut written) =
-        (parse_id(name)?, context.load_realm(tx)?, &context.caller, WriteReport::default());
+    let id = parse_id(name)?;
+    let realm = context.load_realm(tx)?;
+    let caller = &context.caller;
+    let mut written = WriteReport::default();
     let invalid_secret =
         || bad_request(format!("{SECRET}: must be {MIN_SECRET_CHARS} to 512 printable ASCII characters"));
     let secret =
@@ -134,8 +137,8 @@ pub(super) fn write(
     if old.is_some() {
         client::update(tx, &realm, &id, &fields, caller).into_result()?;
     } else {
-        let (new, generated) =
-            (NewClient { id: id.clone(), fields, dynamically_registered: false }, ClientSecret::from_random(random));
+        let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
+        let generated = ClientSecret::from_random(random);
         client::create(tx, &realm, &new, secret.as_ref().unwrap_or(&generated), caller).into_result()?;
     }
     if let Some(secret) = &secret {

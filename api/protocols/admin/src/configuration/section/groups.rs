@@ -30,11 +30,10 @@ struct GroupConfig {
 }
 
 pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option<&str>) -> ConfigResult<NamePage> {
-    let (access, after) = (
-        context.authorize_read(view)?,
-        after.map(GroupId::parse).transpose().map_err(|_| bad_request("after must be a group ID"))?,
-    );
-    let (page, mut names) = (access.groups(after, PAGE_SIZE)?, Vec::new());
+    let access = context.authorize_read(view)?;
+    let after = after.map(GroupId::parse).transpose().map_err(|_| bad_request("after must be a group ID"))?;
+    let page = access.groups(after, PAGE_SIZE)?;
+    let mut names = Vec::new();
     for group in page.iter().filter(|group| group.row.source.is_empty()) {
         names.extend(access.full_name(group.key.1)?);
     }
@@ -44,7 +43,8 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     let access = context.authorize_read(read)?;
     let Some(stored) = access.group_by_full_name(name)? else { return Ok(None) };
-    let (id, row) = (stored.key.1, stored.row);
+    let id = stored.key.1;
+    let row = stored.row;
     if access.full_name(id)?.is_some_and(|stored_name| stored_name != name) {
         return Ok(None);
     }
@@ -129,12 +129,14 @@ pub(super) fn write(
     random: &[u8; 64],
 ) -> ConfigResult<()> {
     let GroupConfig { description, external_id, labels, attributes, .. } = parse_fields(desired)?;
-    let (labels, attributes) = (to_record_parts(&labels), to_record_parts(&attributes));
+    let labels = to_record_parts(&labels);
+    let attributes = to_record_parts(&attributes);
     if let Some(old) = old {
         if let Some(old_name) = old.fields.get(GROUP_NAME).and_then(Value::as_str) {
             rename(tx, context, parse_id(old)?, (old_name, name))?;
         }
-        let (description, external_id) = (Some(description), Some(external_id));
+        let description = Some(description);
+        let external_id = Some(external_id);
         let patch =
             GroupPatch { name: None, description, labels: Some(labels), attributes: Some(attributes), external_id };
         group::update(tx, &context.realm, parse_id(old)?, &patch, None, &context.caller).into_result()?;

@@ -119,8 +119,8 @@ fn build_values(
 /// Builds the change that gives the identity source its desired state, including the key that a new source needs.
 pub(super) async fn build_change(context: &ConfigContext, desired: &DesiredItem) -> Result<SourceChange, Problem> {
     let Some(fields) = &desired.fields else { return Ok(SourceChange::default()) };
-    let (preset, request) =
-        (find_preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?, context.renewed_request());
+    let preset = find_preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?;
+    let request = context.renewed_request();
     let stored = context.services.store.view(&request, Freshness::Linearizable, |view| {
         transaction_step::split_abort(read(view, context, &desired.name))
     });

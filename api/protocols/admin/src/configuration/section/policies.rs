@@ -42,7 +42,8 @@ fn remove_first<T: PartialEq>(items: &mut Vec<T>, target: &T) -> bool {
 }
 
 pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
-    let (access, mut entries) = (context.authorize_read(read)?, Vec::new());
+    let access = context.authorize_read(read)?;
+    let mut entries = Vec::new();
     for stored in access.policies()? {
         let mut policy = ScopePolicyView::from_stored(&stored)?.policy;
         if let Some(Ok(id)) = policy.group.as_deref().map(GroupId::parse) {
@@ -61,7 +62,8 @@ pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> 
 }
 
 pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
-    let (PolicyListConfig { list }, access) = (parse_fields(desired)?, context.authorize_read(tx)?);
+    let PolicyListConfig { list } = parse_fields(desired)?;
+    let access = context.authorize_read(tx)?;
     let resolve = |policy: &woad_admin_api::scope_policy::ScopePolicyRequest| match crate::scope_policies::parse_fields(
         policy, access,
     ) {

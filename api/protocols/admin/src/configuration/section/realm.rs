@@ -33,7 +33,8 @@ struct AupConfig {
 }
 
 fn diff_field(name: &str, stored: &ItemFields, desired: &ItemFields) -> Option<FieldDifference> {
-    let (from, to) = (stored.get(name).cloned().unwrap_or_default(), desired.get(name)?.clone());
+    let from = stored.get(name).cloned().unwrap_or_default();
+    let to = desired.get(name)?.clone();
     (from != to).then(|| FieldDifference { field: name.to_owned(), from, to })
 }
 
@@ -45,7 +46,8 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext) -> ConfigResult<St
 }
 
 pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<WriteReport> {
-    let (RealmNamesConfig { display_name, .. }, stored) = (parse_fields(desired)?, read(tx, context)?.fields);
+    let RealmNamesConfig { display_name, .. } = parse_fields(desired)?;
+    let stored = read(tx, context)?.fields;
     realm::update(tx, &context.realm, &RealmPatch { display_name, ..RealmPatch::default() }, None, &context.caller)
         .into_result()?;
     let compared = ["issuer", "hosts"].iter().filter_map(|name| diff_field(name, &stored, desired)).collect();
@@ -67,8 +69,9 @@ pub(super) fn write_settings(
     desired: &ItemFields,
 ) -> ConfigResult<WriteReport> {
     let is_operator = access::check_permissions(tx, &context.realm, &context.caller, &[Permission::Operate])? == [true];
-    let (stored, mut changed, mut written) =
-        (read_settings(tx, context)?.fields, ItemFields::new(), WriteReport::default());
+    let stored = read_settings(tx, context)?.fields;
+    let mut changed = ItemFields::new();
+    let mut written = WriteReport::default();
     for name in desired.keys() {
         let single_field = ItemFields::from_iter([(name.clone(), desired.get(name).cloned().unwrap_or(Value::Null))]);
         let is_realm_setting =
@@ -85,7 +88,10 @@ pub(super) fn write_settings(
 
 pub(super) fn read_aup(read: &impl Read, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
     Ok(aup::get(read, &context.realm)?.map(|aup::AcceptableUsePolicy { document: row, terms }| {
-        let (url, text, description, reminder_days) = (row.url, row.text, row.description, row.reminder_days);
+        let url = row.url;
+        let text = row.text;
+        let description = row.description;
+        let reminder_days = row.reminder_days;
         StoredItem::new(
             &context.realm,
             to_non_empty_fields(&AupConfig {

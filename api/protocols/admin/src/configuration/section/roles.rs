@@ -36,8 +36,8 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 }
 
 pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
-    let (RoleConfig { description, includes, needs_approval, groups }, role_name) =
-        (parse_fields(desired)?, role::parse_name(name)?);
+    let RoleConfig { description, includes, needs_approval, groups } = parse_fields(desired)?;
+    let role_name = role::parse_name(name)?;
     let ConfigContext { realm, caller, .. } = context;
     let holders = groups
         .iter()

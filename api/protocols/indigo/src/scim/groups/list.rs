@@ -23,7 +23,8 @@ pub(super) struct PartialGroup(#[schemars(with = "GroupObject")] Value);
 type ListResult<T> = Result<ScimResponse<Json<ListResponse<T>>>, IamError>;
 
 pub(super) async fn list_groups(call: IamCall) -> ListResult<PartialGroup> {
-    let (page, attributes) = (parse_page(&call)?, AttributeProjection::from_call(&call));
+    let page = parse_page(&call)?;
+    let attributes = AttributeProjection::from_call(&call);
     let list = call.find_page(
         Permission::ReadUsers,
         page,
@@ -38,7 +39,8 @@ pub(super) async fn list_groups(call: IamCall) -> ListResult<PartialGroup> {
 
 /// Lists a group's members, sorted by user name.
 pub(super) async fn list_members(call: IamCall<(), IdPath>) -> ListResult<ResourceReference> {
-    let (page, id) = (parse_page(&call)?, parse_group_id(&call.path));
+    let page = parse_page(&call)?;
+    let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let list = call.find_page(
         permission,
@@ -56,7 +58,8 @@ pub(super) async fn list_members(call: IamCall<(), IdPath>) -> ListResult<Resour
 
 /// Lists a group's direct subgroups, sorted by name.
 pub(super) async fn list_subgroups(call: IamCall<(), IdPath>) -> ListResult<ResourceReference> {
-    let (page, id) = (parse_page(&call)?, parse_group_id(&call.path));
+    let page = parse_page(&call)?;
+    let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let list = call.read(|view| {
         let access = call.authorize_read(view, permission)?;

@@ -98,14 +98,16 @@ pub(super) async fn handle(call: IamCall<PatchGroupRequest, IdPath>) -> Result<(
         operations.iter().map(|entry| Ok((entry.op, entry.parse_members()?))).collect();
     let result = call.transact(|tx| {
         call.authorize(tx, permission)?;
-        let (id, members) = (id.clone()?, members.clone()?);
+        let id = id.clone()?;
+        let members = members.clone()?;
         load_group(&call, tx, permission, id)?;
         if members.iter().map(|(_, members)| members.len()).sum::<usize>() > MAX_MEMBER_CHANGES {
             let text = format!("A request can add or remove at most {MAX_MEMBER_CHANGES} members");
             return Err(IamError::Message(StatusCode::PAYLOAD_TOO_LARGE, text).into());
         }
         for (op, members) in members {
-            let (mut joining, mut leaving) = (Vec::new(), Vec::new());
+            let mut joining = Vec::new();
+            let mut leaving = Vec::new();
             match op {
                 PatchOp::Add => joining = members,
                 PatchOp::Remove => leaving = members,

@@ -13,7 +13,8 @@ use crate::operation::{IamCall, ScimResponse};
 use crate::path::IdPath;
 
 pub(super) async fn handle(call: IamCall<GroupInput, IdPath>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
-    let (input, id) = (call.body(Permission::Provision).await?, parse_group_id(&call.path));
+    let input = call.body(Permission::Provision).await?;
+    let id = parse_group_id(&call.path);
     let result = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;

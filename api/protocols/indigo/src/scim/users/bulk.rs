@@ -135,12 +135,15 @@ pub(super) async fn handle(call: IamCall<BulkRequest>) -> Result<ScimResponse<Js
     if request.operations.is_empty() || request.operations.iter().any(lacks_bulk_id) {
         return Err(IamError::bad_request("Invalid Bulk Request: [POST operations require a bulkId]"));
     }
-    let (mut created, mut outcomes, mut failed) = (BTreeMap::new(), Vec::new(), 0);
+    let mut created = BTreeMap::new();
+    let mut outcomes = Vec::new();
+    let mut failed = 0;
     for operation in request.operations {
         if request.fail_on_errors > 0 && failed >= request.fail_on_errors {
             break;
         }
-        let (method, bulk_id) = (operation.method.clone(), operation.bulk_id.clone());
+        let method = operation.method.clone();
+        let bulk_id = operation.bulk_id.clone();
         let outcome = match run_operation(&call, operation, &mut created).await {
             Ok((status, location)) => (status.to_owned(), Some(location), None),
             Err(error) => {

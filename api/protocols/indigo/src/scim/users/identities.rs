@@ -90,12 +90,14 @@ impl UserIdentities {
     pub(super) fn from_input(input: &UserExtensionInput) -> Result<Self, IamError> {
         let text = |text: &Option<String>| text.clone().unwrap_or_default();
         let new_certificate = |entry: &CertificateInput| -> Result<NewCertificate, IamError> {
-            let (identity, label) = (parse_certificate(entry)?, text(&entry.display));
+            let identity = parse_certificate(entry)?;
+            let label = text(&entry.display);
             Ok(NewCertificate { identity, label, primary: entry.primary.unwrap_or_default() })
         };
         let new_key = |entry: &SshKeyInput| -> Result<SshKeyToAdd, IamError> {
             let input = text(&entry.value);
-            let (key, label) = (parse_public_key(&input)?, text(&entry.display));
+            let key = parse_public_key(&input)?;
+            let label = text(&entry.display);
             Ok(SshKeyToAdd {
                 ssh_key: NewSshKey { key, label, primary: entry.primary.unwrap_or_default() },
                 raw: input,
@@ -140,7 +142,8 @@ impl UserIdentities {
         for new in &self.linked_accounts {
             let added = user::link_identity(tx, realm, id, new, by, caller)?.into_inner();
             map_link_result(added, || {
-                let (issuer, subject) = (&new.issuer, &new.subject);
+                let issuer = &new.issuer;
+                let subject = &new.subject;
                 let kind = if new.kind == LinkedIdentity::OIDC { "OIDC" } else { "SAML" };
                 format!("{kind} id '{issuer},{subject}' is already bound to another user")
             })?;
@@ -155,7 +158,8 @@ impl UserIdentities {
         user: &StoredRecord<Users>,
         caller: &Caller,
     ) -> Result<(), HandlerError<IamError>> {
-        let (realm, id) = (&user.key.0, user.key.1);
+        let realm = &user.key.0;
+        let id = user.key.1;
         if let Some(retained) = &self.certificates {
             for old in user.row.certificates.iter().filter(|old| !retained.iter().any(|new| new.identity.matches(old)))
             {

@@ -15,7 +15,8 @@ use crate::scim::{filters, parse_page};
 
 /// Lists users with the requested attributes, omitting the PEM of their certificates.
 pub(super) async fn handle(call: IamCall) -> Result<ScimResponse<Json<ListResponse<PartialUser>>>, IamError> {
-    let (page, attributes) = (parse_page(&call)?, AttributeProjection::from_call(&call));
+    let page = parse_page(&call)?;
+    let attributes = AttributeProjection::from_call(&call);
     let filter = match (call.param("filters"), call.param("filter")) {
         (Some(text), _) => Some(filters::parse(text)?),
         (None, Some(text)) => Some(filter::parse(text).map_err(|error| IamError::bad_request(error.to_string()))?),

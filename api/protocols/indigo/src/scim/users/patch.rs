@@ -93,7 +93,8 @@ fn require_unchanged_email(fields: UserPatch, before: &User) -> Result<UserPatch
 impl UserOperation {
     /// Rejects an operation that contains no field, or a field that it cannot change.
     fn validate(&self, target: PatchTarget) -> Result<(), IamError> {
-        let (value, extension) = (&self.value, self.value.extension());
+        let value = &self.value;
+        let extension = self.value.extension();
         let name = value.name.as_ref();
         let emails = value.emails.as_ref().is_some_and(|emails| !emails.is_empty());
         // Each row: whether the field is present, INDIGO IAM's name for the change, whether it can be removed, and

@@ -16,10 +16,8 @@ use crate::path::IdPath;
 
 pub(super) async fn handle(call: IamCall<UserInput, IdPath>) -> Result<ScimResponse<Json<UserObject>>, IamError> {
     let input = call.body(Permission::Provision).await?;
-    let (id, validated) = (
-        parse_user_id(&call.path),
-        input.validate_required().and_then(|()| UserIdentities::from_input(input.extension())),
-    );
+    let id = parse_user_id(&call.path);
+    let validated = input.validate_required().and_then(|()| UserIdentities::from_input(input.extension()));
     let password = NewPassword::from_input(&call, input.password.as_ref()).await?;
     let outcome = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;

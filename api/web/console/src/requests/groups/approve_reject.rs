@@ -44,7 +44,8 @@ async fn decide_one(
     decision: &GroupRequestDecision,
     caller: &Caller,
 ) -> Result<(), PageError> {
-    let (random, request) = (visit.random()?, visit.call.context.store_request());
+    let random = visit.random()?;
+    let request = visit.call.context.store_request();
     let result = visit.services.store.transact(&request, |tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(GroupRequestNotFoundError.into())));
@@ -71,7 +72,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render(&visitor, GroupRequestsPageState::default()).await;
     }
-    let (visit, form) = (&visitor.page, visitor.form());
+    let visit = &visitor.page;
+    let form = visitor.form();
     let selected = form
         .parameters()
         .iter()

@@ -90,7 +90,8 @@ fn build_page(
     view: &View<'_>,
     group: GroupId,
 ) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let Some(expiring) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else {
         return Ok(None);
     };
@@ -148,7 +149,9 @@ pub(crate) async fn submit(
     WithPath(call, path): WithPath<PageCall, GroupPath>,
 ) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, form, group) = (visitor.lang(), visitor.form(), group_id_from_path(&visitor.page, &path)?);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let group = group_id_from_path(&visitor.page, &path)?;
     if visitor.is_redisplay() {
         return render(&visitor, group, ExpiringPageState::default()).await;
     }
@@ -168,7 +171,9 @@ pub(crate) async fn submit(
         let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"));
         return render(&visitor, group, ExpiringPageState { errors, ..bad_request }).await;
     };
-    let (realm, caller, mut last_error) = (visitor.realm(), &visitor.caller, None);
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
+    let mut last_error = None;
     for user in selected {
         let result = visitor.transact(|tx| extend(tx, realm, (user, group), expiry_ms, caller)).await?;
         if let Err(error) = result {

@@ -123,9 +123,12 @@ pub(super) async fn render(
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRequestsPage, AbortError> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
+    let lang = visitor.lang();
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let realm = &visit.call.realm;
-    let (mut outcomes, mut went_well) = (Vec::new(), true);
+    let mut outcomes = Vec::new();
+    let mut went_well = true;
     for id in decided_ids(visit) {
         let (text, decided) = match find_request(view, &realm.key, id, caller) {
             Ok(Some(request)) => describe_outcome(lang, &request),

@@ -36,7 +36,8 @@ pub(super) async fn decide_one(
     id: RequestId,
     decision: &RegistrationDecision,
 ) -> Result<DecisionOutcome, PageError> {
-    let (visit, caller) = (&visitor.page, &visitor.caller);
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let not_found = || Ok(TxDecision::NoWrite(Err(DecideRegistrationError::from(RegistrationNotFoundError))));
     let result = visitor.transact(|tx| {

@@ -111,10 +111,13 @@ fn build_page(
     view: &View<'_>,
     id: RequestId,
 ) -> Result<Option<RegistrationDetailPage>, AbortError> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
+    let lang = visitor.lang();
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let Some(item) = registration::find_request(view, visitor.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
-    let (status, response) = (row.status()?, row.matching_user()?);
+    let status = row.status()?;
+    let response = row.matching_user()?;
     let duplicates = if status.is_open() { list_possible_duplicates(visit, view, row, caller)? } else { Vec::new() };
     let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
     let resend = match status {
@@ -208,7 +211,8 @@ pub(crate) async fn submit(
 
 /// Resends the email to the applicant, optionally to a corrected address.
 async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
-    let (visit, caller) = (&visitor.page, &visitor.caller);
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let sent = |name: &str| trim(visit.call.form.get(name).unwrap_or_default());
     let corrected = Some(sent(EMAIL)).filter(|email| *email != sent(ORIGINAL_EMAIL_FIELD));
@@ -239,7 +243,8 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
 
 /// Asks the applicant whether a member's account is theirs.
 async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Response, PageError> {
-    let (visit, caller) = (&visitor.page, &visitor.caller);
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let member = visit.call.form.get("member").and_then(|id| UserId::parse(id).ok());
     let member = member.ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);

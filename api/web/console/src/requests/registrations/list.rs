@@ -57,7 +57,9 @@ pub(super) async fn render(
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<RegistrationListPage, AbortError> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
+    let lang = visitor.lang();
+    let visit = &visitor.page;
+    let caller = &visitor.caller;
     let realm = &visit.call.realm;
     let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
     let mut pending = registration::list_pending(view, realm, caller)?;

@@ -77,9 +77,11 @@ pub(super) fn describe_outcomes(
     view: &View<'_>,
     caller: &Caller,
 ) -> Result<(Vec<Safe<String>>, bool), AbortError> {
-    let (lang, query) = (visit.lang, &visit.call.query);
+    let lang = visit.lang;
+    let query = &visit.call.query;
     let desired = if query.get("wanted") == Some("refuse") { RequestStatus::Rejected } else { RequestStatus::Approved };
-    let (mut outcomes, mut went_well) = (Vec::new(), true);
+    let mut outcomes = Vec::new();
+    let mut went_well = true;
     for part in query.get(OUTCOMES_PARAM).unwrap_or_default().split(',').take(PAGE_SIZE) {
         let (id, code) = part.split_once(':').unwrap_or((part, ""));
         let Ok(id) = RequestId::parse(id) else { continue };
@@ -91,7 +93,8 @@ pub(super) fn describe_outcomes(
             }
             continue;
         };
-        let (row, status) = (&item.request.row, item.request.row.status()?);
+        let row = &item.request.row;
+        let status = item.request.row.status()?;
         let name = row.full_name();
         went_well &= status == desired;
         let decider_name = other_decider(visit, view, row, caller)?;

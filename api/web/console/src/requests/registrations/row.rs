@@ -111,7 +111,8 @@ impl RegistrationRow {
         item: ResolvedRegistration,
         caller: &Caller,
     ) -> Result<Self, AbortError> {
-        let (lang, row) = (visit.lang, item.request.row);
+        let lang = visit.lang;
+        let row = item.request.row;
         let mut warnings: Vec<Safe<String>> = list_possible_duplicates(visit, view, &row, caller)?
             .iter()
             .map(|item| describe_duplicate(lang, item))

@@ -112,7 +112,8 @@ pub(super) async fn apply_to_all(
     ids: &[ResourceId],
     action: BulkAction,
 ) -> Result<BulkActionSummary, PageError> {
-    let (started, mut done) = (Instant::now(), BulkActionSummary::default());
+    let started = Instant::now();
+    let mut done = BulkActionSummary::default();
     for some in ids.chunks(CONCURRENCY) {
         let outcomes = join_all(some.iter().map(|id| apply_to_user(visitor, *id, action))).await;
         for (id, outcome) in some.iter().zip(outcomes) {
@@ -158,7 +159,9 @@ impl BulkActionSummary {
         action: BulkAction,
         return_to: &ReturnTarget,
     ) -> Result<FlashMessage, PageError> {
-        let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.rejected.len());
+        let lang = visitor.lang();
+        let changed = self.changed.len();
+        let failure = self.rejected.len();
         let mut messages = Vec::new();
         if changed > 0 {
             let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
@@ -211,7 +214,8 @@ pub(super) async fn undo_memberships(
     previous: &str,
 ) -> Result<FlashMessage, PageError> {
     let before = MembershipUndo::parse(previous).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let (lang, mut failure) = (visitor.lang(), 0_usize);
+    let lang = visitor.lang();
+    let mut failure = 0_usize;
     for (user, previous) in before.by_user() {
         let outcome = visitor.transact(|tx| {
             match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {

@@ -121,7 +121,8 @@ async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -
 
 /// Renders the confirmation page.
 pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -> Result<Response, PageError> {
-    let (lang, count) = (visitor.lang(), prompt.found.ids.len());
+    let lang = visitor.lang();
+    let count = prompt.found.ids.len();
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("users-ask-left")));

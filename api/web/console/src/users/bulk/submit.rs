@@ -155,7 +155,8 @@ async fn parse_action(
     kind: BulkActionKind,
     confirmed: bool,
 ) -> Result<Result<BulkAction, FormErrors>, PageError> {
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let argument = form.get("about");
     let group = argument.and_then(|id| GroupId::parse(id).ok());
     let with_group =
@@ -218,16 +219,15 @@ fn no_targets_outcome(lang: Lang, kind: BulkActionKind, selection: &UserSelectio
 /// Confirms, applies or undoes a bulk action.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, form) = (visitor.lang(), visitor.form());
+    let lang = visitor.lang();
+    let form = visitor.form();
     let return_target = ReturnTarget::from_form(form);
     if let Some(previous) = form.get("were") {
         let outcome = undo_memberships(&visitor, previous).await?;
         return visitor.redirect_with_outcome(&return_target.href(), outcome).await;
     }
-    let (selection, kind) = (
-        UserSelection::from_form(form),
-        BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?,
-    );
+    let selection = UserSelection::from_form(form);
+    let kind = BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let after = form.get("from").and_then(|id| UserId::parse(id).ok());
     let targets = find_targets(&visitor, &selection, kind, after).await?;
     if targets.ids.is_empty() {
@@ -259,13 +259,16 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
     };
     let result = apply::apply_to_all(&visitor, &targets.ids, action).await?;
-    let (last, outcome) = (result.last(), result.into_outcome(&visitor, action, &return_target).await?);
+    let last = result.last();
+    let outcome = result.into_outcome(&visitor, action, &return_target).await?;
     // The time limit may have been reached: offer to continue with the remaining users.
     if last.map(|id| id.0) != targets.ids.last().copied() {
         let targets = find_targets(&visitor, &selection, kind, last).await?;
         if !targets.ids.is_empty() {
-            let (argument, inputs, errors, result) =
-                (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.text);
+            let argument = Some(action.argument());
+            let inputs = Vec::new();
+            let errors = FormErrors::empty();
+            let result = outcome.text;
             let prompt = BulkPrompt {
                 kind,
                 selection,

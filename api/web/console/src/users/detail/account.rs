@@ -19,7 +19,8 @@ pub(super) fn aup_row(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let Some(aup) = aup::get(view, visitor.realm())?.filter(|_| !user.row.service_account) else {
         return Ok(None);
     };
@@ -47,7 +48,8 @@ pub(super) fn attribute_sections(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<[UserSection; 2], AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let line = |(name, value): (String, &str), step| {
         let text = lang.with("user-remove-note", "name", name.as_str());
@@ -76,12 +78,11 @@ pub(super) fn extra_buttons(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<SectionButton>, AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
-    let (can_edit, can_link) = (
-        is_allowed(visitor, view, Permission::UpdateUser(id))?,
-        is_allowed(visitor, view, Permission::ManageLinks(id))?,
-    );
+    let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
+    let can_link = is_allowed(visitor, view, Permission::ManageLinks(id))?;
     let can_link_certificate = is_allowed(visitor, view, Permission::LinkCertificate(id))?;
     let buttons = [
         (is_administrator, UserAction::GrantRole, "user-give-role"),
@@ -102,7 +103,9 @@ pub(super) fn account_section(
     user: &StoredRecord<Users>,
     aup: Option<SectionRow>,
 ) -> Result<UserSection, AbortError> {
-    let (lang, id, row) = (visitor.lang(), user.key.1, &user.row);
+    let lang = visitor.lang();
+    let id = user.key.1;
+    let row = &user.row;
     let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
     let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);
     let ends = ends.map(|day| SectionRow { label: lang.with("user-ends", "day", day), ..SectionRow::default() });

@@ -20,7 +20,8 @@ fn label_or(label: &str, fallback: &str) -> String {
 
 /// Builds the row for the user's second factors. Returns `None` if there are none.
 fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> Result<Option<SectionRow>, AbortError> {
-    let (lang, factors) = (visitor.lang(), visitor.authorize_read(view, Permission::ReadUser(id))?.factors(id)?);
+    let lang = visitor.lang();
+    let factors = visitor.authorize_read(view, Permission::ReadUser(id))?.factors(id)?;
     if factors.is_empty() {
         return Ok(None);
     }
@@ -42,12 +43,13 @@ pub(super) fn credentials_section(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let (lang, id, row, now) = (visitor.lang(), user.key.1, &user.row, view.now());
+    let lang = visitor.lang();
+    let id = user.key.1;
+    let row = &user.row;
+    let now = view.now();
     let reader = visitor.authorize_read(view, Permission::ReadUser(id))?;
-    let (can_edit, can_link) = (
-        is_allowed(visitor, view, Permission::UpdateUser(id))?,
-        is_allowed(visitor, view, Permission::ManageLinks(id))?,
-    );
+    let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
+    let can_link = is_allowed(visitor, view, Permission::ManageLinks(id))?;
     let has_password = reader.has_password(id)?;
     let is_forbidden = woad_identity::authentication::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
@@ -88,7 +90,8 @@ pub(super) fn credentials_section(
     };
     let key = |item: &SshKey| {
         let algorithm = item.value.split(' ').next().unwrap_or_default();
-        let (label, fingerprint) = (label_or(&item.label, algorithm), format!("SHA256:{}", item.fingerprint));
+        let label = label_or(&item.label, algorithm);
+        let fingerprint = format!("SHA256:{}", item.fingerprint);
         SectionRow {
             buttons: remove(&label, UserAction::RemoveKey, &[("fingerprint", &item.fingerprint)]),
             details: vec![lang.text("account-identity-ssh-key"), fingerprint],
@@ -97,7 +100,8 @@ pub(super) fn credentials_section(
         }
     };
     let login = |item: &LinkedIdentity| {
-        let (kind, label) = (item.kind.to_string(), item.subject.clone());
+        let kind = item.kind.to_string();
+        let label = item.subject.clone();
         let fields = [("kind", kind.as_str()), ("issuer", &item.issuer), ("subject", &item.subject)];
         SectionRow {
             details: vec![lang.text("account-identity-linked"), item.issuer.clone()],
@@ -120,12 +124,14 @@ pub(super) fn sessions_row(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<SectionRow>, AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     if !visitor.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(None);
     }
     let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
-    let (count, last) = (reader.sessions(id)?.len(), reader.last_login(id)?);
+    let count = reader.sessions(id)?.len();
+    let last = reader.last_login(id)?;
     if count == 0 && last.is_none() {
         return Ok(None);
     }
@@ -147,12 +153,12 @@ pub(super) fn clients_section(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let (lang, id, mut lines) = (visitor.lang(), user.key.1, Vec::new());
+    let lang = visitor.lang();
+    let id = user.key.1;
+    let mut lines = Vec::new();
     if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        let (reader, can_act) = (
-            visitor.authorize_read(view, Permission::ReadOwned(id))?,
-            is_allowed(visitor, view, Permission::ManageSessions(id))?,
-        );
+        let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
+        let can_act = is_allowed(visitor, view, Permission::ManageSessions(id))?;
         let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
         let href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {

@@ -81,7 +81,8 @@ fn deletion_counts(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Vec<(&'static str, usize)>, AbortError> {
-    let (id, row) = (user.key.1, &user.row);
+    let id = user.key.1;
+    let row = &user.row;
     let groups = visitor.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
     let mut counts = vec![("user-loses-groups", groups), ("user-loses-identities", identities)];
@@ -213,7 +214,8 @@ pub(super) async fn build(
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<Option<ConfirmationPrompt>, PageError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let Some((title, submit)) = title_and_submit_keys(action) else { return Ok(None) };
     let counts = visitor.read(|view| match action {
         UserAction::Delete | UserAction::Erase => deletion_counts(visitor, view, user),

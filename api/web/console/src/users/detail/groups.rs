@@ -21,7 +21,9 @@ pub(super) fn groups_section(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let (lang, id, now_ms) = (visitor.lang(), user.key.1, view.now().0);
+    let lang = visitor.lang();
+    let id = user.key.1;
+    let now_ms = view.now().0;
     let reader = visitor.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut memberships = Vec::new();
     for item in reader.user_memberships(id)? {
@@ -33,7 +35,8 @@ pub(super) fn groups_section(
         access::check_permissions(view, visitor.realm(), &visitor.caller, &permissions)
     };
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
-    let (mut lines, are_few) = (Vec::new(), memberships.len() <= MAX_GROUPS_WITH_BUTTONS);
+    let mut lines = Vec::new();
+    let are_few = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
     for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
     {
         let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
@@ -74,7 +77,8 @@ pub(super) fn roles_section(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserSection, AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let reader = visitor.authorize_read(view, Permission::ReadAccount(id))?;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();

@@ -40,7 +40,8 @@ pub(in crate::users) async fn show(
     id: UserId,
     name: &str,
 ) -> Result<Result<Response, CreateLinkError>, PageError> {
-    let (lang, token) = (visitor.lang(), OpaqueToken::from_random(&visitor.page.random()?));
+    let lang = visitor.lang();
+    let token = OpaqueToken::from_random(&visitor.page.random()?);
     let created = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));

@@ -44,7 +44,8 @@ fn blocker_notice(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<Option<(String, Option<SectionButton>)>, AbortError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
         None | Some(AccessBlocker::FactorNotVerified) => None,
@@ -71,7 +72,8 @@ fn blocker_notice(
 
 /// Returns the profile fields to show, as labels and values.
 fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can_read: bool) -> Vec<(String, String)> {
-    let (lang, row) = (visitor.lang(), &user.row);
+    let lang = visitor.lang();
+    let row = &user.row;
     let mut details = vec![("account-user-name", row.user_name.clone())];
     if can_read {
         details.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
@@ -88,10 +90,13 @@ fn build_page(
     view: &View<'_>,
     user: &StoredRecord<Users>,
 ) -> Result<UserPage, AbortError> {
-    let (lang, shell, id) = (visitor.lang(), visitor.layout(view, MenuSection::Users)?, user.key.1);
+    let lang = visitor.lang();
+    let shell = visitor.layout(view, MenuSection::Users)?;
+    let id = user.key.1;
     let can_read = visitor.has_permission(view, Permission::ReadUsers)?;
     let mut sections = vec![groups::groups_section(visitor, view, user)?];
-    let (mut more, mut blocker) = (Vec::new(), None);
+    let mut more = Vec::new();
+    let mut blocker = None;
     // Group managers select users by name and may see nothing else about them.
     if can_read {
         let mut identities = authentication::credentials_section(visitor, view, user)?;

@@ -94,7 +94,9 @@ async fn link_or_unlink(
     id: UserId,
     action: UserAction,
 ) -> Result<Result<(), DomainError>, PageError> {
-    let (form, realm, caller) = (visitor.form(), visitor.realm(), &visitor.caller);
+    let form = visitor.form();
+    let realm = visitor.realm();
+    let caller = &visitor.caller;
     let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let login = LinkedIdentity {
         kind: text(KIND).parse().unwrap_or_default(),
@@ -141,7 +143,9 @@ async fn grant_role(
     visitor: &AuthenticatedRequest,
     user: &StoredRecord<Users>,
 ) -> Result<Result<Result<(), DomainError>, FormErrors>, PageError> {
-    let (lang, form, id) = (visitor.lang(), visitor.form(), user.key.1);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let id = user.key.1;
     let role_name = form.get(ROLE).unwrap_or_default();
     let group = if role_name == MANAGER {
         match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
@@ -183,9 +187,13 @@ async fn update_attribute_or_label(
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<Result<FlashMessage, DomainError>, PageError> {
-    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), user.key.1, &visitor.caller);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let id = user.key.1;
+    let caller = &visitor.caller;
     let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
-    let (name, value) = (text(NAME), text(VALUE));
+    let name = text(NAME);
+    let value = text(VALUE);
     let (prefix, leaf) = split_label(&name);
     let result = run_in_transaction(visitor, |tx, realm| {
         match action {
@@ -229,7 +237,8 @@ async fn send_link(
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let (lang, id) = (visitor.lang(), user.key.1);
+    let lang = visitor.lang();
+    let id = user.key.1;
     let error = if action == UserAction::ShowLink {
         match super::password_link::show(visitor, id, &user_label(user)).await? {
             Ok(response) => return Ok(UserActionOutcome::Page(response)),
@@ -260,7 +269,9 @@ async fn remove_user(
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let (lang, id, caller) = (visitor.lang(), user.key.1, &visitor.caller);
+    let lang = visitor.lang();
+    let id = user.key.1;
+    let caller = &visitor.caller;
     let pseudonym = UserId::from_random(visitor.page.random()?);
     let result = run_in_transaction(visitor, |tx, realm| {
         if action == UserAction::Erase {
@@ -282,7 +293,10 @@ async fn execute(
     user: &StoredRecord<Users>,
     action: UserAction,
 ) -> Result<UserActionOutcome, PageError> {
-    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), user.key.1, &visitor.caller);
+    let lang = visitor.lang();
+    let form = visitor.form();
+    let id = user.key.1;
+    let caller = &visitor.caller;
     // The field on which to report an error, and the message key for success.
     let (field, key, result) = match action {
         UserAction::EmailLink | UserAction::ShowLink => return send_link(visitor, user, action).await,

@@ -77,7 +77,8 @@ async fn sign_in_user(
         visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, continuation)).await?;
     let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::UserVerified)).collect();
     let (token, session) = new_session(visit, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
-    let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
+    let caller = visit.call.caller(None);
+    let device = visit.call.cookie(cookie::DEVICE);
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
         oidc_upstream::complete_login(tx, &realm, (source, identity), &session, device, &caller)
@@ -100,8 +101,11 @@ async fn process_response(
     remote: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
-    let (source, query, realm) = (remote.source(), &visit.call.query, &visit.call.realm);
-    let (path, state) = (visit.call.parts.uri.path(), query.get("state").unwrap_or_default());
+    let source = remote.source();
+    let query = &visit.call.query;
+    let realm = &visit.call.realm;
+    let path = visit.call.parts.uri.path();
+    let state = query.get("state").unwrap_or_default();
     let callback_params = CallbackParams { path, state, issuer: query.get("iss") };
     let continuation = match login_state.validate_callback(source, callback_params) {
         Ok(continuation) => continuation,
@@ -175,7 +179,8 @@ pub(crate) async fn load_login_state(
     visit: &PageRequest,
     accepts_kind: fn(SourceKind) -> bool,
 ) -> Result<(UpstreamLoginState, Arc<SourceConnector>), PageError> {
-    let (realm, cookie_value) = (&visit.call.realm.key, visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default());
+    let realm = &visit.call.realm.key;
+    let cookie_value = visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
     let load = |view: &View<'_>| {
         let Some((login_state, source)) =
             UpstreamLoginState::from_cookie(view, realm, cookie_value)?.filter(|(_, source)| accepts_kind(source.kind))

@@ -31,7 +31,8 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let (lang, realm) = (visit.lang, &visit.call.realm);
+    let lang = visit.lang;
+    let realm = &visit.call.realm;
     let identity = visit
         .view(Freshness::Local, |view| read_unlinked_identity(&visit, view))
         .await?

@@ -47,7 +47,8 @@ pub(crate) fn list_buttons(
         source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
     };
     let button = |remote: &Arc<SourceConnector>| {
-        let (source, lang) = (remote.source(), visit.lang);
+        let source = remote.source();
+        let lang = visit.lang;
         let (key, parameter) = continuation
             .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
@@ -84,7 +85,8 @@ pub(crate) async fn start_sign_in(
     WithPath(call, path): WithPath<PageCall, SourcePath>,
 ) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (realm, continuation) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
+    let realm = &visit.call.realm;
+    let continuation = visit.call.query.get("continue").unwrap_or_default();
     let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
         let remote = SourceConnector::list_enabled(&visit.services, view, &realm.key, is_requested)?.pop();

@@ -43,7 +43,8 @@ async fn handle_logout_request(
         Ok(received) => received,
         Err(error) => return reject(visit, &error.into()).await,
     };
-    let (realm, identity_provider) = (&visit.call.realm, load_identity_provider(visit).await?);
+    let realm = &visit.call.realm;
+    let identity_provider = load_identity_provider(visit).await?;
     let result = visit.transact(|tx| {
         let session_before = visit.session_to_terminate(tx)?;
         let result = logout::handle_request(
@@ -72,7 +73,8 @@ pub(super) async fn logout_get(
     SessionlessCall(call): SessionlessCall,
 ) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (call, realm) = (&visit.call, &visit.call.realm.key);
+    let call = &visit.call;
+    let realm = &visit.call.realm.key;
     if call.query.has(REQUEST) {
         return handle_logout_request(
             &visit,
@@ -85,7 +87,8 @@ pub(super) async fn logout_get(
     else {
         return Ok(page::see_other(SIGNED_OUT_URL));
     };
-    let (identity_provider, id) = (load_identity_provider(&visit).await?, generate_message_id(&visit)?);
+    let identity_provider = load_identity_provider(&visit).await?;
+    let id = generate_message_id(&visit)?;
     match visit.view(Freshness::Local, |view| round.clone().next_step(view, realm, &identity_provider, &id)).await? {
         LogoutStep::Notify(url, name, rest) => {
             let cookie_value = visit.view(Freshness::Local, |view| rest.to_continuation(view, realm)).await?;

@@ -56,7 +56,8 @@ pub(super) async fn start_idp_initiated(
     WithPath(call, path): WithPath<PageCall, ClientPath>,
 ) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (call, not_found) = (&visit.call, || visit.fail(PageErrorKind::NotFound));
+    let call = &visit.call;
+    let not_found = || visit.fail(PageErrorKind::NotFound);
     let id = ClientId::parse(&path.client).map_err(|_| not_found())?;
     let relay_state = call.query.get(RELAY_STATE).unwrap_or_default();
     let result = visit.view(Freshness::Linearizable, |view| {
@@ -87,7 +88,8 @@ async fn resolve_outcome(
 /// Handles `GET /saml/idp/answer`.
 pub(super) async fn send_response(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (state, stale) = (visit.call.query.get("state").unwrap_or_default(), || visit.fail(PageErrorKind::Stale));
+    let state = visit.call.query.get("state").unwrap_or_default();
+    let stale = || visit.fail(PageErrorKind::Stale);
     let lookup = visit.view(Freshness::Local, |view| {
         Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now()))
     });

@@ -28,7 +28,8 @@ const RESPONSE_PARAM: &str = "answer";
 const DECLINED_PARAM: &str = "declined";
 
 async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse, SamlMessageError>, PageError> {
-    let (form, realm) = (&visit.call.form, &visit.call.realm);
+    let form = &visit.call.form;
+    let realm = &visit.call.realm;
     let received = match ReceivedMessage::from_post(
         form.get("SAMLResponse").unwrap_or_default(),
         form.get("RelayState").unwrap_or_default(),
@@ -80,7 +81,9 @@ async fn consume_response(
     remote: &SourceConnector,
     login_state: &UpstreamLoginState,
 ) -> Result<Response, PageError> {
-    let (source, realm, query) = (remote.source(), &visit.call.realm, &visit.call.query);
+    let source = remote.source();
+    let realm = &visit.call.realm;
+    let query = &visit.call.query;
     let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
         let status = woad_identity::text::to_single_line(query.get(DECLINED_PARAM).unwrap_or("no response"), 80);
         return Ok(callback::reject(

@@ -27,7 +27,8 @@ pub(crate) async fn build_sign_in_url(
     login_state: &UpstreamLoginState,
     continuation: &str,
 ) -> Result<String, PageError> {
-    let (source, query) = (remote.source(), &visit.call.query);
+    let source = remote.source();
+    let query = &visit.call.query;
     let load = |view: &View<'_>| {
         let idp = match query.get(IDP) {
             Some(entity_id) => idps::find(view, source, entity_id)?,

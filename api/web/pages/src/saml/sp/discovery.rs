@@ -85,9 +85,12 @@ pub(crate) async fn show_discovery(
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let ((remote, search), lang) = (load_index(&visit, Some(&path)).await?, visit.lang);
-    let (source, param) = (remote.source(), |name: &str| visit.call.query.get(name).unwrap_or_default());
-    let (continuation, search_text) = (param("continue"), param("search").trim());
+    let (remote, search) = load_index(&visit, Some(&path)).await?;
+    let lang = visit.lang;
+    let source = remote.source();
+    let param = |name: &str| visit.call.query.get(name).unwrap_or_default();
+    let continuation = param("continue");
+    let search_text = param("search").trim();
     let load = |view: &View<'_>| {
         let last = remembered_idp(&visit).map(|entity_id| idps::find(view, source, &entity_id)).transpose()?;
         Ok((visit.layout(view)?, last.flatten()))

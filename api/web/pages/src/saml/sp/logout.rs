@@ -31,7 +31,8 @@ pub(crate) async fn redirect_to_idp_logout(
     next: &str,
 ) -> Result<Option<Response>, PageError> {
     let Some(idp_session) = session.record().idp_session.as_deref() else { return Ok(None) };
-    let (realm, id) = (&visit.call.realm, generate_message_id(visit)?);
+    let realm = &visit.call.realm;
+    let id = generate_message_id(visit)?;
     let wants_logout =
         |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
     let load = |view: &View<'_>| {
@@ -72,8 +73,8 @@ async fn execute_logout_request(
         }
         Ok((candidates, view.now().0 / 1000))
     };
-    let ((candidates, now), mut rejection) =
-        (visit.view(Freshness::Linearizable, load).await?, SamlMessageError::UnknownIssuer);
+    let (candidates, now) = visit.view(Freshness::Linearizable, load).await?;
+    let mut rejection = SamlMessageError::UnknownIssuer;
     for (remote, idp) in &candidates {
         let Some(service_provider) = remote.service_provider(&realm.row) else { continue };
         let request = match service_provider.single_logout(idp).verify_request(received, now) {
@@ -125,7 +126,8 @@ pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Res
         )
         .await;
     }
-    let (realm, cookie_value) = (&visit.call.realm.key, visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default());
+    let realm = &visit.call.realm.key;
+    let cookie_value = visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default();
     let next = visit
         .view(Freshness::Local, |view| {
             continuation::verify(view, realm, ContinuationKind::PostLogoutRedirect, cookie_value, MAX_LOGOUT_DURATION)

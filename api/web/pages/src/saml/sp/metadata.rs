@@ -27,8 +27,8 @@ pub(crate) async fn default_metadata(services: Services, call: PageCall) -> Resu
 
 /// Serves the metadata, even for an identity source that is not enabled yet, since it has to be registered first.
 async fn serve(visit: &PageRequest, path: Option<&SourcePath>) -> Result<Response, PageError> {
-    let (remote, realm) =
-        (visit.view(Freshness::Linearizable, |view| super::find_source(visit, path, view)).await?, &visit.call.realm);
+    let remote = visit.view(Freshness::Linearizable, |view| super::find_source(visit, path, view)).await?;
+    let realm = &visit.call.realm;
     let document = remote.and_then(|remote| remote.sp_metadata(&realm.row, &layout::organisation_name(realm)));
     let document = document.ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())

@@ -79,10 +79,8 @@ fn a_used_client_expires_after_its_last_refresh_token() {
 fn a_client_registered_by_a_user_is_kept_once_used() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
     let anna = session_caller(&fixture, ANNA);
-    let (used, unused) = (
-        register_client(&fixture, &web_metadata(), &anna).unwrap(),
-        register_client(&fixture, &web_metadata(), &anna).unwrap(),
-    );
+    let used = register_client(&fixture, &web_metadata(), &anna).unwrap();
+    let unused = register_client(&fixture, &web_metadata(), &anna).unwrap();
     assert!(fixture.record_client_use(&used));
     fixture.advance_seconds(30 * DAY);
     assert_eq!(fixture.expire_clients(), 0);
@@ -95,7 +93,8 @@ fn a_client_registered_by_a_user_is_kept_once_used() {
 #[test]
 fn clients_of_a_deleted_user_expire_when_unused() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
-    let (anna, ben) = (session_caller(&fixture, ANNA), session_caller(&fixture, BEN));
+    let anna = session_caller(&fixture, ANNA);
+    let ben = session_caller(&fixture, BEN);
     let clients: Vec<TestClient> =
         (0..60).map(|_| register_client(&fixture, &web_metadata(), &anna).unwrap()).collect();
     let shared = ManagementRequest { id: &clients[3].id, token: Some(&clients[3].token) };

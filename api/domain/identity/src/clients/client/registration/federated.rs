@@ -65,7 +65,8 @@ fn apply_metadata(
     (member, old): (&FederationMember, Option<&Client>),
     new_secret: &ClientSecret,
 ) -> Result<Result<Client, RegistrationError>, AbortError> {
-    let (known_scopes, mut row) = (realm_scope::list_known(tx, &realm.key)?, old.cloned().unwrap_or_default());
+    let known_scopes = realm_scope::list_known(tx, &realm.key)?;
+    let mut row = old.cloned().unwrap_or_default();
     let mut fields = match member.metadata.to_patch(&realm.row, &known_scopes, &row, false, tx.level())? {
         Ok((fields, _)) => fields,
         Err(error) => return Ok(Err(error)),
@@ -111,7 +112,9 @@ pub fn register_member(
     new_secret: &ClientSecret,
     caller: &Caller,
 ) -> TxResult<RegisteredClient, RegistrationError> {
-    let (id, now, explicit) = (&member.id, tx.now(), member.request_id.is_some());
+    let id = &member.id;
+    let now = tx.now();
+    let explicit = member.request_id.is_some();
     let old = client::get(tx, &realm.key, id)?.map(|stored| stored.row);
     match &old {
         Some(old) if old.trust.is_none() => return reject(CLIENT_ID_TAKEN.into()),

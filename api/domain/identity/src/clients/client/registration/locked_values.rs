@@ -22,6 +22,7 @@ pub(super) fn ignore_locked_changes(client: &Client, patch: &mut ClientPatch) {
     keep_omitted(client, &ClientMetadata::default(), patch);
     // Setting either of these clears the other.
     if patch.jwk.is_none() || patch.jwks_uri.is_none() {
-        (patch.jwk, patch.jwks_uri) = (None, None);
+        patch.jwk = None;
+        patch.jwks_uri = None;
     }
 }

@@ -111,7 +111,8 @@ fn apply_metadata(
     metadata: &ClientMetadata,
     caller: &Caller,
 ) -> Result<Result<(Client, ScopeList), RegistrationError>, AbortError> {
-    let (old, known_scopes) = (&stored.row, realm_scope::list_known(tx, &realm.key)?);
+    let old = &stored.row;
+    let known_scopes = realm_scope::list_known(tx, &realm.key)?;
     let by_user = load_registration(tx, &realm.key, request.id)?.is_some_and(|row| !row.registered_by.is_empty());
     let (mut fields, rejected_scopes) = match metadata.to_patch(&realm.row, &known_scopes, old, by_user, tx.level())? {
         Ok(fields) => fields,

@@ -101,7 +101,8 @@ pub(crate) fn release_ownership(
         && !row.owner_scope.is_empty()
         && list_accountable_owners(tx, realm, client)?.contains(&user)
     {
-        (row.registration_access_token_hash, row.previous_registration_token_hash) = (Vec::new(), Vec::new());
+        row.registration_access_token_hash = Vec::new();
+        row.previous_registration_token_hash = Vec::new();
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Clients>(key, row)?;
     }

@@ -75,7 +75,8 @@ impl OwnedClientFixture {
     }
 
     fn administer(&self, fields: Value) {
-        let (realm, patch) = (self.base.realm(), serde_json::from_value(fields).unwrap());
+        let realm = self.base.realm();
+        let patch = serde_json::from_value(fields).unwrap();
         self.base.transact(|tx| client::update(tx, &realm, &self.id, &patch, &root())).unwrap();
     }
 
@@ -267,7 +268,8 @@ fn a_registration_access_token_cannot_take_over_a_privileged_client() {
         let base = OwnedClientFixture::setup();
         let registered = register_client(&base, &web_metadata(), &session_caller(&base, ANNA)).unwrap();
         let client = OwnedClientFixture::new(base, registered.id);
-        let (base, by_token) = (&client.base, ManagementRequest { id: &client.id, token: Some(&registered.token) });
+        let base = &client.base;
+        let by_token = ManagementRequest { id: &client.id, token: Some(&registered.token) };
         client.administer(privileges.clone());
         for (field, value) in [
             ("token_endpoint_auth_method", json!("none")),

@@ -28,7 +28,8 @@ fn setup() -> TokenFixture {
 
 /// Returns a caller with a client's token that may change Alice's own account.
 fn application_caller(fixture: &TokenFixture) -> Caller {
-    let (realm, text) = (fixture.realm(), fixture.issue_access_token("openid iam:self.write"));
+    let realm = fixture.realm();
+    let text = fixture.issue_access_token("openid iam:self.write");
     let token = fixture.store.with_view(|view| token::verify(view, &realm, &fixture.keys, &text)).unwrap().unwrap();
     Caller::token(&vo(), Arc::new(token), None, "r")
 }
@@ -39,7 +40,8 @@ fn update_client(fixture: &TokenFixture, name: &str, overrides: &Value, caller: 
     let metadata: ClientMetadata = serde_json::from_value(metadata).unwrap();
     let credentials =
         NewCredentials { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&[8; 32]) };
-    let (realm, id) = (fixture.realm(), id(name));
+    let realm = fixture.realm();
+    let id = id(name);
     let request = ManagementRequest { id: &id, token: None };
     fixture
         .store
@@ -57,7 +59,8 @@ fn an_owners_token_cannot_change_the_redirect_uris_of_a_privileged_public_client
             "token_endpoint_auth_method": "none",
         })
     };
-    let (alice, application) = (session_caller(&fixture, uid(1)), application_caller(&fixture));
+    let alice = session_caller(&fixture, uid(1));
+    let application = application_caller(&fixture);
     let here = public("https://page.example/cb");
     assert_eq!(update_client(&fixture, "sync", &here, &alice), Ok(()));
     assert_eq!(update_client(&fixture, "sync", &here, &application), Ok(()));
@@ -74,7 +77,8 @@ fn an_owners_token_cannot_take_over_a_privileged_client() {
     for (name, _) in SCOPES {
         for takes_over in [&by_key, &json!({"token_endpoint_auth_method": "client_secret_jwt"})] {
             let fixture = setup();
-            let (application, alice) = (application_caller(&fixture), session_caller(&fixture, uid(1)));
+            let application = application_caller(&fixture);
+            let alice = session_caller(&fixture, uid(1));
             let expected = if name == "jobs" {
                 Ok(())
             } else {
@@ -101,8 +105,10 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
             "redirect_uris": [redirect_uri], "scope": "openid profile",
         })
     };
-    let (realm, alice) = (fixture.realm(), session_caller(&fixture, uid(1)));
-    let (here, elsewhere) = ("https://page.example/cb", "https://elsewhere.example/cb");
+    let realm = fixture.realm();
+    let alice = session_caller(&fixture, uid(1));
+    let here = "https://page.example/cb";
+    let elsewhere = "https://elsewhere.example/cb";
     assert_eq!(update_client(&fixture, "jobs", &page(here, ""), &alice), Ok(()));
     let vouch = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
     fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
@@ -119,7 +125,8 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
 #[test]
 fn an_owners_token_cannot_rotate_the_secret_of_a_privileged_client() {
     let fixture = setup();
-    let (application, alice) = (application_caller(&fixture), session_caller(&fixture, uid(1)));
+    let application = application_caller(&fixture);
+    let alice = session_caller(&fixture, uid(1));
     let renew = |name: &str, caller: &Caller| {
         let secret = ClientSecret::from_random(&[9; 64]);
         fixture.store.run(|tx| renew_secret(tx, &vo(), &id(name), &secret, caller)).map(|result| drop(result.unwrap()))

@@ -20,7 +20,8 @@ pub(super) fn record_owner_update(
     old: &Client,
     new: &mut Client,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
-    let (new_scopes, gains_own_tokens) = (new.scopes()?, new.can_act_for_itself() && !old.can_act_for_itself());
+    let new_scopes = new.scopes()?;
+    let gains_own_tokens = new.can_act_for_itself() && !old.can_act_for_itself();
     if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known_scopes, &new_scopes)?) {
         return Ok(Err(invalid));
     }
@@ -63,7 +64,8 @@ pub(in crate::clients::client) fn record_administrator_update(
 
 /// Returns the owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
 fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, AbortError> {
-    let ((chosen, exempt), new_scopes) = (old.scopes_by_origin()?, new.scopes()?);
+    let (chosen, exempt) = old.scopes_by_origin()?;
+    let new_scopes = new.scopes()?;
     let removed: ScopeList = chosen.iter().filter(|scope| !new_scopes.has(scope.as_str())).cloned().collect();
     let removed = HeldScopes::new(&removed, &realm.path_scopes);
     let remaining = new_scopes

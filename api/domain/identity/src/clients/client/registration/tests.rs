@@ -72,11 +72,9 @@ pub(super) fn register_client(
 ) -> Result<TestClient, RegistrationError> {
     let metadata: ClientMetadata = serde_json::from_value(metadata.clone()).unwrap();
     let number = fixture.revision().0;
-    let (id, credentials, realm) = (
-        ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap()),
-        new_credentials(number),
-        fixture.realm(),
-    );
+    let id = ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap());
+    let credentials = new_credentials(number);
+    let realm = fixture.realm();
     let registered = fixture.transact(|tx| register(tx, &realm, &id, &metadata, &credentials, caller))?;
     Ok(TestClient { id, token: credentials.token.reveal().to_owned(), registered })
 }
@@ -89,8 +87,9 @@ pub(super) fn update_client(
     caller: &Caller,
 ) -> Result<TestClient, RegistrationError> {
     let metadata: ClientMetadata = serde_json::from_value(changes.clone()).unwrap();
-    let (credentials, realm, request) =
-        (new_credentials(fixture.revision().0), fixture.realm(), ManagementRequest { id, token });
+    let credentials = new_credentials(fixture.revision().0);
+    let realm = fixture.realm();
+    let request = ManagementRequest { id, token };
     let registered = fixture.transact(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))?;
     Ok(TestClient { id: id.clone(), token: credentials.token.reveal().to_owned(), registered })
 }
@@ -193,10 +192,8 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
 #[test]
 fn a_registration_token_manages_only_its_own_client() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
-    let (first, other) = (
-        register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(),
-        register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(),
-    );
+    let first = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
+    let other = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
     assert_eq!(try_read(&fixture, &first, Some(&first.token), &anonymous_caller()), Ok(()));
     for wrong in [other.token.as_str(), "", "x", &first.token[1..], &"A".repeat(43)] {
         assert_eq!(
@@ -240,7 +237,8 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
     metadata["client_description"] = json!("A portal");
     metadata["contacts"] = json!(["a@rp.example"]);
     let client = register_client(&fixture, &metadata, &anonymous_caller()).unwrap();
-    let (realm, grants) = (fixture.realm(), vec!["authorization_code".to_owned(), "client_credentials".to_owned()]);
+    let realm = fixture.realm();
+    let grants = vec!["authorization_code".to_owned(), "client_credentials".to_owned()];
     let granted = ClientPatch {
         scope: Some("openid storage.modify:/".into()),
         grant_types: Some(grants.clone()),
@@ -272,7 +270,8 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
 #[test]
 fn owners_and_administrators_manage_a_client_without_its_token() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
-    let (anna, ben) = (session_caller(&fixture, ANNA), session_caller(&fixture, BEN));
+    let anna = session_caller(&fixture, ANNA);
+    let ben = session_caller(&fixture, BEN);
     let client = register_client(&fixture, &web_metadata(), &anna).unwrap();
     assert_eq!(try_read(&fixture, &client, None, &anna), Ok(()));
     assert_eq!(try_read(&fixture, &client, None, &ben), Err(RegistrationError::NotOwner));
@@ -362,7 +361,9 @@ fn an_invalidated_credential_cannot_register_a_client() {
     let anna = session_caller(&fixture, ANNA);
     session::testing::set_active(&fixture, ANNA, false);
     let metadata: ClientMetadata = serde_json::from_value(web_metadata()).unwrap();
-    let (realm, id, credentials) = (fixture.realm(), ClientId::from_random([9; 16]), new_credentials(9));
+    let realm = fixture.realm();
+    let id = ClientId::from_random([9; 16]);
+    let credentials = new_credentials(9);
     let rejected = fixture.store.run(|tx| register(tx, &realm, &id, &metadata, &credentials, &anna));
     assert!(matches!(rejected, Err(StoreError::Denied(_))), "{rejected:?}");
 }

@@ -63,7 +63,8 @@ impl<'t, 'v> NameResolver<'t, 'v> {
 
     fn full_name(&self, id: GroupId) -> Option<String> {
         let realm = self.realm.as_ref()?;
-        let (mut names, mut next) = (Vec::new(), Some(id));
+        let mut names = Vec::new();
+        let mut next = Some(id);
         while let Some(id) = next.filter(|_| names.len() < MAX_DEPTH) {
             let row = self.latest_row::<Groups>(&(realm.clone(), id))?;
             next = row.parent();

@@ -41,7 +41,8 @@ fn logged_line<T, E>(fixture: &TestRealm, f: impl FnMut(&mut Tx<'_>) -> TxResult
 
 fn create_alice(fixture: &TestRealm) -> Value {
     let fields = UserPatch { user_name: Some("alice".to_owned()), ..UserPatch::default() };
-    let (realm, new) = (fixture.realm(), NewUser { id: ALICE, fields, provenance: Provenance::Import });
+    let realm = fixture.realm();
+    let new = NewUser { id: ALICE, fields, provenance: Provenance::Import };
     logged_line(fixture, |tx| user::create(tx, &realm, &new, None, &root()))
 }
 
@@ -156,7 +157,8 @@ fn the_manual_lists_every_type() {
         let fields: Vec<String> = row.fields.names().iter().map(|name| format!("`{name}`")).collect();
         let (event, kind) = row.event.split_once(' ').unwrap_or((row.event, ""));
         let kind = if kind.is_empty() { String::new() } else { format!(", `{kind}`") };
-        let (name, category) = (row.name, row.category);
+        let name = row.name;
+        let category = row.category;
         writeln!(expected, "| `{event}`{kind} | `{name}` | `{category}` | {} |", fields.join(", ")).unwrap();
     }
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/reference/audit-events.md");

@@ -82,7 +82,8 @@ pub fn approve(
         }
         store_consent(tx, realm, &granted, approval, &allowed)?;
     } else if granted.prompt.client.row.approved_for_everybody {
-        let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
+        let user = granted.grant.user()?;
+        let client = &granted.prompt.client.key.1;
         let consent_key =
             consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &[] };
         consent::record_preapproved(tx, &realm.key, &consent_key, &granted.prompt.scopes)?;
@@ -96,7 +97,8 @@ pub fn approve(
             None,
         )?;
     }
-    let (request, now) = (context.request, tx.now());
+    let request = context.request;
+    let now = tx.now();
     let code = OpaqueToken::from_random(&seed.code);
     let row = AuthorizationCode {
         grant: Some(granted.grant),
@@ -125,7 +127,8 @@ fn store_consent(
     approval: &ConsentApproval,
     allowed: &WriteAccess<'_>,
 ) -> Result<(), AbortError> {
-    let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
+    let user = granted.grant.user()?;
+    let client = &granted.prompt.client.key.1;
     let remember_mode = if granted.prompt.can_be_remembered { approval.remember } else { ConsentDuration::Once };
     let consent_key = consent::ConsentTarget {
         user,

@@ -56,7 +56,8 @@ impl RequestedClaims {
             return None;
         }
         let Value::Object(members) = serde_json::from_str(text).ok()? else { return None };
-        let (id_token, userinfo) = (parse_section(&members, "id_token")?, parse_section(&members, "userinfo")?);
+        let id_token = parse_section(&members, "id_token")?;
+        let userinfo = parse_section(&members, "userinfo")?;
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
         let claims = || id_token.keys().chain(userinfo.keys());
         let full_scope = |claim: &String| Scope::parse(standard_scope_of(claim)?).ok();
@@ -92,7 +93,8 @@ fn parse_section(members: &Map<String, Value>, name: &str) -> Option<Map<String,
 
 /// Returns the greatest nesting depth that a JSON text could have, without parsing it.
 fn nesting_depth(text: &str) -> usize {
-    let (mut current, mut deepest) = (0_usize, 0);
+    let mut current = 0_usize;
+    let mut deepest = 0;
     for byte in text.bytes() {
         match byte {
             b'{' | b'[' => current += 1,

@@ -329,7 +329,9 @@ impl AuthorizationRequest {
     }
 
     pub(super) fn requested_target(&self) -> RequestedTarget<'_> {
-        let (client_id, redirect_uri, state) = (self.client_id(), self.redirect_uri(), self.state());
+        let client_id = self.client_id();
+        let redirect_uri = self.redirect_uri();
+        let state = self.state();
         RequestedTarget { client_id, redirect_uri, state, form_post: self.0.form_post }
     }
 
@@ -420,7 +422,8 @@ impl AuthorizationRequest {
         level: ClusterLevel,
     ) -> Option<ScopeList> {
         let scopes = self.scopes().filter(|scopes| !scopes.is_empty())?;
-        let (held, requested) = (HeldScopes::new(client, path_scopes), HeldScopes::new(&scopes, path_scopes));
+        let held = HeldScopes::new(client, path_scopes);
+        let requested = HeldScopes::new(&scopes, path_scopes);
         let claims = if level < SINGLE_CLAIMS_SINCE { &self.0.claim_scopes } else { &self.0.minimal_claim_scopes };
         let claims = ScopeList::parse(claims).unwrap_or_default();
         let additional = claims.iter().filter(|scope| held.allows(scope) && !requested.allows(scope));
@@ -430,7 +433,8 @@ impl AuthorizationRequest {
     /// Returns where the requested claims are released. An explicitly requested scope keeps its usual claims in the ID
     /// token.
     pub(super) fn claim_destinations(&self) -> Option<Box<ClaimDestinations>> {
-        let (mut destinations, scopes) = (self.0.claim_destinations.clone()?, self.scopes().unwrap_or_default());
+        let mut destinations = self.0.claim_destinations.clone()?;
+        let scopes = self.scopes().unwrap_or_default();
         destinations.userinfo_scopes.retain(|scope| !scopes.is_empty() && !scopes.has(scope));
         Some(destinations)
     }

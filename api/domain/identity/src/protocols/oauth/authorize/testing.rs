@@ -146,7 +146,8 @@ impl FlowFixture {
 
     /// Evaluates a request that resumes after a login. `login_after_ms` is when it was first made.
     pub(crate) fn evaluate_after_login(&self, query: &str, login_after_ms: Option<u64>) -> AuthorizeDecision {
-        let (realm, parsed) = (self.fixture.realm(), AuthorizationRequest::parse(&parse_query(query)));
+        let realm = self.fixture.realm();
+        let parsed = AuthorizationRequest::parse(&parse_query(query));
         let run = |view: &raft_store_core::View<'_>| match &parsed {
             Err(AuthorizeRequestError::Page(request_error)) => Ok(AuthorizeDecision::ErrorPage(*request_error)),
             Err(AuthorizeRequestError::Redirect(request_error)) => evaluate_error(view, &realm, request_error),
@@ -224,8 +225,10 @@ impl FlowFixture {
         code: &str,
         change: impl for<'a> FnOnce(&mut PresentedCode<'a>),
     ) -> Result<RedeemedGrant, RedeemCodeError> {
-        let (realm, client, audience, secret) =
-            (self.fixture.realm(), self.authenticate_client(client), Audience::default(), self.unique_bytes());
+        let realm = self.fixture.realm();
+        let client = self.authenticate_client(client);
+        let audience = Audience::default();
+        let secret = self.unique_bytes();
         let mut presented = PresentedCode {
             code,
             redirect_uri: Some("https://rp.example/cb"),
@@ -240,7 +243,9 @@ impl FlowFixture {
 
     /// Redeems a code of `web` for these audiences.
     pub(crate) fn redeem_for(&self, code: &str, audience: &[&str]) -> Result<RedeemedGrant, RedeemCodeError> {
-        let (realm, client, secret) = (self.fixture.realm(), self.authenticate_client("web"), self.unique_bytes());
+        let realm = self.fixture.realm();
+        let client = self.authenticate_client("web");
+        let secret = self.unique_bytes();
         let audience = Audience::from_params(audience, &[], &[]).unwrap();
         let presented = PresentedCode {
             code,
@@ -280,7 +285,9 @@ impl FlowFixture {
         scopes: Option<&str>,
         audience: &[&str],
     ) -> Result<RefreshOutcome, RefreshGrantError> {
-        let (realm, client, seed) = (self.fixture.realm(), self.authenticate_client(client), self.unique_bytes());
+        let realm = self.fixture.realm();
+        let client = self.authenticate_client(client);
+        let seed = self.unique_bytes();
         let scopes = scopes.map(|text| ScopeList::parse(text).unwrap());
         let audience = Audience::from_params(&[], audience, &[]).unwrap();
         let presented =

@@ -243,7 +243,8 @@ fn request_for_one_user_is_not_granted_to_another() {
 #[test]
 fn scopes_are_filtered_before_consent_and_at_each_issuance() {
     let flow = FlowFixture::new();
-    let (code, token) = (flow.issue_code(WEB_QUERY), flow.issue_refresh_token("web"));
+    let code = flow.issue_code(WEB_QUERY);
+    let token = flow.issue_refresh_token("web");
     let fields = PolicyFields {
         description: String::new(),
         rule: PolicyRule::Deny,
@@ -414,7 +415,8 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
         let request = format!("{}&claims={claims}", WEB_QUERY.replace("profile", "openid"));
         let redirect = flow.approve(&request, Some((scopes, ConsentDuration::Once))).unwrap();
         let permit = flow.redeem(&super::testing::query_parameter(&redirect, "code").unwrap()).unwrap().permit;
-        let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
+        let realm = flow.fixture.realm();
+        let client = flow.authenticate_client("web");
         let signer =
             flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
         let prompt = IdTokenRequest { nonce: None, auth_time_requested: false, access_token: "a" };

@@ -99,7 +99,8 @@ pub fn redeem(
 ) -> TxResult<RedeemedGrant, RedeemCodeError> {
     let Some(hash) = TokenHash::from_presented(presented.code) else { return reject(RedeemCodeError::NotFound) };
     let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return reject(RedeemCodeError::NotFound) };
-    let (grant, id) = (code.row.grant()?.clone(), code.row.grant_id()?);
+    let grant = code.row.grant()?.clone();
+    let id = code.row.grant_id()?;
     // Check the proofs first: a client without them could never use the code, and must not be able to revoke its grant
     // either.
     if let Err(error) = verify_proofs(&code.row, &grant, client, presented) {
@@ -129,7 +130,8 @@ pub fn redeem(
         AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0, ..code.row.clone() };
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, used)?;
-    let (nonce, auth_time_requested) = (code.row.nonce, code.row.auth_time_requested);
+    let nonce = code.row.nonce;
+    let auth_time_requested = code.row.auth_time_requested;
     Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested })))
 }
 

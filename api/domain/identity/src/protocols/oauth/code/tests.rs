@@ -42,7 +42,8 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
     let flow = FlowFixture::new();
     let code = flow.issue_code(WEB_QUERY);
     let redeemed = flow.redeem(&code).unwrap();
-    let (access, refresh) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    let access = flow.issue_access_token(&redeemed.permit);
+    let refresh = redeemed.refresh.unwrap();
     assert!(flow.fixture.is_active(&access));
 
     assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
@@ -60,8 +61,8 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
 #[test]
 fn client_without_the_proofs_neither_redeems_nor_revokes() {
     let flow = FlowFixture::new();
-    let (plain, with_pkce) =
-        (flow.issue_code(WEB_QUERY), flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters())));
+    let plain = flow.issue_code(WEB_QUERY);
+    let with_pkce = flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters()));
     let assert_rejected =
         |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemCodeError| {
             let before = flow.fixture.revision();
@@ -221,7 +222,9 @@ fn public_client_is_verified_by_its_code_verifier() {
 #[test]
 fn concurrent_redemptions_conflict() {
     let flow = FlowFixture::new();
-    let (code, realm, client) = (flow.issue_code(WEB_QUERY), flow.fixture.realm(), flow.authenticate_client("web"));
+    let code = flow.issue_code(WEB_QUERY);
+    let realm = flow.fixture.realm();
+    let client = flow.authenticate_client("web");
     let audience = Audience::default();
     let presented = PresentedCode {
         code: &code,

@@ -62,7 +62,8 @@ fn approve_pending(
         Ok(prompt) => prompt,
         Err(error) => return Ok(Err(error)),
     };
-    let (user, client) = (session.user().key.1, &prompt.client.key.1);
+    let user = session.user().key.1;
+    let client = &prompt.client.key.1;
     let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
     registration::claim(tx, &prompt.client, user)?;
     let audience = code.row.request()?.audience();

@@ -98,7 +98,8 @@ pub fn create_authorization(
         0 => DEFAULT_LIFETIME_SECONDS,
         seconds => seconds,
     };
-    let (now, device_code) = (tx.now(), OpaqueToken::from_random(&seed.device_code));
+    let now = tx.now();
+    let device_code = OpaqueToken::from_random(&seed.device_code);
     let expiry = now.plus_ms(u64::from(expires_in) * 1000);
     for random in seed.user_codes {
         let user_code = UserCode::from_random(random);

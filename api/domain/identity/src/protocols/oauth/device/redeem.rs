@@ -166,7 +166,7 @@ fn issue_tokens(
     (code, request): (StoredRecord<DeviceCodes>, &AuthorizationRequest),
 ) -> TxResult<RedeemedGrant, PollError> {
     let (id, grant) = code.row.grant()?;
-    let (id, grant) = (id, grant.clone());
+    let grant = grant.clone();
     let token_request = FirstTokenRequest {
         grant_type: GrantType::DeviceCode,
         audience: presented.audience,
@@ -200,7 +200,8 @@ fn issue_tokens(
         };
         replace_record(tx, code.key, row)?;
     }
-    let (nonce, auth_time_requested) = (request.nonce().map(str::to_owned), request.is_auth_time_requested());
+    let nonce = request.nonce().map(str::to_owned);
+    let auth_time_requested = request.is_auth_time_requested();
     let redeemed = RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested };
     Ok(if is_retry { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
 }

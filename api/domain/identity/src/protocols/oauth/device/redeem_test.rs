@@ -77,7 +77,8 @@ fn late_reuse_of_a_code_revokes_the_grant() {
     let devices = DeviceFixture::new();
     let codes = devices.request_and_approve("web");
     let redeemed = devices.poll("web", &codes).unwrap();
-    let (access, refresh) = (devices.flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    let access = devices.flow.issue_access_token(&redeemed.permit);
+    let refresh = redeemed.refresh.unwrap();
     devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000);
     assert_eq!(devices.poll("other", &codes).unwrap_err(), PollError::ClientMismatch);
     assert!(devices.flow.fixture.is_active(&access), "a poll by another client revokes nothing");
@@ -93,7 +94,8 @@ fn late_reuse_of_a_code_revokes_the_grant() {
 #[test]
 fn codes_expire_but_a_last_minute_approval_is_valid() {
     let devices = DeviceFixture::new();
-    let (never, late) = (devices.request_codes("web"), devices.request_codes("web"));
+    let never = devices.request_codes("web");
+    let late = devices.request_codes("web");
     devices.flow.fixture.advance_seconds(599);
     devices.approve(late.user_code, SCOPES).unwrap();
     devices.flow.fixture.advance_seconds(200);
@@ -108,7 +110,8 @@ fn codes_expire_but_a_last_minute_approval_is_valid() {
 #[test]
 fn malformed_code_is_unknown() {
     let devices = DeviceFixture::new();
-    let (codes, long) = (devices.request_and_approve("web"), "a".repeat(1 << 20));
+    let codes = devices.request_and_approve("web");
+    let long = "a".repeat(1 << 20);
     let code = codes.device_code.reveal();
     for bad in ["", "' OR 1=1", &long, &code[..42], &format!("{code}="), &format!(" {code}")] {
         assert_eq!(devices.poll_with("web", bad, |_| {}).unwrap_err(), PollError::NotFound, "{bad:.40}");
@@ -133,7 +136,8 @@ fn code_is_invalid_once_its_grant_is() {
     ];
     for (kill, reason) in cases {
         let devices = DeviceFixture::new();
-        let (approved, redeemed) = (devices.request_and_approve("web"), devices.request_and_approve("web"));
+        let approved = devices.request_and_approve("web");
+        let redeemed = devices.request_and_approve("web");
         devices.poll("web", &redeemed).unwrap();
         kill(&devices);
         assert_eq!(devices.poll("web", &approved).unwrap_err(), GrantError::Inactive(reason.clone()).into());
@@ -172,8 +176,9 @@ fn an_audience_can_be_narrowed_and_not_widened() {
     let poll = |audience: &str| {
         let audience = Audience::from_params(&[audience], &[], &[]).unwrap();
         let code = codes.device_code.reveal();
-        let (realm, client, seed) =
-            (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), devices.flow.unique_bytes());
+        let realm = devices.flow.fixture.realm();
+        let client = devices.flow.authenticate_client("web");
+        let seed = devices.flow.unique_bytes();
         let presented =
             PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
         devices.flow.fixture.transact(|tx| redeem(tx, &realm, &client, &presented, &root()))
@@ -187,12 +192,15 @@ fn an_audience_can_be_narrowed_and_not_widened() {
 #[test]
 fn concurrent_polls_conflict() {
     let devices = DeviceFixture::new();
-    let (codes, realm, client) =
-        (devices.request_and_approve("web"), devices.flow.fixture.realm(), devices.flow.authenticate_client("web"));
-    let (audience, caller) = (Audience::default(), root());
+    let codes = devices.request_and_approve("web");
+    let realm = devices.flow.fixture.realm();
+    let client = devices.flow.authenticate_client("web");
+    let audience = Audience::default();
+    let caller = root();
     let code = codes.device_code.reveal();
     let presented = |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
-    let (first_secret, second_secret) = ([1; 32], [2; 32]);
+    let first_secret = [1; 32];
+    let second_secret = [2; 32];
     let race = devices.flow.fixture.has_conflict(
         |tx| redeem(tx, &realm, &client, &presented(&first_secret), &caller),
         |tx| redeem(tx, &realm, &client, &presented(&second_secret), &caller),
@@ -204,7 +212,8 @@ fn concurrent_polls_conflict() {
 #[test]
 fn codes_from_before_a_restore_have_expired() {
     let devices = DeviceFixture::new();
-    let (waiting, approved) = (devices.request_codes("web"), devices.request_and_approve("web"));
+    let waiting = devices.request_codes("web");
+    let approved = devices.request_and_approve("web");
     let point = devices.flow.fixture.store.with_view(|view| Ok((view.revision(), view.now()))).unwrap();
     let restored = RestoreInfo {
         incarnation: incarnation_of(point.0) + 1,
@@ -218,8 +227,9 @@ fn codes_from_before_a_restore_have_expired() {
     };
     let store = devices.flow.fixture.store.fork(Revision(restored.incarnation << 44));
     store.run(|tx| begin_incarnation(tx, &restored).map(TxDecision::Commit)).unwrap();
-    let (realm, client, audience) =
-        (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), Audience::default());
+    let realm = devices.flow.fixture.realm();
+    let client = devices.flow.authenticate_client("web");
+    let audience = Audience::default();
     for code in [&waiting, &approved] {
         let presented = PresentedDeviceCode {
             code: code.device_code.reveal(),

@@ -72,8 +72,9 @@ impl DeviceFixture {
     }
 
     pub(crate) fn approve(&self, code: UserCode, displayed: &str) -> Result<(), UserCodeError> {
-        let (realm, displayed, id) =
-            (self.flow.fixture.realm(), ScopeList::parse(displayed).unwrap(), self.flow.unique_bytes());
+        let realm = self.flow.fixture.realm();
+        let displayed = ScopeList::parse(displayed).unwrap();
+        let id = self.flow.unique_bytes();
         self.run_in_session(|tx, session, caller| approve(tx, &realm, session, (code, &displayed), &id, caller))
     }
 
@@ -88,8 +89,10 @@ impl DeviceFixture {
         code: &str,
         change: impl for<'a> FnOnce(&mut PresentedDeviceCode<'a>),
     ) -> Result<RedeemedGrant, PollError> {
-        let (realm, authenticated) = (self.flow.fixture.realm(), self.flow.authenticate_client(client));
-        let (audience, seed) = (Audience::default(), self.flow.unique_bytes());
+        let realm = self.flow.fixture.realm();
+        let authenticated = self.flow.authenticate_client(client);
+        let audience = Audience::default();
+        let seed = self.flow.unique_bytes();
         let mut presented =
             PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
         change(&mut presented);

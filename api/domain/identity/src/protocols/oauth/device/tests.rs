@@ -110,7 +110,8 @@ fn remembered_consent_never_approves_a_device() {
 #[test]
 fn decision_applies_only_to_its_own_code() {
     let devices = DeviceFixture::new();
-    let (web_codes, other_codes) = (devices.request_codes("web"), devices.request_codes("other"));
+    let web_codes = devices.request_codes("web");
+    let other_codes = devices.request_codes("other");
     devices.lookup(web_codes.user_code).unwrap();
     devices.lookup(other_codes.user_code).unwrap();
     devices.approve(web_codes.user_code, SCOPES).unwrap();
@@ -158,7 +159,8 @@ fn only_the_displayed_scopes_can_be_approved() {
 #[test]
 fn expired_code_and_deleted_client_are_reported() {
     let devices = DeviceFixture::new();
-    let (old, gone) = (devices.request_codes("web"), devices.request_codes("app"));
+    let old = devices.request_codes("web");
+    let gone = devices.request_codes("app");
     let root = crate::testing::root();
     devices.flow.fixture.transact(|tx| crate::clients::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
     assert_eq!(devices.lookup(gone.user_code), Err(UserCodeError::ClientUnavailable));

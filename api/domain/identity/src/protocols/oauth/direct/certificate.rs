@@ -73,7 +73,9 @@ pub fn redeem_certificate(
         Some(fqans) => Some(GroupLimit::new(voms::groups_in_proxy(tx, &realm.key, owner.key.1, fqans)?)),
         None => None,
     };
-    let (user, amr, grant) = (owner.key.1, Amr::Certificate, GrantType::TokenExchange);
+    let user = owner.key.1;
+    let amr = Amr::Certificate;
+    let grant = GrantType::TokenExchange;
     let authentication =
         DirectAuthentication { user, amr, grant_type: grant, allows_refresh_token: false, group_limit: groups };
     Ok(match create_grant(tx, realm, client, &authentication, &request)? {

@@ -33,11 +33,13 @@ fn redeem_with_password(
     verified: bool,
     scope: &str,
 ) -> Result<RedeemedGrant, PasswordGrantError> {
-    let (realm, client) = (fixture.realm(), fixture.login(client).unwrap());
+    let realm = fixture.realm();
+    let client = fixture.login(client).unwrap();
     let attempt =
         fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap();
     assert_eq!(attempt.hash(), correct_password_hash());
-    let (scopes, audience) = (ScopeList::parse(scope).unwrap(), Audience::default());
+    let scopes = ScopeList::parse(scope).unwrap();
+    let audience = Audience::default();
     let proof = PasswordProof { verified, rehash: None };
     let presented =
         PresentedPassword { attempt: &attempt, proof: &proof, request: build_request(Some(&scopes), &audience, None) };
@@ -63,7 +65,8 @@ fn password_yields_tokens_for_a_client_with_the_grant_type() {
 fn client_without_the_grant_type_cannot_try_a_password() {
     let fixture = setup();
     add_client(&fixture, "web", &["client_credentials"]);
-    let (realm, client) = (fixture.realm(), fixture.login("web").unwrap());
+    let realm = fixture.realm();
+    let client = fixture.login("web").unwrap();
     let error =
         fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap_err();
     assert_eq!(error, IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
@@ -86,11 +89,14 @@ fn certificate() -> CertificateIdentity {
 
 #[test]
 fn token_expires_with_the_certificate() {
-    let (fixture, identity) = (setup(), certificate());
+    let fixture = setup();
+    let identity = certificate();
     add_client(&fixture, "cli", &["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"]);
     add_client(&fixture, "web", &["client_credentials"]);
     let give = |client: &str, seconds: u64| {
-        let (realm, client, audience) = (fixture.realm(), fixture.login(client).unwrap(), Audience::default());
+        let realm = fixture.realm();
+        let client = fixture.login(client).unwrap();
+        let audience = Audience::default();
         let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(seconds * 1000);
         let request = build_request(None, &audience, None);
         let presented = PresentedCertificate { certificate: &identity, expires_at: ends, fqans: None, request };
@@ -122,7 +128,8 @@ fn token_expires_with_the_certificate() {
 #[test]
 fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
     // Alice is in `cms`, `cms/uscms` (2) and `cms/ALARM` (3).
-    let (fixture, identity) = (TokenFixture::with_default_realm(SCOPES), certificate());
+    let fixture = TokenFixture::with_default_realm(SCOPES);
+    let identity = certificate();
     let scopes = "openid profile email storage.read:/ iam:self.write";
     let grants = Some(vec!["urn:ietf:params:oauth:grant-type:token-exchange".to_owned()]);
     fixture.add_client("cli", scopes, ClientPatch { grant_types: grants, ..ClientPatch::default() });
@@ -138,9 +145,11 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
     }
     let issued = |proxy_groups: Option<&[&str]>| {
         let proxy_groups = proxy_groups.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
-        let (realm, client, audience) = (fixture.realm(), fixture.login("cli").unwrap(), Audience::default());
-        let (ends, scopes) =
-            (fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000), scope_list(scopes));
+        let realm = fixture.realm();
+        let client = fixture.login("cli").unwrap();
+        let audience = Audience::default();
+        let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000);
+        let scopes = scope_list(scopes);
         let request = build_request(Some(&scopes), &audience, None);
         let presented =
             PresentedCertificate { certificate: &identity, expires_at: ends, fqans: proxy_groups.as_ref(), request };

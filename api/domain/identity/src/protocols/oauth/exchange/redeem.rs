@@ -102,7 +102,8 @@ pub fn redeem(
             Ok(scopes) => scopes,
             Err(error) => return reject(error),
         };
-    let (delegated, subject_grant) = (subject.subject(), subject.token.jti.grant_id);
+    let delegated = subject.subject();
+    let subject_grant = subject.token.jti.grant_id;
     // The user's authentication time and methods stay the same, however often a token is exchanged.
     let (auth_time_ms, amr) = subject.token.authentication();
     let grant = if with_refresh_token { Some(presented.grant_id) } else { subject_grant };
@@ -163,7 +164,8 @@ fn resolve_scopes(
     policy: &ExchangePolicy,
     presented: &PresentedExchange<'_>,
 ) -> Result<Result<(ScopeList, bool), ExchangeError>, AbortError> {
-    let (subject_grant, origin) = (client.record().scopes()?, subject.active.client.row.scopes()?);
+    let subject_grant = client.record().scopes()?;
+    let origin = subject.active.client.row.scopes()?;
     let can_up_scope = client.record().up_scoping_enabled;
     let checker = ScopeChecker {
         destination: HeldScopes::new(&subject_grant, path_scopes),

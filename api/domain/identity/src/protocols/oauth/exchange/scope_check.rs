@@ -78,8 +78,9 @@ pub fn explain(
         Ok(policy) => policy.parse_scope_rules()?,
         Err(error) => return Ok(Err(error)),
     };
-    let (destination_scopes, origin_scopes, path_scopes) =
-        (destination.row.scopes()?, origin.row.scopes()?, realm.row.path_scopes.as_slice());
+    let destination_scopes = destination.row.scopes()?;
+    let origin_scopes = origin.row.scopes()?;
+    let path_scopes = realm.row.path_scopes.as_slice();
     let checker = ScopeChecker {
         destination: HeldScopes::new(&destination_scopes, path_scopes),
         origin: HeldScopes::new(&origin_scopes, path_scopes),

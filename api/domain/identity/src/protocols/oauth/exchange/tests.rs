@@ -68,7 +68,8 @@ impl ExchangeFixture {
     }
 
     fn exchange_with(&self, client: &str, presented: &PresentedExchange<'_>) -> Result<ExchangeOutcome, ExchangeError> {
-        let (realm, client) = (self.realm(), self.login(client).unwrap());
+        let realm = self.realm();
+        let client = self.login(client).unwrap();
         self.transact(|tx| redeem(tx, &realm, &self.keys, &client, presented))
     }
 
@@ -82,7 +83,8 @@ impl ExchangeFixture {
     }
 
     fn refresh(&self, token: &str) -> Result<refresh::RefreshOutcome, RefreshGrantError> {
-        let (realm, client) = (self.realm(), self.login("fts").unwrap());
+        let realm = self.realm();
+        let client = self.login("fts").unwrap();
         let presented =
             PresentedRefresh { token, scopes: None, audience: &Audience::default(), expires_in: None, seed: &[3; 32] };
         self.transact(|tx| refresh::redeem(tx, &realm, &client, &presented, &root()))
@@ -131,8 +133,8 @@ fn exchanged_token_has_the_same_user_and_the_service_as_actor() {
 fn exchanged_token_keeps_the_authentication_level_and_never_raises_it() {
     let fixture = ExchangeFixture::with_permit_policy();
     let form = |client: &str, rfc9068: bool| {
-        let (realm, patch) =
-            (fixture.realm(), ClientPatch { rfc9068_access_tokens: Some(rfc9068), ..ClientPatch::default() });
+        let realm = fixture.realm();
+        let patch = ClientPatch { rfc9068_access_tokens: Some(rfc9068), ..ClientPatch::default() };
         fixture.transact(|tx| client::update(tx, &realm, &id(client), &patch, &root())).unwrap();
     };
     let reported = |claims: &Value| ["auth_time", "acr", "amr"].map(|name| claims[name].clone());
@@ -203,7 +205,9 @@ fn unauthorized_exchanges_are_rejected() {
 #[test]
 fn a_revoked_token_is_not_exchanged() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let (subject, realm, app) = (fixture.issue_access_token("openid"), fixture.realm(), fixture.login("app").unwrap());
+    let subject = fixture.issue_access_token("openid");
+    let realm = fixture.realm();
+    let app = fixture.login("app").unwrap();
     assert!(fixture.exchange(&subject, "openid").is_ok());
     let revoked = fixture.store.run(|tx| token::revoke(tx, &realm, &fixture.keys, &app, &subject, &root())).unwrap();
     assert_eq!(revoked, token::RevocationOutcome::Revoked);
@@ -230,8 +234,8 @@ fn refresh_token_outlives_the_subject_token_but_not_the_user() {
 #[test]
 fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let (subject, scopes) =
-        (fixture.issue_access_token("openid email storage.read:/"), scope_list("storage.read:/a offline_access"));
+    let subject = fixture.issue_access_token("openid email storage.read:/");
+    let scopes = scope_list("storage.read:/a offline_access");
     let exchange = |n| {
         let presented = PresentedExchange { grant_id: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
@@ -264,8 +268,8 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
 #[test]
 fn exchanged_refresh_tokens_are_exempt_from_the_family_limit() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let (subject, scopes) =
-        (fixture.issue_access_token("openid storage.read:/"), scope_list("storage.read:/ offline_access"));
+    let subject = fixture.issue_access_token("openid storage.read:/");
+    let scopes = scope_list("storage.read:/ offline_access");
     let tokens = (0..=refresh::MAX_FAMILIES_PER_CLIENT).map(|n| {
         let grant = GrantId(u128::try_from(n).unwrap().to_be_bytes());
         let presented = PresentedExchange { grant_id: grant, ..build_request(&subject, Some(&scopes)) };
@@ -408,7 +412,8 @@ fn invalid_policy_is_rejected() {
 fn explanation_matches_the_actual_exchange() {
     let fixture = ExchangeFixture::new();
     let explained = |scopes: &str| {
-        let (realm, scopes) = (fixture.realm(), scope_list(scopes));
+        let realm = fixture.realm();
+        let scopes = scope_list(scopes);
         fixture.store.with_view(|view| {
             let client = |name| Ok::<_, raft_store_core::AbortError>(client::get(view, &vo(), &id(name))?.unwrap());
             explain(view, &realm, &client("app")?, &client("fts")?, &scopes)

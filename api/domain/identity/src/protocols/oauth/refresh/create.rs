@@ -59,7 +59,8 @@ fn evict_oldest(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, grant: &Grant) ->
     }
     let mut families = tx.all::<FamiliesOfUser>(&user_key)?;
     families.sort_by_key(|family| std::cmp::Reverse(family.row.created_ms));
-    let (mut total, mut for_client) = (1, 1);
+    let mut total = 1;
+    let mut for_client = 1;
     for family in families {
         let is_same_client = family.row.grant()?.client_id == grant.client_id;
         total += 1;

@@ -242,7 +242,8 @@ fn expand_capability_sets(
     let grant_type = GrantType::RefreshToken;
     let preview =
         PreviewRequest { client: client.stored(), user: Some(user), grant_type, scopes: Some(&sets), expires_in: None };
-    let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), grant.scopes()?);
+    let expanded = token::preview_scopes(read, realm, &preview)?.unwrap_or_default();
+    let granted = grant.scopes()?;
     let granted = HeldScopes::new(&granted, &realm.row.path_scopes);
     Ok(requested.iter().chain(expanded.iter().filter(|scope| granted.allows(scope))).cloned().collect())
 }

@@ -140,8 +140,8 @@ fn grant_of_all_groups_allows_each_group_by_name() {
         flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned()
     };
     let group_scope = "wlcg.groups:/cms/ALARM";
-    let (all_groups_token, one_group_token) =
-        (create_family_with("wlcg.groups"), create_family_with(&group_scope.replace(':', "%3A")));
+    let all_groups_token = create_family_with("wlcg.groups");
+    let one_group_token = create_family_with(&group_scope.replace(':', "%3A"));
     for (token, requested) in [(&one_group_token, "wlcg.groups:/cms"), (&one_group_token, "wlcg.groups")] {
         let error = flow.refresh_with("web", token, Some(requested), &[]).unwrap_err();
         assert!(matches!(error, RefreshGrantError::ScopeNotGranted(_)), "{requested}: {error}");
@@ -314,7 +314,8 @@ fn family_created_after_a_revocation_is_valid() {
 fn revocation_covers_the_family_and_its_access_tokens() {
     let flow = FlowFixture::new();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
-    let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    let access = flow.issue_access_token(&redeemed.permit);
+    let token = redeemed.refresh.unwrap();
     let revoke = |client, realm: &RealmId, token: &str| {
         flow.fixture.store.run(|tx| super::revoke(tx, realm, &id(client), token, &root())).unwrap()
     };
@@ -334,7 +335,8 @@ fn oldest_family_is_evicted_at_the_limit() {
     let oldest = flow.issue_refresh_token("web");
     let record =
         flow.fixture.store.with_view(|view| validate(view, &vo(), &oldest)).unwrap().unwrap().family.row.grant.unwrap();
-    let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
+    let realm = flow.fixture.realm();
+    let client = flow.authenticate_client("web");
     flow.fixture.advance_seconds(1);
     let seed = |n: u8| {
         let grant = GrantId([n; 16]);
@@ -361,8 +363,9 @@ fn oldest_family_is_evicted_at_the_limit() {
 #[test]
 fn concurrent_refreshes_conflict() {
     let flow = FlowFixture::new();
-    let (token, realm, client) =
-        (flow.issue_refresh_token("app"), flow.fixture.realm(), flow.authenticate_client("app"));
+    let token = flow.issue_refresh_token("app");
+    let realm = flow.fixture.realm();
+    let client = flow.authenticate_client("app");
     let audience = crate::tokens::audience::Audience::default();
     let presented =
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };

@@ -140,7 +140,8 @@ impl TagKey {
         let mut tail = Zeroizing::new(Vec::with_capacity(SECRET_LEN + TAG_LEN));
         tail.extend_from_slice(secret.0.as_slice());
         tail.extend_from_slice(&self.compute_tag(grant, secret));
-        let (grant, tail) = (BASE64_URL_SAFE_NO_PAD.encode(grant.0), BASE64_URL_SAFE_NO_PAD.encode(tail.as_slice()));
+        let grant = BASE64_URL_SAFE_NO_PAD.encode(grant.0);
+        let tail = BASE64_URL_SAFE_NO_PAD.encode(tail.as_slice());
         RefreshToken(Zeroizing::new(format!("{VERSION}.{grant}.{tail}")))
     }
 
@@ -160,7 +161,8 @@ impl TagKey {
             let hash = hmac::sign(&self.0, &[purpose, digest].concat());
             out.iter_mut().zip(hash.as_ref()).for_each(|(to, from)| *to = *from);
         };
-        let (mut grant, mut secret) = (GrantId([0; 16]), Zeroizing::new([0; SECRET_LEN]));
+        let mut grant = GrantId([0; 16]);
+        let mut secret = Zeroizing::new([0; SECRET_LEN]);
         derive(IMPORTED_GRANT_PURPOSE, &mut grant.0);
         derive(IMPORTED_SECRET_PURPOSE, secret.as_mut_slice());
         (grant, TokenSecret(secret))
@@ -220,7 +222,8 @@ mod tests {
 
     #[test]
     fn a_successor_depends_on_token_and_seed() {
-        let (a, b) = (TokenSecret::from_random(&[1; 32]), TokenSecret::from_random(&[2; 32]));
+        let a = TokenSecret::from_random(&[1; 32]);
+        let b = TokenSecret::from_random(&[2; 32]);
         assert_eq!(a.derive_successor(&[3; 32]).hash(), a.derive_successor(&[3; 32]).hash());
         assert_ne!(a.derive_successor(&[3; 32]).hash(), a.derive_successor(&[4; 32]).hash());
         assert_ne!(a.derive_successor(&[3; 32]).hash(), b.derive_successor(&[3; 32]).hash());

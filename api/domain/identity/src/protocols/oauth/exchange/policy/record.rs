@@ -97,8 +97,8 @@ impl ExchangePolicy {
     /// When the record holds values this version does not know.
     pub fn to_fields(&self) -> Result<ExchangePolicyFields, AbortError> {
         let rule = |stored: &StoredScopeRule| {
-            let (rule, matching) =
-                (PolicyRule::from_stored(stored.rule)?, MatchingPolicy::from_stored(stored.matching)?);
+            let rule = PolicyRule::from_stored(stored.rule)?;
+            let matching = MatchingPolicy::from_stored(stored.matching)?;
             Ok(ScopeRule { rule, matching, scope: stored.scope.clone() })
         };
         Ok(ExchangePolicyFields {
