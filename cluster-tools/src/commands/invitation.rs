@@ -94,7 +94,8 @@ async fn call_and_report(
     operator: &OperatorContext,
     args: InvitationArgs,
     endpoint: &Endpoint,
-    (key, outcome): (&str, &str),
+    key: &str,
+    outcome: &str,
 ) -> Result<(), CliError> {
     operator.call(args.build_call(endpoint)).await?;
     operator.output.print(&json!({ key: args.id }), |_| format!("invitation {} is {outcome}\n", args.id))
@@ -125,8 +126,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) 
                 })
                 .await
         }
-        InvitationCommand::Approve(args) => call_and_report(operator, args, &APPROVE, ("approved", "approved")).await,
-        InvitationCommand::Reject(args) => call_and_report(operator, args, &REJECT, ("refused", "rejected")).await,
-        InvitationCommand::Revoke(args) => call_and_report(operator, args, &REVOKE, ("withdrawn", "revoked")).await,
+        InvitationCommand::Approve(args) => call_and_report(operator, args, &APPROVE, "approved", "approved").await,
+        InvitationCommand::Reject(args) => call_and_report(operator, args, &REJECT, "refused", "rejected").await,
+        InvitationCommand::Revoke(args) => call_and_report(operator, args, &REVOKE, "withdrawn", "revoked").await,
     }
 }

@@ -136,7 +136,8 @@ fn parse_tokens(node: &DemoNode, status: StatusCode, response: &Value) -> Result
 pub(super) async fn exchange_code(
     node: &DemoNode,
     client: &str,
-    (code, verifier): (&str, &str),
+    code: &str,
+    verifier: &str,
 ) -> Result<TimedResponse<UserTokens>, DemoError> {
     let started = Instant::now();
     let form = [

@@ -70,7 +70,8 @@ fn get_timestamp_ms(object: &Value, name: &str) -> Option<u64> {
 /// omitted silently.
 async fn fetch_all(
     client: &Client,
-    (args, token): (&ImportScimArgs, &str),
+    args: &ImportScimArgs,
+    token: &str,
     kind: &'static str,
 ) -> Result<Vec<Value>, CliError> {
     let mut resources = Vec::new();
@@ -245,8 +246,8 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
 pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliError> {
     let client = external_http::build_client(args.server_ca_file.as_deref(), None)?;
     let token = input::read_text(&args.bearer_file)?;
-    let users = fetch_all(&client, (args, token.trim()), "Users").await?;
-    let group_resources = fetch_all(&client, (args, token.trim()), "Groups").await?;
+    let users = fetch_all(&client, args, token.trim(), "Users").await?;
+    let group_resources = fetch_all(&client, args, token.trim(), "Groups").await?;
     // IDs that are not UUIDs are unique only within one server.
     let key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };

@@ -113,7 +113,8 @@ impl VerifiedAssertion {
     pub(crate) fn from_element(
         element: &Element,
         sp: &LocalSp<'_>,
-        (issuer, request): (&str, &str),
+        issuer: &str,
+        request: &str,
         now: u64,
     ) -> Result<Self, SamlError> {
         SamlError::ensure_equal("Version", element.attribute_or_empty("Version"), "2.0")?;

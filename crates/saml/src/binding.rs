@@ -130,7 +130,8 @@ impl ReceivedMessage {
 /// Builds the signed URL that carries a message to an endpoint. `parameter` is [`REQUEST`] or [`RESPONSE`].
 pub(crate) fn build_redirect_url(
     endpoint: &str,
-    (parameter, message): (&str, &ElementBuilder),
+    parameter: &str,
+    message: &ElementBuilder,
     relay_state: &str,
     keys: &SamlKeyPairs,
 ) -> String {

@@ -164,7 +164,7 @@ impl LocalIdp {
             Err(FailureStatus::NoAuthnContext) => failure("NoAuthnContext"),
             Err(FailureStatus::InvalidNameIdPolicy) => failure("InvalidNameIDPolicy"),
         };
-        let head = message::begin("samlp:Response", id, (&self.entity_id, &request.consumer), now);
+        let head = message::begin("samlp:Response", id, &self.entity_id, &request.consumer, now);
         Ok(BASE64_STANDARD
             .encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }

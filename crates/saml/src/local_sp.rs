@@ -45,7 +45,7 @@ impl LocalSp<'_> {
             request.authn_contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
         let contexts =
             ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
-        let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &idp.sign_in_url), now)
+        let message = message::begin("samlp:AuthnRequest", request.id, &self.entity_id, &idp.sign_in_url, now)
             .attribute("AssertionConsumerServiceURL", &self.acs_url)
             .attribute("ProtocolBinding", POST)
             .attribute("ForceAuthn", if request.force_authn { "true" } else { "" })
@@ -55,7 +55,7 @@ impl LocalSp<'_> {
                     .attribute("AllowCreate", "true"),
             )
             .children((!request.authn_contexts.is_empty()).then_some(contexts));
-        binding::build_redirect_url(&idp.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
+        binding::build_redirect_url(&idp.sign_in_url, REQUEST, &message, request.relay_state, self.keys)
     }
 
     /// Renders the service provider's metadata, with its display name, its privacy notice URL (which may be empty) and

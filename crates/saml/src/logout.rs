@@ -66,21 +66,21 @@ impl SingleLogout<'_> {
     /// Builds the URL that tells the peer that its request was carried out. Returns `None` if the peer has no logout
     /// endpoint.
     #[must_use]
-    pub fn build_response_url(&self, (request, relay_state): (&str, &str), id: &str, now: u64) -> Option<String> {
+    pub fn build_response_url(&self, request: &str, relay_state: &str, id: &str, now: u64) -> Option<String> {
         let endpoint = [self.response_url, self.request_url].into_iter().find(|url| !url.is_empty())?;
-        let response = message::begin("samlp:LogoutResponse", id, (self.local.0, endpoint), now)
+        let response = message::begin("samlp:LogoutResponse", id, self.local.0, endpoint, now)
             .attribute("InResponseTo", request)
             .child(message::build_status("Success", None));
-        Some(binding::build_redirect_url(endpoint, (RESPONSE, &response), relay_state, self.keys))
+        Some(binding::build_redirect_url(endpoint, RESPONSE, &response, relay_state, self.keys))
     }
 
     /// Builds the URL that asks the peer to terminate a session. Returns `None` if the peer has no logout endpoint.
     #[must_use]
     pub fn build_request_url(&self, session: (&NameId, &str), id: &str, now: u64) -> Option<String> {
         let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
-        let request = message::begin("samlp:LogoutRequest", id, (self.local.0, endpoint), now)
-            .children(session_elements(session));
-        Some(binding::build_redirect_url(endpoint, (REQUEST, &request), "", self.keys))
+        let request =
+            message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now).children(session_elements(session));
+        Some(binding::build_redirect_url(endpoint, REQUEST, &request, "", self.keys))
     }
 
     /// Builds a logout request to be posted to `endpoint` without a browser (SAML Bindings §3.2).
@@ -94,7 +94,7 @@ impl SingleLogout<'_> {
         id: &str,
         now: u64,
     ) -> Result<String, SamlError> {
-        let head = message::begin("samlp:LogoutRequest", id, (self.local.0, endpoint), now);
+        let head = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now);
         let body = ElementBuilder::new("soap:Body").child(sign_element(head, session_elements(session), self.keys)?);
         Ok(ElementBuilder::new("soap:Envelope")
             .attribute("xmlns:soap", "http://schemas.xmlsoap.org/soap/envelope/")

@@ -5,7 +5,7 @@ use crate::namespaces::{ASSERTION, PROTOCOL};
 use crate::xml::ElementBuilder;
 
 /// Starts a message from an issuer to a destination, up to and including its `Issuer`.
-pub(crate) fn begin(name: &'static str, id: &str, (issuer, destination): (&str, &str), now: u64) -> ElementBuilder {
+pub(crate) fn begin(name: &'static str, id: &str, issuer: &str, destination: &str, now: u64) -> ElementBuilder {
     ElementBuilder::new(name)
         .attribute("xmlns:samlp", PROTOCOL)
         .attribute("xmlns:saml", ASSERTION)

@@ -42,7 +42,7 @@ impl<R: BufRead> DocumentHead<R> {
             match reader.next_token()? {
                 XmlToken::Start(first) if first.is(SIGNATURE, "Signature") => {
                     signed_digest =
-                        Some(SignedDigest::from_signature(&reader.read_element(first)?, (&root, true), certificates)?);
+                        Some(SignedDigest::from_signature(&reader.read_element(first)?, &root, true, certificates)?);
                 }
                 other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => {
                     leading.push(other);

@@ -68,6 +68,6 @@ impl LocalSp<'_> {
         if !verify_enveloped(assertion, certificates)? && !is_response_signed {
             return Err(SamlError::Unsigned);
         }
-        VerifiedAssertion::from_element(assertion, self, (&idp.entity_id, request), now)
+        VerifiedAssertion::from_element(assertion, self, &idp.entity_id, request, now)
     }
 }

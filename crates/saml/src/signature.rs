@@ -76,7 +76,8 @@ impl SignedDigest {
     /// the reference may also be empty.
     pub(crate) fn from_signature(
         signature: &Element,
-        (parent, is_document): (&Element, bool),
+        parent: &Element,
+        is_document: bool,
         certificates: &[Vec<u8>],
     ) -> Result<Self, SamlError> {
         let info = signature.required_child(SIGNATURE, "SignedInfo")?;
@@ -139,7 +140,7 @@ impl SignedDigest {
 /// the element.
 pub(crate) fn verify_enveloped(element: &Element, certificates: &[Vec<u8>]) -> Result<bool, SamlError> {
     let Some(signature) = element.optional_child(SIGNATURE, "Signature")? else { return Ok(false) };
-    let signed_digest = SignedDigest::from_signature(signature, (element, false), certificates)?;
+    let signed_digest = SignedDigest::from_signature(signature, element, false, certificates)?;
     let mut hasher = signed_digest.hasher();
     Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()))
         .write_tree(element, Some(signature));

@@ -50,7 +50,7 @@ pub(crate) struct ReplayCache(Mutex<BTreeSet<(u64, String)>>);
 
 impl ReplayCache {
     /// Accepts and records the request's proof if it is valid, unused, and signed by the key with this thumbprint.
-    fn accept_dpop_proof(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
+    fn accept_dpop_proof(&self, request: &Request<'_>, token: &str, thumbprint: &str, now: u64) -> Option<()> {
         let text = request.dpop.filter(|text| text.len() <= 8192)?;
         let header =
             jws::parse_header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
@@ -72,14 +72,15 @@ impl ReplayCache {
     pub(crate) fn verify_binding(
         &self,
         request: &Request<'_>,
-        (is_dpop, token): (bool, &str),
+        is_dpop: bool,
+        token: &str,
         cnf: Option<&Value>,
         now: u64,
     ) -> bool {
         let Some(cnf) = cnf else { return !is_dpop };
         let sole_member = |name| cnf.as_object().filter(|members| members.len() == 1)?.get(name)?.as_str();
         match (sole_member("jkt"), sole_member("x5t#S256")) {
-            (Some(key), _) => is_dpop && self.accept_dpop_proof(request, (token, key), now).is_some(),
+            (Some(key), _) => is_dpop && self.accept_dpop_proof(request, token, key, now).is_some(),
             (_, Some(certificate)) => {
                 !is_dpop && request.certificate.is_some_and(|der| jws::truncated_sha256(der, 32) == certificate)
             }

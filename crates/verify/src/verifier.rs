@@ -148,7 +148,7 @@ impl Verifier {
         if state.revocations.is_revoked(revision, &lookup_keys) {
             return Err(Refused::Revoked);
         }
-        if replay_cache.verify_binding(request, (is_dpop, text), token.0.get("cnf"), now) {
+        if replay_cache.verify_binding(request, is_dpop, text, token.0.get("cnf"), now) {
             Ok(token)
         } else {
             Err(Refused::Unproved)

@@ -102,7 +102,8 @@ pub async fn run(
     member: Arc<dyn ClusterMember>,
     backups: Option<Arc<BackupService>>,
     metrics: JobMetrics,
-    (dispatcher, data_dir): (Arc<MessageDispatcher>, PathBuf),
+    dispatcher: Arc<MessageDispatcher>,
+    data_dir: PathBuf,
     stop: CancellationToken,
 ) {
     let listings_task = tokio::spawn(listings::run(services.clone(), stop.clone()));

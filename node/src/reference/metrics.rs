@@ -48,7 +48,7 @@ fn all_families() -> prometheus::Result<BTreeMap<String, MetricDescription>> {
     http.record_certificate_sign_in("signed_in");
     http.record_registration(RegistrationOutcome::Registered);
     http.record_scim_ignored("User", 1);
-    http.record_source_request(("realm", "manager"), "token", "done");
+    http.record_source_request("realm", "manager", "token", "done");
     http.record_device_code(DeviceCodeStep::Requested);
     families.extend(describe_families(&registry));
     Ok(families)

@@ -177,7 +177,8 @@ impl RestoreChanges {
         plan: &ReplayPlan<'_>,
         StateContents { inventory, chains, extract_omissions, later_restrictions }: StateContents,
         proof: Option<ReplayProof>,
-        (read_seconds, write_seconds): (f64, f64),
+        read_seconds: f64,
+        write_seconds: f64,
     ) -> RestoreReport {
         let backup = plan.to_restore_point.backup;
         let (index, time) = self.point;

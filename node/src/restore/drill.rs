@@ -207,7 +207,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let mut config = Config::default();
     config.node.data_dir.clone_from(&request.folder);
     let options = StoreOptions::from(&config);
-    verify_replay::verify_replay(options.clone(), &target, (incarnation, plan.to_restore_point.backup), &ring).await?;
+    verify_replay::verify_replay(options.clone(), &target, incarnation, plan.to_restore_point.backup, &ring).await?;
     let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
     let states = build::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list must be readable too.

@@ -166,7 +166,8 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
         verify_replay::verify_replay(
             StoreOptions::from(config),
             &target,
-            (incarnation, plan.to_restore_point.backup),
+            incarnation,
+            plan.to_restore_point.backup,
             &keys,
         )
         .await?
@@ -233,6 +234,6 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     messages::chown_to_dir_owner(&config.node.data_dir, config.cluster.key_file.as_deref())
         .map_err(RestoreCommandError::io("file owner"))?;
     let write_seconds = write_start.elapsed().as_secs_f64();
-    report.write(&changes.to_report(&plan, contents, proof, (read_seconds, write_seconds)))?;
+    report.write(&changes.to_report(&plan, contents, proof, read_seconds, write_seconds))?;
     Ok(ExitCode::SUCCESS)
 }

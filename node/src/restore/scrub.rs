@@ -100,7 +100,7 @@ impl ScrubRun {
         // The copy needs no earlier keys, because it has no earlier backups.
         let bundle = RecoveryBundle { earlier_keys: Vec::new(), ..first };
         tokio::task::block_in_place(|| {
-            create_second_incarnation(self.second_incarnation, state, &bundle, (backup, scrubbed), password)
+            create_second_incarnation(self.second_incarnation, state, &bundle, backup, scrubbed, password)
         })
     }
 }
@@ -211,7 +211,8 @@ fn create_second_incarnation(
     restoring: RestoreSession,
     state: RebuiltState,
     bundle: &RecoveryBundle,
-    (backup, scrubbed): (&str, ScrubCounts),
+    backup: &str,
+    scrubbed: ScrubCounts,
     password: Option<&PasswordHash>,
 ) -> Result<RestoreOutcome, RestoreCommandError> {
     let secrets = state.view(|view| generate_realm_secrets(view, &|buffer| SystemEnv.fill_random(buffer)))?;

@@ -46,7 +46,8 @@ fn find_replay_path<'a>(incarnation: &'a IncarnationBackups, to: &Backup) -> Opt
 pub(super) async fn verify_replay(
     options: StoreOptions,
     target: &BackupTarget,
-    (incarnation, backup): (&IncarnationBackups, &Backup),
+    incarnation: &IncarnationBackups,
+    backup: &Backup,
     keys: &BackupKeyRing,
 ) -> Result<Option<ReplayProof>, RestoreCommandError> {
     let started = Instant::now();

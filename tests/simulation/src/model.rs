@@ -62,7 +62,8 @@ impl SequentialModel {
         &mut self,
         id: u64,
         write: WriteOperation,
-        (now, stamp): (u64, u64),
+        now: u64,
+        stamp: u64,
         revision: u64,
     ) -> Result<u64, u64> {
         if let Some(result) = self.result_without_write(write, now.max(stamp)) {

@@ -269,7 +269,7 @@ impl Oracle {
             // A transaction is evaluated at one time and applied at a later one. Records that expired in between may be
             // gone.
             let stamp = stamps.get(revision).copied().unwrap_or(u64::MAX);
-            let expected = model.commit(*id, *write, (*now, stamp), *revision);
+            let expected = model.commit(*id, *write, *now, stamp, *revision);
             if expected != Ok(*result) {
                 return Err(format!(
                     "{id} {write:?} committed at {revision} with {result}; in the order of revisions it is {expected:?}"

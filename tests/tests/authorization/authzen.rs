@@ -24,12 +24,7 @@ async fn setup_todo_list(nodes: usize) -> Result<(Fixture, String)> {
     Ok((fixture, token))
 }
 
-async fn post_authzen(
-    fixture: &Fixture,
-    index: usize,
-    (token, path): (&str, &str),
-    body: &Value,
-) -> Result<HttpResponse> {
+async fn post_authzen(fixture: &Fixture, index: usize, token: &str, path: &str, body: &Value) -> Result<HttpResponse> {
     let endpoint = &fixture.cluster.nodes[index].https;
     let request =
         endpoint.request(Method::POST, &format!("/access/v1/{path}")).bearer_auth(token).header("x-request-id", "r 1");
@@ -49,7 +44,7 @@ fn evaluation_request(user: &TestUser, action: &str, resource: &Value) -> Value 
 async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     let (fixture, token) = setup_todo_list(1).await?;
     let post = async |path: &str, body: &Value| {
-        post_authzen(&fixture, 0, (&token, path), body).await?.expect_status(200)?.json()
+        post_authzen(&fixture, 0, &token, path, body).await?.expect_status(200)?.json()
     };
     let mut users = Vec::new();
     // The expected decisions are for: create, update another user's item, update their own, delete another user's item,
@@ -117,7 +112,8 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     let denial = post_authzen(
         &fixture,
         0,
-        (&fixture.cluster.nodes[0].https.obtain_token(&other_client).await?, "evaluation"),
+        &fixture.cluster.nodes[0].https.obtain_token(&other_client).await?,
+        "evaluation",
         &deleting,
     )
     .await?;
@@ -125,8 +121,8 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
         denial.json()?["context"]["reason"] == "no_policies" && denial.header("x-request-id") == "r 1",
         "{denial:?}"
     );
-    post_authzen(&fixture, 0, ("none", "evaluation"), &deleting).await?.expect_status(401)?;
-    post_authzen(&fixture, 0, (&token, "evaluation"), &json!({ "subject": deleting["subject"] }))
+    post_authzen(&fixture, 0, "none", "evaluation", &deleting).await?.expect_status(401)?;
+    post_authzen(&fixture, 0, &token, "evaluation", &json!({ "subject": deleting["subject"] }))
         .await?
         .expect_status(400)?;
     let metadata = fixture.cluster.nodes[0].https.get("/.well-known/authzen-configuration").await?.json()?;
@@ -151,14 +147,9 @@ async fn assert_sample_routes_protected(fixture: &Fixture, mira: &TestUser) -> R
         TestApplication::register(&third_node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     let token = portal.sign_in(&mut browser, &third_node.https, mira, "openid").await?.access_token;
-    post_authzen(
-        fixture,
-        2,
-        (&token, "evaluation"),
-        &evaluation_request(mira, "can_read_todos", &todo_resource("mira")),
-    )
-    .await?
-    .expect_status(403)?;
+    post_authzen(fixture, 2, &token, "evaluation", &evaluation_request(mira, "can_read_todos", &todo_resource("mira")))
+        .await?
+        .expect_status(403)?;
     eventually("the application listens", TIMEOUT, async || tokio::net::TcpStream::connect(address).await.ok()).await?;
     let client = reqwest::Client::builder().no_proxy().build()?;
     for (command, expected) in [("grant", [200, 200, 200]), ("withdraw", [200, 403, 403])] {
@@ -186,7 +177,7 @@ async fn role_revoked_on_one_node_is_denied_on_another_immediately() -> Result<(
     let create_request = evaluation_request(&mira, "can_create_todo", &todo_resource("mira"));
     let role_assignment = json!({ "role": "todo/editor", "user": "mira" });
     let may = async || {
-        anyhow::Ok(post_authzen(&fixture, 2, (&token, "evaluation"), &create_request).await?.expect_status(200)?.json()?["decision"].take())
+        anyhow::Ok(post_authzen(&fixture, 2, &token, "evaluation", &create_request).await?.expect_status(200)?.json()?["decision"].take())
     };
     for round in 0..quick_or_full(20, 1000) {
         fixture.admin_request("POST", "/application-roles/assignments", &role_assignment).await?.expect_status(200)?;
@@ -206,7 +197,7 @@ async fn role_revoked_on_one_node_is_denied_on_another_immediately() -> Result<(
     for index in [0, 1] {
         fixture.cluster.nodes[index].kill().await?;
     }
-    post_authzen(&fixture, 2, (&token, "evaluation"), &create_request).await?.expect_status(503)?;
+    post_authzen(&fixture, 2, &token, "evaluation", &create_request).await?.expect_status(503)?;
     fixture.cluster.stop().await
 }
 

@@ -17,7 +17,7 @@ fn create_key(fixture: &Fixture) -> Result<Value> {
     Ok(created)
 }
 
-async fn send(fixture: &Fixture, key: &Value, (method, path): (Method, &str), body: &Value) -> Result<HttpResponse> {
+async fn send(fixture: &Fixture, key: &Value, method: Method, path: &str, body: &Value) -> Result<HttpResponse> {
     let request =
         fixture.endpoint().request(method, &format!("/scim/v2/idm/hr{path}")).bearer_auth(as_text(&key["key"]));
     fixture.endpoint().send(request.header("content-type", "application/scim+json").body(body.to_string())).await
@@ -58,10 +58,10 @@ async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node(
     );
     let mut body = ScimClient::user_body("grace");
     body["externalId"] = "00u1".into();
-    let id = send(&fixture, &key, (Method::POST, "/Users"), &body).await?.expect_status(201)?.json()?["id"].clone();
+    let id = send(&fixture, &key, Method::POST, "/Users", &body).await?.expect_status(201)?.json()?["id"].clone();
     let patch = async |operation: Value| {
         let body = json!({ "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"], "Operations": [operation] });
-        send(&fixture, &key, (Method::PATCH, &format!("/Users/{}", as_text(&id))), &body).await
+        send(&fixture, &key, Method::PATCH, &format!("/Users/{}", as_text(&id)), &body).await
     };
     for operation in [
         json!({ "op": "Replace", "path": "active", "value": "False" }),

@@ -38,11 +38,7 @@ fn spawn_logged(dir: &Path, program: &str, args: &str) -> Result<Child> {
 }
 
 /// Starts Apache with one of the modules. Returns the process, its origin and its metadata.
-async fn start_apache(
-    fixture: &Fixture,
-    ca: &TestCa,
-    (module, metadata): (&str, &str),
-) -> Result<(Child, String, String)> {
+async fn start_apache(fixture: &Fixture, ca: &TestCa, module: &str, metadata: &str) -> Result<(Child, String, String)> {
     let dir = fixture.dir.path();
     let address = free_address()?;
     let path = dir.display();
@@ -99,9 +95,9 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
     }
     let _shibd =
         spawn_logged(dir, "/usr/sbin/shibd", &format!("-F -f -c {0}/shibboleth2.xml -p {0}/shibd.pid", dir.display()))?;
-    let (_mellon, mellon, mellon_metadata) = start_apache(fixture, ca, ("mellon", "/mellon/metadata")).await?;
+    let (_mellon, mellon, mellon_metadata) = start_apache(fixture, ca, "mellon", "/mellon/metadata").await?;
     let (_shibboleth, shibboleth, metadata) =
-        start_apache(fixture, ca, ("shibboleth", "/Shibboleth.sso/Metadata")).await?;
+        start_apache(fixture, ca, "shibboleth", "/Shibboleth.sso/Metadata").await?;
     let file = dir.join("sp.xml");
     fs::write(&file, metadata)?;
     let args = "client create main --id archive --name Archive --approved-for-all-users --saml-encrypt --saml-name-id persistent";

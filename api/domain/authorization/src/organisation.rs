@@ -121,7 +121,7 @@ pub fn delete(
             values: [("enabled".to_owned(), Some("false".to_owned().into()))].into(),
             ..SourceChange::default()
         };
-        woad_identity_sources::save(tx, (realm, &id), &change, caller).into_result()?;
+        woad_identity_sources::save(tx, realm, &id, &change, caller).into_result()?;
     }
     tx.delete::<Organisations>(&old.key)?;
     Ok(unchecked::record_event(tx, &write_access, "organisation.delete", &old.key.1.to_string(), Value::Null)?)

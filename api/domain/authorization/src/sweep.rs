@@ -24,7 +24,8 @@ pub struct SweepCursor {
 fn sweep_page<T: Table>(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (after, limit): (Option<&[u8]>, usize),
+    after: Option<&[u8]>,
+    limit: usize,
     is_live: impl Fn(&Tx<'_>, &StoredRecord<T>) -> Result<bool, AbortError>,
 ) -> Result<Option<Vec<u8>>, AbortError> {
     let after = after.map(T::Key::from_bytes).transpose()?;
@@ -57,16 +58,16 @@ impl SweepCursor {
         let after = self.after.as_deref();
         let last = match self.table {
             _ if tx.level() < ClusterLevel::RELEASE_0_3 => return Ok(TxDecision::NoWrite(None)),
-            0 => sweep_page::<RoleAssignments>(tx, realm, (after, 100), |tx, assignment| {
+            0 => sweep_page::<RoleAssignments>(tx, realm, after, 100, |tx, assignment| {
                 Ok(CatalogueCache::new(tx, realm)
                     .find_live_role(&assignment.key.2, assignment.row.created_revision)?
                     .is_some())
             })?,
-            1 => sweep_page::<PolicyFiles>(tx, realm, (after, 10), is_referenced)?,
+            1 => sweep_page::<PolicyFiles>(tx, realm, after, 10, is_referenced)?,
             2 => {
                 let ledgers: Vec<String> =
                     tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(provisioning_key).collect();
-                sweep_page::<ProvisionedUsers>(tx, realm, (after, 200), |_, sent| Ok(ledgers.contains(&sent.key.1)))?
+                sweep_page::<ProvisionedUsers>(tx, realm, after, 200, |_, sent| Ok(ledgers.contains(&sent.key.1)))?
             }
             _ => return Ok(TxDecision::NoWrite(None)),
         };

@@ -220,7 +220,7 @@ impl Fixture {
     }
 
     pub(crate) fn grant_role(&self, role: &str, holder: RoleHolder) {
-        self.run(|tx| role::grant(tx, &vo(), (&role_name(role), holder), UNLIMITED, &root())).unwrap();
+        self.run(|tx| role::grant(tx, &vo(), &role_name(role), holder, UNLIMITED, &root())).unwrap();
     }
 
     /// Runs a report until it is complete or has `max_rows` rows.

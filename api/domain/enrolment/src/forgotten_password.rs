@@ -66,13 +66,7 @@ pub fn request_reset(
         sent |= send_reset_link(tx, realm, user, randomness, caller)?;
     }
     if let (false, Some(LinkRandomness { token, .. })) = (sent, randomness.first()) {
-        one_time_link::create_decoy(
-            tx,
-            &realm.key,
-            LinkKind::ForgottenPassword,
-            (token.hash(), LINK_LIFETIME),
-            caller,
-        )?;
+        one_time_link::create_decoy(tx, &realm.key, LinkKind::ForgottenPassword, token.hash(), LINK_LIFETIME, caller)?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -102,7 +102,7 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
             after = Some(user);
             scanned += 1;
             let is_due = ends_ms > previous_notice.notified_until_ms.max(now) && ends_ms <= next_ms;
-            if is_due && !has_same_expiry_as_parent(view, realm, (user, parent), ends_ms)? {
+            if is_due && !has_same_expiry_as_parent(view, realm, user, parent, ends_ms)? {
                 members.push((user, ends_ms));
             }
             if members.len() == MAX_NOTIFIED {
@@ -119,7 +119,8 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
 fn has_same_expiry_as_parent(
     view: &View<'_>,
     realm: &RealmId,
-    (user, parent): (UserId, Option<GroupId>),
+    user: UserId,
+    parent: Option<GroupId>,
     ends_ms: u64,
 ) -> Result<bool, AbortError> {
     let Some(parent) = parent else { return Ok(false) };
@@ -171,7 +172,7 @@ pub fn send_notices(
     if let Some(after) = batch.after {
         notice.last_member = after.0.to_vec();
     } else {
-        notify_managers(tx, realm, (batch.group, &name), &notice, random)?;
+        notify_managers(tx, realm, batch.group, &name, &notice, random)?;
         notice = ExpiryNotice { notified_until_ms: batch.covers_until_ms, ..ExpiryNotice::default() };
     }
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
@@ -182,7 +183,8 @@ pub fn send_notices(
 fn notify_managers(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (group, name): (GroupId, &str),
+    group: GroupId,
+    name: &str,
     notice: &ExpiryNotice,
     random: [u8; 10],
 ) -> Result<(), AbortError> {

@@ -64,7 +64,7 @@ pub fn send_link(
     let is_first = !user::has_password(tx, &realm.key, id)?;
     let kind = if is_first { LinkKind::NewAccount } else { LinkKind::ForgottenPassword };
     let lifetime = kind.max_lifetime();
-    let created = match one_time_link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?
+    let created = match one_time_link::create(tx, &realm.key, id, kind, randomness.token.hash(), lifetime, caller)?
         .into_inner()
     {
         Ok(created) => created,

@@ -202,7 +202,8 @@ fn head_position(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, AbortError> {
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (id, fields): (&str, &SetSubscriptionRequest),
+    id: &str,
+    fields: &SetSubscriptionRequest,
     random: &[u8; 32],
     caller: &Caller,
 ) -> AuthorizationResult<Option<Zeroizing<String>>> {

@@ -33,7 +33,7 @@ impl Fixture {
 
     fn set_subscription(&self, fields: &Value) -> Result<bool, String> {
         let fields = serde_json::from_value(fields.clone()).unwrap();
-        self.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &root())).map(|key| key.is_some())
+        self.run(|tx| set(tx, &vo(), "crm", &fields, &[5; 32], &root())).map(|key| key.is_some())
     }
 
     fn target(&self) -> Option<DeliveryTarget> {
@@ -236,7 +236,7 @@ fn subscriptions_require_an_administrator_and_https() {
     let fixture = Fixture::new();
     let fields = SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() };
     let helen = fixture.caller("helen");
-    assert_rejected(fixture.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
+    assert_rejected(fixture.run(|tx| set(tx, &vo(), "crm", &fields, &[5; 32], &helen)), DENIED);
     assert_rejected(fixture.set_subscription(&json!({ "url": "http://crm.example/" })), "https");
     assert_rejected(fixture.set_subscription(&json!({ "url": URL, "events": ["user.craete"] })), "events");
     assert_rejected(fixture.set_subscription(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
@@ -359,12 +359,12 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
             });
             for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
                 fixture.define_role(name, &[]);
-                fixture.run(|tx| role::grant(tx, &vo(), (&role_name(name), holder), period, &root())).unwrap();
+                fixture.run(|tx| role::grant(tx, &vo(), &role_name(name), holder, period, &root())).unwrap();
             }
         }
         let cursor = fixture.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });
         for holder in [User(BEN), Group(lab)] {
-            fixture.run(|tx| role::revoke(tx, &vo(), (&role_name("wiki/revoked"), holder), &root())).unwrap();
+            fixture.run(|tx| role::revoke(tx, &vo(), &role_name("wiki/revoked"), holder, &root())).unwrap();
         }
         fixture.run(|tx| role::delete(tx, &vo(), &role_name("wiki/deleted"), &root())).unwrap();
         fixture.define_role("wiki/deleted", &[]);

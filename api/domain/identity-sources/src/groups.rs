@@ -180,7 +180,8 @@ pub(crate) struct MembershipSyncResult {
 /// in subgroups of a group that the source removes.
 pub(crate) fn sync_memberships(
     tx: &mut Tx<'_>,
-    (realm, user): (&RealmId, UserId),
+    realm: &RealmId,
+    user: UserId,
     resolved: &[ResolvedGroup],
     source_groups: &mut Vec<Vec<u8>>,
     notes: &mut Vec<String>,

@@ -79,7 +79,9 @@ pub fn preview_mapping(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     source: &SourceConfig,
-    (attributes, mapped_user, account): (&SourceAttributes, &MappedUser, Option<&LinkedIdentity>),
+    attributes: &SourceAttributes,
+    mapped_user: &MappedUser,
+    account: Option<&LinkedIdentity>,
     caller: &Caller,
 ) -> Result<TxDecision<MappingPreview>, AbortError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;

@@ -103,7 +103,8 @@ pub fn add(
 /// Inner error: see [`ScimKeyError`]; nothing is written in that case.
 pub fn remove(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     key: &str,
     caller: &Caller,
 ) -> TxResult<(), ScimKeyError> {

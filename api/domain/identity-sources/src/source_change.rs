@@ -126,7 +126,7 @@ pub fn build_draft(
     caller: &Caller,
 ) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {
     access::authorize(view, realm, caller, Permission::Administer)?;
-    validate_change(view, view, (realm, id), change)
+    validate_change(view, view, realm, id, change)
 }
 
 /// Applies a change in memory and validates the result. `view` is the same state as `read`, and is used for reads that
@@ -134,7 +134,8 @@ pub fn build_draft(
 fn validate_change(
     read: &impl Read,
     view: &View<'_>,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
 ) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {
     if read.level() < woad_identity::users::identity_source::SINCE {
@@ -256,12 +257,13 @@ fn validate_against_stored(
 /// Inner error: see [`SourceChangeError`]; nothing is written in that case.
 pub fn save(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
     caller: &Caller,
 ) -> TxResult<(), SourceChangeError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let new = match validate_change(tx, EvaluatedTx::new(tx).before(), (realm, id), change)? {
+    let new = match validate_change(tx, EvaluatedTx::new(tx).before(), realm, id, change)? {
         Ok(new) => new,
         Err(rejection) => return Ok(TxDecision::NoWrite(Err(rejection))),
     };
@@ -336,7 +338,7 @@ fn diff_settings(old: Option<&SourceConfig>, new: &SourceConfig) -> Map<String, 
 ///
 /// # Errors
 /// Inner error: see [`SourceChangeError`]; nothing is written in that case.
-pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), caller: &Caller) -> TxResult<(), SourceChangeError> {
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &SourceId, caller: &Caller) -> TxResult<(), SourceChangeError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if woad_identity::users::identity_source::get(tx, realm, id)?.is_none() {
         return Ok(TxDecision::NoWrite(Err(SourceChangeError::NotFound)));

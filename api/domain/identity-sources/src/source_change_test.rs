@@ -140,7 +140,7 @@ fn source_with_users_cannot_change_id_from_or_be_deleted() {
     let fixture = Fixture::new();
     let mira = fixture.upsert(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
     assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("identified by it"));
-    let deleted = || fixture.memory.run(|tx| delete(tx, (&vo(), &source_id("staff")), &Caller::system())).unwrap();
+    let deleted = || fixture.memory.run(|tx| delete(tx, &vo(), &source_id("staff"), &Caller::system())).unwrap();
     assert_eq!(deleted(), Err(SourceChangeError::HasUsers));
     fixture.run_operation(|tx| crate::move_user(tx, &vo(), mira, None, &Caller::system()));
     assert_eq!(deleted(), Ok(()));

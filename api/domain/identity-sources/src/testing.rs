@@ -51,7 +51,7 @@ impl Fixture {
     ) -> Result<(), SourceChangeError> {
         let values = values.iter().map(|(name, value)| ((*name).to_owned(), Some(Zeroizing::new((*value).to_owned()))));
         let change = SourceChange { preset: preset.map(str::to_owned), values: values.collect(), if_revision: None };
-        self.memory.run(|tx| save(tx, (&vo(), &source_id(source_name)), &change, &Caller::system())).unwrap()
+        self.memory.run(|tx| save(tx, &vo(), &source_id(source_name), &change, &Caller::system())).unwrap()
     }
 
     pub(crate) fn set(&self, values: &[(&str, &str)]) {

@@ -125,7 +125,7 @@ pub fn upsert_user(
         let outcome = match (managed.suspended, update.allow_suspend) {
             (true, _) => AccountChange::Unchanged,
             (false, false) => AccountChange::SuspensionDue,
-            (false, true) => suspend_user(tx, source, (id, update.fetched_at_ms), &mut notes, caller)?,
+            (false, true) => suspend_user(tx, source, id, update.fetched_at_ms, &mut notes, caller)?,
         };
         return Ok(UpsertOutcome { notes, ..UpsertOutcome::new(outcome, Some(id)) });
     }
@@ -295,7 +295,8 @@ fn sync_user(
                 groups::list_retained(tx, source, mapped.groups.as_deref().unwrap_or_default(), &managed.groups)?;
             groups::sync_memberships(
                 tx,
-                (&realm.key, id),
+                &realm.key,
+                id,
                 &[resolved, &retained].concat(),
                 &mut managed.groups,
                 notes,
@@ -322,7 +323,8 @@ fn sync_user(
 pub fn suspend_user(
     tx: &mut Tx<'_>,
     source: &SourceConfig,
-    (id, read_ms): (UserId, u64),
+    id: UserId,
+    read_ms: u64,
     notes: &mut Vec<String>,
     caller: &Caller,
 ) -> Result<AccountChange, AbortError> {

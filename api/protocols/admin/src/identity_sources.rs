@@ -75,7 +75,7 @@ async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested
     }
     let saved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        Ok(woad_identity_sources::save(tx, (&realm, id), change, &call.caller).into_result()?)
+        Ok(woad_identity_sources::save(tx, &realm, id, change, &call.caller).into_result()?)
     });
     saved.await?;
     load_status(call, id).await
@@ -131,9 +131,7 @@ pub(crate) async fn show(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<
 pub(crate) async fn delete(call: AdminCall<EmptyBody, SourcePath>) -> Result<(), Problem> {
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
-    call.transact(|tx| Ok(woad_identity_sources::delete(tx, (&realm, &id), &call.caller).into_result()?))
-        .await
-        .map(drop)
+    call.transact(|tx| Ok(woad_identity_sources::delete(tx, &realm, &id, &call.caller).into_result()?)).await.map(drop)
 }
 
 /// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/test`.
@@ -233,7 +231,7 @@ pub(crate) async fn create_key(
 pub(crate) async fn delete_key(call: AdminCall<EmptyBody, ScimKeyPath>) -> Result<(), Problem> {
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
-    call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), &call.path.key, &call.caller).into_result()?))
+    call.transact(|tx| Ok(scim_keys::remove(tx, &realm, &id, &call.path.key, &call.caller).into_result()?))
         .await
         .map(drop)
 }

@@ -64,7 +64,8 @@ impl EngineCache {
 /// Runs `read` with the policies in effect in the same view. Returns `None` if the client has no policies.
 pub(crate) async fn with_engine<T: Send>(
     services: &Services,
-    (requester, request): (&DecisionClient, &StoreRequest),
+    requester: &DecisionClient,
+    request: &StoreRequest,
     mut read: impl FnMut(&View<'_>, &PolicyEngine) -> Result<T, AbortError> + Send,
 ) -> Result<Option<T>, Problem> {
     let engines = services.extension::<EngineCache>();

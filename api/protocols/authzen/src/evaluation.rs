@@ -59,7 +59,9 @@ fn decision_json(outcome: Result<(), AccessDenial>, contact: &str) -> Value {
 
 async fn evaluate_all(
     services: &Services,
-    (requester, request, contact): (&DecisionClient, &raft_store_core::StoreRequest, &str),
+    requester: &DecisionClient,
+    request: &raft_store_core::StoreRequest,
+    contact: &str,
     partial_evaluations: impl Iterator<Item = PartialEvaluation>,
     semantic: EvaluationSemantic,
 ) -> Result<Vec<Value>, Problem> {
@@ -68,7 +70,7 @@ async fn evaluate_all(
     };
     let evaluations: Vec<(Option<String>, EvaluationRequest)> =
         partial_evaluations.map(validate).collect::<Result<_, _>>()?;
-    let outcome = with_engine(services, (requester, request), |view, engine| {
+    let outcome = with_engine(services, requester, request, |view, engine| {
         let mut decisions = Vec::new();
         for (user, evaluation) in &evaluations {
             let outcome = match user {
@@ -92,7 +94,9 @@ async fn evaluate_all(
 pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
     let decisions = evaluate_all(
         &services,
-        (&call.requester, &call.request, &call.support_contact),
+        &call.requester,
+        &call.request,
+        &call.support_contact,
         [call.body].into_iter(),
         EvaluationSemantic::ExecuteAll,
     )
@@ -122,6 +126,6 @@ pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<Evaluate
     }
     let merged = evaluations.into_iter().map(|parts| parts.with_defaults(&defaults));
     let semantic = options.unwrap_or_default().evaluations_semantic;
-    let decisions = evaluate_all(&services, (&requester, &request, &contact), merged, semantic).await;
+    let decisions = evaluate_all(&services, &requester, &request, &contact, merged, semantic).await;
     echo.respond(decisions.map(|decisions| json!({ "evaluations": decisions })))
 }

@@ -46,8 +46,8 @@ pub(crate) async fn search_subjects(services: Services, call: AccessCall<SearchS
         let mut more = subject.kind == USER;
         while more {
             let remaining = limit - found.len();
-            let step = with_engine(&services, (&requester, &request), |view, engine| {
-                requester.search_subjects(view, (engine, &evaluation), after, remaining)
+            let step = with_engine(&services, &requester, &request, |view, engine| {
+                requester.search_subjects(view, engine, &evaluation, after, remaining)
             });
             let (users, next) = step.await?.unwrap_or_default();
             found.extend(users);
@@ -68,9 +68,9 @@ pub(crate) async fn search_actions(services: Services, call: AccessCall<PartialE
         let user = require_field(body.subject, "subject")?.into_user_id()?;
         let resource = require_field(body.resource, "resource")?;
         let context = body.context.unwrap_or_default();
-        let actions = with_engine(&services, (&requester, &request), |view, engine| {
+        let actions = with_engine(&services, &requester, &request, |view, engine| {
             user.as_ref()
-                .map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, (&resource, &context)))
+                .map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, &resource, &context))
         });
         let results: Vec<Value> =
             actions.await?.unwrap_or_default().iter().map(|name| json!({ "name": name })).collect();

@@ -68,7 +68,7 @@ impl Fixture {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &hash)?.unwrap();
             let caller = Caller::session(&session, None, "r");
-            device::approve(tx, &realm, &session, (started.user_code, &scopes), &grant, &caller)
+            device::approve(tx, &realm, &session, started.user_code, &scopes, &grant, &caller)
         });
         let audience = Audience::default();
         let seed = self.pseudo_random(10);

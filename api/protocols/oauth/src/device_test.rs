@@ -61,7 +61,7 @@ impl Fixture {
             let session = session::validate(tx, &vo(), &hash)?.unwrap();
             let caller = Caller::session(&session, None, "r");
             if is_approved {
-                approve(tx, &realm, &session, (code, &scopes), &id, &caller)
+                approve(tx, &realm, &session, code, &scopes, &id, &caller)
             } else {
                 deny(tx, &realm, &session, code, &caller)
             }

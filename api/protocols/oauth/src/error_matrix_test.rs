@@ -243,7 +243,7 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
         let session = session::validate(tx, &vo(), &hash)?.unwrap();
-        approve(tx, &realm, &session, (user_code, &shown_scopes), &[9; 16], &Caller::session(&session, None, "r"))
+        approve(tx, &realm, &session, user_code, &shown_scopes, &[9; 16], &Caller::session(&session, None, "r"))
     });
     let poll = format!("grant_type={DEVICE}&device_code={}&scope=openid+email", string_field(&codes, "device_code"));
     let response = fixture.post_form("/token", "web", &poll).await;

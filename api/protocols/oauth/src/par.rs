@@ -67,7 +67,8 @@ fn store_request(
     services: &Services,
     tx: &mut Tx<'_>,
     (realm, client): &RealmClient,
-    (incoming, fetched): (&Result<IncomingRequest, AuthorizeRequestError>, Option<&FetchedKeys>),
+    incoming: &Result<IncomingRequest, AuthorizeRequestError>,
+    fetched: Option<&FetchedKeys>,
     random: &[u8; 32],
 ) -> Result<TxDecision<Result<String, PushError>>, AbortError> {
     let parsed = match incoming {
@@ -94,7 +95,7 @@ async fn push_request(services: &Services, call: &ClientCall) -> Result<String, 
         _ => None,
     };
     transact_as_client(services, call, |tx, authenticated| {
-        store_request(services, tx, authenticated, (&incoming, fetched.as_ref()), &random)
+        store_request(services, tx, authenticated, &incoming, fetched.as_ref(), &random)
     })
     .await?
     .value

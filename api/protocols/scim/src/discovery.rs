@@ -22,7 +22,7 @@ impl RouteRequirement<Services> for DiscoveryCall {
     const OWN_PATH_PARAMS: &'static [&'static str] = identity_source::SOURCE_PATH_PARAMS;
 
     async fn admit(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let realm = identity_source::load_realm(services, (&incoming.context, &incoming.parts)).await?;
+        let realm = identity_source::load_realm(services, &incoming.context, &incoming.parts).await?;
         let source = identity_source::parse_source_id(&mut incoming).await?;
         let query = incoming.query().map_err(ScimApiError::from)?;
         if query.has("filter") {

@@ -41,7 +41,8 @@ pub(crate) async fn parse_source_id(incoming: &mut IncomingRequest) -> Result<Op
 /// Loads the realm that a request is addressed to.
 pub(crate) async fn load_realm(
     services: &Services,
-    (context, parts): (&RequestContext, &Parts),
+    context: &RequestContext,
+    parts: &Parts,
 ) -> Result<StoredRecord<Realms>, ScimApiError> {
     host::resolve_realm(services, context, parts).await.map_err(|error| match error {
         RealmLookupError::Rejected(rejection) => ScimApiError::from(rejection),
@@ -57,7 +58,7 @@ impl AuthenticatedSource {
         id: SourceId,
     ) -> Result<(Self, Caller, StoredRecord<Realms>), ScimApiError> {
         let IncomingRequest { context, parts, .. } = incoming;
-        let realm = load_realm(services, (context, parts)).await?;
+        let realm = load_realm(services, context, parts).await?;
         let token = token_from_header(&parts.headers)?.ok_or(BearerError::Missing)?;
         services.check_throttle(context, "", token)?;
         let key = TokenHash::from_presented(token).ok_or(BearerError::Invalid)?;
@@ -73,7 +74,7 @@ impl AuthenticatedSource {
         if is_due {
             services.store.transact(&request, |tx| scim_keys::record_use(tx, source_ref, &key)).await?;
         }
-        services.metrics.record_source_request((realm.key.as_str(), id.as_str()), "scim", "done");
+        services.metrics.record_source_request(realm.key.as_str(), id.as_str(), "scim", "done");
         Ok((Self { id, sets_passwords }, caller, realm))
     }
 }

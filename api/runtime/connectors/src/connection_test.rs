@@ -99,16 +99,13 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
     for server in source.items(setting::SERVERS) {
         let at_server = async {
             let mut connection = LdapConnection::open(&connector, server).await?;
-            let users = PagedSearch::new(
-                &connector,
-                (source.text(setting::BASE), source.text(setting::FILTER)),
-                &no_attributes,
-            );
+            let users =
+                PagedSearch::new(&connector, source.text(setting::BASE), source.text(setting::FILTER), &no_attributes);
             let (users, more) = users.collect_at_least(&mut connection, 1).await?;
             let filter = source.text(setting::GROUP_FILTER);
             let mut result = ConnectionTestResponse { people: Some(users.len()), groups: None, more };
             if !filter.is_empty() {
-                let (groups, more) = PagedSearch::new(&connector, (ldap::group_base(source), filter), &no_attributes)
+                let (groups, more) = PagedSearch::new(&connector, ldap::group_base(source), filter, &no_attributes)
                     .collect_at_least(&mut connection, 1)
                     .await?;
                 result.groups = Some(groups.len());
@@ -223,7 +220,9 @@ async fn preview_user(
             tx,
             &realm,
             source,
-            (&attributes, &user, account.as_ref()),
+            &attributes,
+            &user,
+            account.as_ref(),
             &context.caller,
         )?
         .map(Some))

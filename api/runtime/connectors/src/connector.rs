@@ -161,7 +161,7 @@ impl SourceConnector {
     /// Counts an operation and its outcome in the metrics.
     pub(crate) fn record_outcome(&self, operation: &'static str, outcome: &'static str) {
         let source = self.source();
-        self.metrics.record_source_request((source.realm.as_str(), source.id.as_str()), operation, outcome);
+        self.metrics.record_source_request(source.realm.as_str(), source.id.as_str(), operation, outcome);
     }
 
     /// Counts and logs that the source gave no usable response.

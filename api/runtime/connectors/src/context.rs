@@ -97,7 +97,8 @@ impl<'a> SourceRequestContext<'a> {
     pub(crate) async fn upsert_user(
         &self,
         source: &SourceConfig,
-        (user, account): (&MappedUser, Option<&LinkedIdentity>),
+        user: &MappedUser,
+        account: Option<&LinkedIdentity>,
         can_create: bool,
         read_ms: u64,
     ) -> Result<UpsertOutcome, ConnectorError> {

@@ -19,7 +19,8 @@ use crate::ldap::{self, LookupKey, LookupOutcome};
 fn candidate_sources(
     source_context: &SourceRequestContext<'_>,
     view: &View<'_>,
-    (realm, login): (&RealmId, &str),
+    realm: &RealmId,
+    login: &str,
     checker: PasswordChecker<'_>,
 ) -> Result<Vec<(Arc<SourceConnector>, LookupKey)>, AbortError> {
     let connectors =
@@ -84,12 +85,13 @@ async fn query_source(
 /// Queries the identity sources in turn until one knows the user name. Returns whether the password is correct.
 async fn verify_at_sources(
     source_context: &SourceRequestContext<'_>,
-    (realm, login): (&RealmId, &str),
+    realm: &RealmId,
+    login: &str,
     attempt: &mut SignInAttempt,
     password: &Zeroizing<String>,
 ) -> Result<bool, ConnectorError> {
     let checker = attempt.checker();
-    let read = |view: &View<'_>| Ok((candidate_sources(source_context, view, (realm, login), checker)?, view.now().0));
+    let read = |view: &View<'_>| Ok((candidate_sources(source_context, view, realm, login, checker)?, view.now().0));
     // A transaction has counted the attempt, so this node has applied everything that came before it.
     let (candidates, now_ms) = source_context.view(Freshness::Local, read).await?;
     let mut failure = None;
@@ -121,7 +123,7 @@ async fn verify_at_sources(
             }
         };
         connector.record_outcome("password", "done");
-        return upsert_verified_user(source_context, &connector, (&user_id, now_ms), attempt).await;
+        return upsert_verified_user(source_context, &connector, &user_id, now_ms, attempt).await;
     }
     failure.flatten().map_or(Ok(false), Err)
 }
@@ -130,11 +132,12 @@ async fn verify_at_sources(
 async fn upsert_verified_user(
     source_context: &SourceRequestContext<'_>,
     connector: &SourceConnector,
-    (user_id, read_ms): (&MappedUser, u64),
+    user_id: &MappedUser,
+    read_ms: u64,
     attempt: &mut SignInAttempt,
 ) -> Result<bool, ConnectorError> {
     let source = connector.source();
-    let upserted = source_context.upsert_user(source, (user_id, None), true, read_ms).await?;
+    let upserted = source_context.upsert_user(source, user_id, None, true, read_ms).await?;
     let Some(user) = upserted.user.filter(|_| user_id.active) else {
         let manager = &source.id;
         let detail = format!("{:?}", upserted.change);
@@ -179,7 +182,7 @@ pub async fn verify_password(
         // a NUL byte.
         Ok(PasswordProof { verified: false, rehash: None })
     } else {
-        let verified = Box::pin(verify_at_sources(source_context, (realm, login), attempt, &password)).await;
+        let verified = Box::pin(verify_at_sources(source_context, realm, login, attempt, &password)).await;
         verified.map(|verified| PasswordProof { verified, rehash: None })
     };
     if checked.is_err() {

@@ -152,7 +152,7 @@ async fn query_source(
         return Ok(false);
     }
     // A user who was moved to this source by name may turn out to be a different user.
-    Ok(source_context.upsert_user(source, (&user, None), false, target.now_ms).await?.user == Some(target.user))
+    Ok(source_context.upsert_user(source, &user, None, false, target.now_ms).await?.user == Some(target.user))
 }
 
 async fn mark_missing(source_context: &SourceRequestContext<'_>, target: &RefreshTarget) -> Result<(), ConnectorError> {
@@ -265,7 +265,8 @@ impl SourceRequestContext<'_> {
 /// See [`UserRefreshError`].
 pub async fn refresh_user(
     services: &Services,
-    (context, realm): (&RequestContext, &StoredRecord<Realms>),
+    context: &RequestContext,
+    realm: &StoredRecord<Realms>,
     presented: PresentedCredential<'_>,
 ) -> Result<(), UserRefreshError> {
     if SourceRequestContext::anonymous(services, context).confirm_user(&realm.key, presented).await? {

@@ -17,5 +17,5 @@ pub(crate) fn parse_proof(parts: &Parts, realm: &Realm, access_token: Option<&st
     let mut values = parts.headers.get_all(DPOP).iter();
     let (Some(only), None) = (values.next(), values.next()) else { return Err(DpopError::MissingOrRepeated) };
     let text = only.to_str().map_err(|_| DpopError::Malformed)?;
-    DpopProof::parse(text, realm, (parts.method.as_str(), parts.uri.path()), access_token)
+    DpopProof::parse(text, realm, parts.method.as_str(), parts.uri.path(), access_token)
 }

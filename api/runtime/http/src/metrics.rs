@@ -236,7 +236,7 @@ impl Metrics {
     }
 
     /// Counts a request to or from an identity source. The source must exist.
-    pub fn record_source_request(&self, (realm, source): (&str, &str), operation: &'static str, outcome: &'static str) {
+    pub fn record_source_request(&self, realm: &str, source: &str, operation: &'static str, outcome: &'static str) {
         self.identity_sources.with_label_values(&[realm, source, operation, outcome]).inc();
     }
 

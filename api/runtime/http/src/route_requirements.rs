@@ -84,12 +84,13 @@ impl ClientCall {
             other => OAuthError::new(OAuthErrorCode::InvalidRequest, other.to_string()).into(),
         })?;
         let credentials = Credentials::from_request(&incoming.parts.headers, &form).map_err(OAuthError::from)?;
-        Self::from_credentials(services, (incoming, realm), credentials, form).await
+        Self::from_credentials(services, incoming, realm, credentials, form).await
     }
 
     async fn from_credentials(
         services: &Services,
-        (incoming, realm): (IncomingRequest, StoredRecord<Realms>),
+        incoming: IncomingRequest,
+        realm: StoredRecord<Realms>,
         credentials: Credentials,
         form: Form,
     ) -> Result<Self, Rejection> {
@@ -159,7 +160,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for QueryCall {
             incoming.query().map_err(|error| OAuthError::new(OAuthErrorCode::InvalidRequest, error.to_string()))?;
         let credentials =
             Credentials::from_request(&incoming.parts.headers, &Form::default()).map_err(OAuthError::from)?;
-        ClientCall::from_credentials(state.as_ref(), (incoming, realm), credentials, query).await.map(Self)
+        ClientCall::from_credentials(state.as_ref(), incoming, realm, credentials, query).await.map(Self)
     }
 }
 

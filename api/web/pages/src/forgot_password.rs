@@ -47,7 +47,8 @@ pub(crate) fn page_url(realm: &Realm, username: &str) -> Option<String> {
 async fn render(
     visit: &PageRequest,
     username: &str,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let binding = visit.bind_csrf().await?;
@@ -83,7 +84,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     if !visit.call.query.has("done") {
         let username = text::trim(visit.call.query.get(LOGIN).unwrap_or_default());
-        return render(&visit, username, (StatusCode::OK, None), FormErrors::empty()).await;
+        return render(&visit, username, StatusCode::OK, None, FormErrors::empty()).await;
     }
     let organisation = layout::organisation_name(realm);
     let no_email_hint =
@@ -103,11 +104,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let username = text::trim(visit.call.form.get(LOGIN).unwrap_or_default());
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(lang.text("forgotten-expired"));
-        return render(&visit, username, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, username, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     if username.is_empty() {
         let errors = FormErrors::single(LOGIN, lang.text("login-need-username"));
-        return render(&visit, username, (StatusCode::BAD_REQUEST, None), errors).await;
+        return render(&visit, username, StatusCode::BAD_REQUEST, None, errors).await;
     }
     let mut randomness = Vec::with_capacity(MAX_ACCOUNTS);
     while randomness.len() < MAX_ACCOUNTS {
@@ -121,7 +122,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     if result.await?.is_err() {
         let error = Some(lang.text("shell-busy"));
-        return render(&visit, username, (StatusCode::SERVICE_UNAVAILABLE, error), FormErrors::empty()).await;
+        return render(&visit, username, StatusCode::SERVICE_UNAVAILABLE, error, FormErrors::empty()).await;
     }
     Ok(page::see_other("/forgotten?done=sent"))
 }

@@ -54,7 +54,8 @@ pub(crate) struct PasswordPrompt<'a> {
 pub(crate) async fn render(
     visit: &PageRequest,
     prompt: PasswordPrompt<'_>,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let binding = match prompt.sign_in {

@@ -58,7 +58,7 @@ pub(crate) async fn show(
     }
     let visit = PageRequest::new(services, call);
     let (_, link) = load_link(&visit, &path).await?;
-    render(&visit, &link, (StatusCode::OK, None), FormErrors::empty()).await
+    render(&visit, &link, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /link/{token}`. The link is consumed only when the password is set.
@@ -70,11 +70,11 @@ pub(crate) async fn submit(
     let (hash, link) = load_link(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &link, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &link, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     let new = match new_password::validate_form(&visit, &link.user.row, FormErrors::empty()) {
         Ok(new) => new,
-        Err(errors) => return render(&visit, &link, (StatusCode::BAD_REQUEST, None), errors).await,
+        Err(errors) => return render(&visit, &link, StatusCode::BAD_REQUEST, None, errors).await,
     };
     let realm = &visit.call.realm.key;
     let user = link.user.key.1;
@@ -84,7 +84,7 @@ pub(crate) async fn submit(
     if let Some(temporary) = temporary
         && let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await?
     {
-        return render(&visit, &link, (StatusCode::BAD_REQUEST, None), errors).await;
+        return render(&visit, &link, StatusCode::BAD_REQUEST, None, errors).await;
     }
     let new = new_password::hash(&visit, new).await?;
     let caller = visit.call.caller(None);

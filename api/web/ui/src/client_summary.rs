@@ -79,7 +79,8 @@ pub fn render_audiences(
     read: &impl Read,
     realm: &RealmId,
     lang: Lang,
-    (values, role_audiences): (&[String], &[String]),
+    values: &[String],
+    role_audiences: &[String],
 ) -> Result<Option<Safe<String>>, AbortError> {
     let mut labels = Vec::new();
     for value in values.iter().chain(role_audiences.iter().filter(|audience| !values.contains(audience))) {

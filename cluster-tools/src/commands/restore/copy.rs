@@ -95,7 +95,7 @@ pub(crate) async fn with_restored_copy<T>(
         signal = wait_for_shutdown_signal() => Err(CliError::Backup(format!("stopped by {signal}; the copy is discarded"))),
         outcome = async {
             let scratch = scratch.insert(ScratchNode::create(source, &location, options.keep_dir).await?);
-            let copy = scratch.restore(&binary, (source, &location), options, output).await?;
+            let copy = scratch.restore(&binary, source, &location, options, output).await?;
             work(&copy).await
         } => outcome,
     };
@@ -156,7 +156,8 @@ impl ScratchNode {
     async fn restore(
         &mut self,
         binary: &Path,
-        (source, location): (&RestoreSourceArgs, &TargetLocation),
+        source: &RestoreSourceArgs,
+        location: &TargetLocation,
         options: CopyOptions<'_>,
         output: OutputFormat,
     ) -> Result<RestoredCopy, CliError> {

@@ -174,7 +174,7 @@ async fn check_sign_in(cluster: &DemoCluster, seeded: &SeededRealm, reporter: &R
         &format!("{} signs in and consents; an authorization code", alice.name),
         signed_in.elapsed,
     );
-    let tokens = user_flows::exchange_code(other, client, (&code, &verifier)).await?;
+    let tokens = user_flows::exchange_code(other, client, &code, &verifier).await?;
     reporter.print_request(other, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.elapsed);
     let userinfo = user_flows::fetch_userinfo(node, &tokens.value.access).await?;
     let name = userinfo.value.as_ref().and_then(|info| info.get("preferred_username")).and_then(Value::as_str);

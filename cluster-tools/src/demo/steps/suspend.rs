@@ -29,7 +29,7 @@ pub(super) async fn run(
     let (code, verifier, visited) = signed_in.value;
     let result = format!("{} signs in and consents; an authorization code", bob.name);
     reporter.print_request(login_node, &visited.join(", "), &result, signed_in.elapsed);
-    let tokens = user_flows::exchange_code(token_node, client, (&code, &verifier)).await?;
+    let tokens = user_flows::exchange_code(token_node, client, &code, &verifier).await?;
     reporter.print_request(token_node, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.elapsed);
     let UserTokens { access, refresh } = tokens.value;
 

@@ -22,7 +22,7 @@ fn normalise_name(name: &str) -> String {
 }
 
 impl RecordKeys {
-    fn register(&mut self, line: &RecordLine, (prefix, field): (&str, &str)) {
+    fn register(&mut self, line: &RecordLine, prefix: &str, field: &str) {
         let id = normalise_name(&line.string_field("id"));
         let name = normalise_name(&line.string_field(field));
         let key = if id.is_empty() { format!("{prefix}:name:{name}") } else { format!("{prefix}:{id}") };
@@ -161,8 +161,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, lines: &[RecordLine], order: Op
     let mut keys = RecordKeys::default();
     for line in lines {
         match line.kind {
-            RecordKind::User => keys.register(line, ("person", "user_name")),
-            RecordKind::Group => keys.register(line, ("group", "full_name")),
+            RecordKind::User => keys.register(line, "person", "user_name"),
+            RecordKind::Group => keys.register(line, "group", "full_name"),
             RecordKind::Membership | RecordKind::Manager => {}
         }
     }

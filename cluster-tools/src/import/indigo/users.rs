@@ -88,7 +88,9 @@ fn map_linked_account(row: DumpRow<'_>) -> LinkedAccount {
 fn add_registration_request(
     plan: &mut ImportPlan,
     database: &IndigoDatabase<'_>,
-    (account, info, request): (DumpRow<'_>, DumpRow<'_>, DumpRow<'_>),
+    account: DumpRow<'_>,
+    info: DumpRow<'_>,
+    request: DumpRow<'_>,
 ) {
     let row_ref = (&*request.location("id"), account.text("username"));
     if request.text("status") == "NEW" {
@@ -129,7 +131,7 @@ fn add_accounts(
             continue;
         };
         if let Some(request) = find_pending_registration(tables, account) {
-            add_registration_request(plan, database, (account, info, request));
+            add_registration_request(plan, database, account, info, request);
             continue;
         }
         let email = info.text("email");

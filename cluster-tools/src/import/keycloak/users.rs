@@ -33,7 +33,8 @@ fn map_attributes(object: &Value) -> Vec<Value> {
 fn add_groups(
     plan: &mut ImportPlan,
     items: &[Value],
-    (parent_path, parent): (&str, Option<&str>),
+    parent_path: &str,
+    parent: Option<&str>,
     keys: &mut BTreeMap<String, String>,
 ) {
     for group in items {
@@ -53,7 +54,7 @@ fn add_groups(
             Err(reason) => plan.reject(("groups", &path), reason),
         }
         roles::add_assignments(plan, ("groups", &path), group, &key);
-        add_groups(plan, array_field(group, "subGroups"), (&path, Some(&key)), keys);
+        add_groups(plan, array_field(group, "subGroups"), &path, Some(&key), keys);
         keys.insert(path, key);
     }
 }
@@ -131,7 +132,9 @@ fn map_passkey(credential: &Value, rp_id: &str) -> Option<ImportedPasskey> {
 fn map_credentials<'a>(
     plan: &mut ImportPlan,
     row_ref: RowRef<'_>,
-    (user, realm, host): (&'a Value, &Value, &str),
+    user: &'a Value,
+    realm: &Value,
+    host: &str,
     target: &mut ImportedUser,
 ) -> &'a str {
     let mut plaintext = "";
@@ -174,7 +177,9 @@ fn map_credentials<'a>(
 fn add_user(
     plan: &mut ImportPlan,
     row_ref: RowRef<'_>,
-    (user, realm, host): (&Value, &Value, &str),
+    user: &Value,
+    realm: &Value,
+    host: &str,
     sources: &ImportedSources,
 ) -> String {
     let id = get_str(user, "id");
@@ -188,7 +193,7 @@ fn add_user(
             .map(|source_id| (source_id.clone(), get_str(get_field(user, "attributes"), "LDAP_ID").to_owned())),
         ..ImportedUser::default()
     };
-    let plaintext = map_credentials(plan, row_ref, (user, realm, host), &mut extra);
+    let plaintext = map_credentials(plan, row_ref, user, realm, host, &mut extra);
     let fields = json!({
         "id": id, "user_name": row_ref.1, "active": get_bool(user, "enabled") == Some(true), "password": plaintext,
         "name": { "given": get_str(user, "firstName"), "family": get_str(user, "lastName") }, "attributes": map_attributes(user),
@@ -200,7 +205,7 @@ fn add_user(
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: &ImportedSources, host: &str) {
     let mut keys = BTreeMap::new();
-    add_groups(plan, array_field(&export.realm, "groups"), ("", None), &mut keys);
+    add_groups(plan, array_field(&export.realm, "groups"), "", None, &mut keys);
     for (file, users) in &export.users {
         let (service_accounts, regular_users): (Vec<_>, Vec<_>) =
             users.iter().partition(|user| !get_str(user, "serviceAccountClientId").is_empty());
@@ -214,7 +219,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: 
         }
         for user in regular_users {
             let name = get_str(user, "username");
-            let key = add_user(plan, (file, name), (user, &export.realm, host), sources);
+            let key = add_user(plan, (file, name), user, &export.realm, host, sources);
             roles::add_assignments(plan, (file, name), user, &key);
             for path in get_strs(user, "groups") {
                 let group = keys.get(&format!("/{}", path.trim_start_matches('/'))).map_or("group:", String::as_str);

@@ -42,7 +42,9 @@ const SAML_PROFILE: &str = "given_name=givenName\nfamily_name=sn\ndisplay_name=d
 const REFEDS_MFA: &str = "https://refeds.org/profile/mfa";
 
 const fn preset(
-    (id, title, kind): (&'static str, &'static str, SourceKind),
+    id: &'static str,
+    title: &'static str,
+    kind: SourceKind,
     prompts: &'static [&'static SourceSetting],
     values: &'static [(&'static SourceSetting, &'static str)],
 ) -> SourcePreset {
@@ -52,7 +54,9 @@ const fn preset(
 /// All presets.
 pub const PRESETS: &[SourcePreset] = &[
     preset(
-        ("active-directory", "Active Directory", Ldap),
+        "active-directory",
+        "Active Directory",
+        Ldap,
         LDAP_PROMPTS,
         &[
             (FILTER, "(&(objectClass=user)(!(objectClass=computer))(!(isCriticalSystemObject=TRUE)))"),
@@ -67,7 +71,9 @@ pub const PRESETS: &[SourcePreset] = &[
         ],
     ),
     preset(
-        ("openldap", "OpenLDAP", Ldap),
+        "openldap",
+        "OpenLDAP",
+        Ldap,
         LDAP_PROMPTS,
         &[
             (FILTER, "(objectClass=inetOrgPerson)"),
@@ -80,7 +86,9 @@ pub const PRESETS: &[SourcePreset] = &[
         ],
     ),
     preset(
-        ("microsoft", "Microsoft", Oidc),
+        "microsoft",
+        "Microsoft",
+        Oidc,
         &[TENANTS, CLIENT_ID, CLIENT_SECRET, SECRET_ENDS],
         &[
             (ISSUER, "https://login.microsoftonline.com/{tenantid}/v2.0"),
@@ -90,25 +98,27 @@ pub const PRESETS: &[SourcePreset] = &[
             (NEWCOMERS, "create"),
         ],
     ),
-    preset(("okta", "Okta", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset("okta", "Okta", Oidc, ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset("keycloak", "Keycloak", Oidc, ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
     preset(
-        ("keycloak", "Keycloak", Oidc),
-        ISSUER_AND_CLIENT_PROMPTS,
-        &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")],
-    ),
-    preset(
-        ("cognito", "Amazon Cognito", Oidc),
+        "cognito",
+        "Amazon Cognito",
+        Oidc,
         ISSUER_AND_CLIENT_PROMPTS,
         &[(GROUPS_FROM, "cognito:groups"), (USER_NAME_FROM, "cognito:username"), (NEWCOMERS, "create")],
     ),
     preset(
-        ("adfs", "AD FS", Oidc),
+        "adfs",
+        "AD FS",
+        Oidc,
         ISSUER_AND_CLIENT_PROMPTS,
         &[(CLIENT_AUTH, "post"), (USER_NAME_FROM, "upn"), (GROUPS_FROM, "group"), (NEWCOMERS, "create")],
     ),
-    preset(("google", "Google", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://accounts.google.com")]),
+    preset("google", "Google", Oidc, CLIENT_PROMPTS, &[(ISSUER, "https://accounts.google.com")]),
     preset(
-        ("github", "GitHub", OAuth2),
+        "github",
+        "GitHub",
+        OAuth2,
         CLIENT_PROMPTS,
         &[
             (ISSUER, "https://github.com/login/oauth"),
@@ -122,32 +132,42 @@ pub const PRESETS: &[SourcePreset] = &[
             (PROFILE, "display_name=name\nemail=email"),
         ],
     ),
-    preset(("gitlab", "GitLab", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://gitlab.com")]),
+    preset("gitlab", "GitLab", Oidc, CLIENT_PROMPTS, &[(ISSUER, "https://gitlab.com")]),
     preset(
-        ("apple", "Apple", Oidc),
+        "apple",
+        "Apple",
+        Oidc,
         &[CLIENT_ID, TEAM_ID, KEY_ID, PRIVATE_KEY],
         &[(ISSUER, "https://appleid.apple.com"), (CLIENT_AUTH, "apple"), (SCOPES, "openid email"), (FORM_POST, "true")],
     ),
     preset(
-        ("orcid", "ORCID", Oidc),
+        "orcid",
+        "ORCID",
+        Oidc,
         CLIENT_PROMPTS,
         &[(ISSUER, "https://orcid.org"), (CLIENT_AUTH, "post"), (SCOPES, "openid")],
     ),
-    preset(("egi", "EGI Check-in", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://aai.egi.eu/auth/realms/egi")]),
+    preset("egi", "EGI Check-in", Oidc, CLIENT_PROMPTS, &[(ISSUER, "https://aai.egi.eu/auth/realms/egi")]),
     preset(
-        ("cilogon", "CILogon", Oidc),
+        "cilogon",
+        "CILogon",
+        Oidc,
         CLIENT_PROMPTS,
         &[(ISSUER, "https://cilogon.org"), (SCOPES, "openid profile email org.cilogon.userinfo")],
     ),
-    preset(("oidc", "OpenID Connect", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[]),
-    preset(("openid-federation", "OpenID Federation", Oidc), &[ISSUER, TRUST_ANCHORS], &[(CLIENT_AUTH, "federation")]),
+    preset("oidc", "OpenID Connect", Oidc, ISSUER_AND_CLIENT_PROMPTS, &[]),
+    preset("openid-federation", "OpenID Federation", Oidc, &[ISSUER, TRUST_ANCHORS], &[(CLIENT_AUTH, "federation")]),
     preset(
-        ("oauth2", "OAuth 2", OAuth2),
+        "oauth2",
+        "OAuth 2",
+        OAuth2,
         &[ISSUER, AUTHORIZATION_URL, TOKEN_URL, USERINFO_URL, CLIENT_ID, CLIENT_SECRET, SCOPES, ID_FROM],
         &[],
     ),
     preset(
-        ("edugain", "eduGAIN", Saml),
+        "edugain",
+        "eduGAIN",
+        Saml,
         &[METADATA_URLS, METADATA_CERTIFICATES],
         &[
             (FEDERATION, "true"),
@@ -160,7 +180,9 @@ pub const PRESETS: &[SourcePreset] = &[
         ],
     ),
     preset(
-        ("saml", "SAML", Saml),
+        "saml",
+        "SAML",
+        Saml,
         &[METADATA_URLS, METADATA, METADATA_CERTIFICATES],
         &[
             (ID_FROM, SAML_ID_ATTRIBUTES),
@@ -170,9 +192,11 @@ pub const PRESETS: &[SourcePreset] = &[
             (ASSURANCE_FROM, "eduPersonAssurance"),
         ],
     ),
-    preset(("scim", "SCIM", Scim), &[], &[(SCIM, "true")]),
+    preset("scim", "SCIM", Scim, &[], &[(SCIM, "true")]),
     preset(
-        ("endpoint", "HTTP", Endpoint),
+        "endpoint",
+        "HTTP",
+        Endpoint,
         &[ENDPOINT, ENDPOINT_USER, ENDPOINT_PASSWORD],
         &[(ID_FROM, "id"), (USER_NAME_FROM, "userid"), (TRUST_ADDRESSES, "true")],
     ),

@@ -51,7 +51,7 @@ mod tests {
 
     use super::*;
 
-    fn email((number, (realm, priority)): (u8, (&str, u32))) -> StoredRecord<Outbox> {
+    fn email(number: u8, (realm, priority): (&str, u32)) -> StoredRecord<Outbox> {
         let row = OutboxMessage { kind: 1, state: 1, priority, ..OutboxMessage::default() };
         StoredRecord::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
     }
@@ -66,8 +66,7 @@ mod tests {
     #[test]
     fn queues_that_return_after_each_failure_do_not_overtake_one_that_waits() {
         let mut rotation = QueueRotation::default();
-        let sent =
-            ["a", "b"].map(|failing| send_one(&mut rotation, vec![email((0, (failing, 2))), email((1, ("z", 2)))]));
+        let sent = ["a", "b"].map(|failing| send_one(&mut rotation, vec![email(0, (failing, 2)), email(1, ("z", 2))]));
         assert_eq!(sent, [0, 1]);
     }
 

@@ -100,7 +100,7 @@ async fn run_turn(
     let Some((events, target, now, last_event)) = loaded.await?.0 else { return Ok(false) };
     reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
-        SubscriptionKind::Scim => provision::run_turn(ctx, (&target, now), &events, reconciliation).await?,
+        SubscriptionKind::Scim => provision::run_turn(ctx, &target, now, &events, reconciliation).await?,
         SubscriptionKind::Webhook | SubscriptionKind::Ssf => post_events::run_turn(ctx, &target, &events).await?,
     };
     if attempt.failure.is_some() {

@@ -34,7 +34,7 @@ fn signed_headers(target: &DeliveryTarget, message: &DeliveryMessage) -> HeaderM
 
 async fn post_message(ctx: &JobContext, target: &DeliveryTarget, message: DeliveryMessage) -> Result<(), SendError> {
     let response =
-        send(ctx, target, (Method::POST, target.url()), signed_headers(target, &message), message.body).await?;
+        send(ctx, target, Method::POST, target.url(), signed_headers(target, &message), message.body).await?;
     if response.status.is_success() { Ok(()) } else { Err(describe_response(&response).into()) }
 }
 

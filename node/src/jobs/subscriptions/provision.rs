@@ -84,7 +84,8 @@ async fn sync_user(
 
 pub(super) async fn run_turn(
     ctx: &JobContext,
-    (target, now): (&DeliveryTarget, Timestamp),
+    target: &DeliveryTarget,
+    now: Timestamp,
     events: &[PublishedEvent],
     reconciliation: &mut ReconciliationState,
 ) -> Result<DeliveryAttempt, StoreError> {

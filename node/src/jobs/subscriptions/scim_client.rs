@@ -48,7 +48,8 @@ impl ScimClient<'_> {
         send(
             self.ctx,
             self.target,
-            (method, &url),
+            method,
+            &url,
             request_headers(self.target, "application/scim+json"),
             body.map(Value::to_string).unwrap_or_default(),
         )

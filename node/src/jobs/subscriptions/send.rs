@@ -55,7 +55,8 @@ impl SendError {
 pub(super) async fn send(
     ctx: &JobContext,
     target: &DeliveryTarget,
-    (method, url): (Method, &str),
+    method: Method,
+    url: &str,
     headers: HeaderMap,
     body: String,
 ) -> Result<OutgoingResponse, SendError> {

@@ -60,7 +60,7 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
         "name": { "givenName": "Mira", "familyName": "Test" },
         "emails": [{ "type": "work", "value": "mira@example.org", "primary": true }],
     });
-    let created = dashboard.call((USERS, 201), "POST", "/scim/Users", RequestBody::Scim(new)).await?;
+    let created = dashboard.call(USERS, 201, "POST", "/scim/Users", RequestBody::Scim(new)).await?;
     let id = as_text(&created["id"])?;
     let user = format!("/scim/Users/{id}");
     let account = format!("/iam/account/{id}");
@@ -71,7 +71,7 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
         json!({ "active": true }),
         json!({ USER_SCHEMA: { "serviceAccount": true } }),
     ] {
-        dashboard.call((USERS, 204), "PATCH", &user, patch_body(&json!({ "op": "replace", "value": change }))).await?;
+        dashboard.call(USERS, 204, "PATCH", &user, patch_body(&json!({ "op": "replace", "value": change }))).await?;
     }
     let results = dashboard
         .get(
@@ -83,48 +83,46 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
 
     let attributes = ("api/account/attributes/AccountAttributesController", format!("{account}/attributes"));
     let set = RequestBody::Json(json!({ "name": "nickname", "value": "mt" }));
-    dashboard.call((attributes.0, 200), "PUT", &attributes.1, set).await?;
+    dashboard.call(attributes.0, 200, "PUT", &attributes.1, set).await?;
     let listed_attributes = dashboard.get(attributes.0, &attributes.1).await?;
     ensure!(listed_attributes == json!([{ "name": "nickname", "value": "mt" }]), "{listed_attributes}");
-    dashboard
-        .call((attributes.0, 204), "DELETE", &format!("{}?name=nickname", attributes.1), RequestBody::Empty)
-        .await?;
+    dashboard.call(attributes.0, 204, "DELETE", &format!("{}?name=nickname", attributes.1), RequestBody::Empty).await?;
 
     let labels = ("api/account/labels/AccountLabelsController", format!("{account}/labels"));
     let set = RequestBody::Json(json!({ "prefix": "hr.cern", "name": "status", "value": null }));
-    dashboard.call((labels.0, 200), "PUT", &labels.1, set).await?;
+    dashboard.call(labels.0, 200, "PUT", &labels.1, set).await?;
     // The label to remove is in the request body.
     let label_form = RequestBody::Form("prefix=hr.cern&name=status");
-    dashboard.call((labels.0, 204), "DELETE", &labels.1, label_form).await?;
+    dashboard.call(labels.0, 204, "DELETE", &labels.1, label_form).await?;
     let remaining = dashboard.get(labels.0, &labels.1).await?;
     ensure!(remaining == json!([]), "{remaining}");
 
     let end = ("api/account/lifecycle/AccountLifecycleController", format!("{account}/endTime"));
     dashboard
-        .call((end.0, 200), "PUT", &end.1, RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00.000Z" })))
+        .call(end.0, 200, "PUT", &end.1, RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00.000Z" })))
         .await?;
-    dashboard.call((end.0, 200), "PUT", &end.1, RequestBody::Json(json!({}))).await?;
+    dashboard.call(end.0, 200, "PUT", &end.1, RequestBody::Json(json!({}))).await?;
     let role = format!("{account}/authorities?authority=ROLE_ADMIN");
     for method in ["POST", "DELETE"] {
         let class = "api/account/authority/AccountAuthorityController";
-        dashboard.call((class, 200), method, &role, RequestBody::Empty).await?;
+        dashboard.call(class, 200, method, &role, RequestBody::Empty).await?;
     }
     let fetched = dashboard.get(USERS, &user).await?;
     ensure!(
         fetched[USER_SCHEMA]["endTime"].is_null() && fetched[USER_SCHEMA]["authorities"] == json!(["ROLE_USER"]),
         "{fetched}"
     );
-    dashboard.call((USERS, 204), "DELETE", &user, RequestBody::Empty).await.map(drop)
+    dashboard.call(USERS, 204, "DELETE", &user, RequestBody::Empty).await.map(drop)
 }
 
 async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let new = RequestBody::Scim(json!({ "displayName": "cms", "schemas": [CORE_GROUP] }));
-    let parent = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", new).await?;
+    let parent = dashboard.call(GROUPS, 201, "POST", "/scim/Groups", new).await?;
     let parent_ref = json!({ "$ref": parent["meta"]["location"], "display": "cms", "value": parent["id"] });
     // The dashboard does not list the extension schema that it uses.
     let new =
         json!({ "displayName": "production", "schemas": [CORE_GROUP], GROUP_SCHEMA: { "parentGroup": parent_ref } });
-    let child = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", RequestBody::Scim(new)).await?;
+    let child = dashboard.call(GROUPS, 201, "POST", "/scim/Groups", RequestBody::Scim(new)).await?;
     ensure!(child["displayName"] == "cms/production", "{child}");
     let id = as_text(&parent["id"])?;
     let sub = as_text(&child["id"])?;
@@ -138,7 +136,7 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
 
     let member = json!([{ "$ref": "", "display": "Ada", "value": user.id }]);
     dashboard
-        .call((GROUPS, 204), "PATCH", &group, patch_body(&json!({ "op": "add", "path": "members", "value": member })))
+        .call(GROUPS, 204, "PATCH", &group, patch_body(&json!({ "op": "add", "path": "members", "value": member })))
         .await?;
     for (kind, expected) in [("members", user.id.as_str()), ("subgroups", sub)] {
         let page = dashboard.get(GROUPS, &format!("{group}/{kind}?count=10&startIndex=1")).await?;
@@ -147,36 +145,31 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         ensure!(is_correct && item["display"].is_string(), "{kind}: {page}");
     }
     dashboard
-        .call(
-            (GROUPS, 204),
-            "PATCH",
-            &group,
-            patch_body(&json!({ "op": "remove", "path": "members", "value": member })),
-        )
+        .call(GROUPS, 204, "PATCH", &group, patch_body(&json!({ "op": "remove", "path": "members", "value": member })))
         .await?;
 
     let describe = RequestBody::Json(json!({ "id": id, "description": "All of CMS" }));
-    dashboard.call(("api/group/GroupController", 200), "PUT", &rest, describe).await?;
+    dashboard.call("api/group/GroupController", 200, "PUT", &rest, describe).await?;
     let labels = ("api/group/GroupLabelsController", format!("{rest}/labels"));
     dashboard
-        .call((labels.0, 200), "PUT", &labels.1, RequestBody::Json(json!({ "name": "wlcg.optional-group" })))
+        .call(labels.0, 200, "PUT", &labels.1, RequestBody::Json(json!({ "name": "wlcg.optional-group" })))
         .await?;
     let fetched = dashboard.get(GROUPS, &group).await?;
     let actual = (&fetched[GROUP_SCHEMA]["description"], &fetched[GROUP_SCHEMA]["labels"][0]["name"]);
     ensure!(actual == (&json!("All of CMS"), &json!("wlcg.optional-group")), "{fetched}");
     let unset = format!("{}?name=wlcg.optional-group", labels.1);
-    dashboard.call((labels.0, 204), "DELETE", &unset, RequestBody::Empty).await?;
+    dashboard.call(labels.0, 204, "DELETE", &unset, RequestBody::Empty).await?;
 
     let managed_path = format!("/iam/account/{}/managed-groups", user.id);
     let managers = "api/account/group_manager/AccountGroupManagerController";
-    dashboard.call((managers, 201), "POST", &format!("{managed_path}/{id}"), RequestBody::Empty).await?;
+    dashboard.call(managers, 201, "POST", &format!("{managed_path}/{id}"), RequestBody::Empty).await?;
     let listed = dashboard.get(managers, &format!("{rest}/group-managers")).await?;
     ensure!(listed[0]["id"] == user.id.as_str(), "{listed}");
     let managed = dashboard.get(managers, &managed_path).await?;
     ensure!(managed["managedGroups"][0]["name"] == "cms", "{managed}");
-    dashboard.call((managers, 204), "DELETE", &format!("{managed_path}/{id}"), RequestBody::Empty).await?;
+    dashboard.call(managers, 204, "DELETE", &format!("{managed_path}/{id}"), RequestBody::Empty).await?;
     for item in [sub, id] {
-        dashboard.call((GROUPS, 204), "DELETE", &format!("/scim/Groups/{item}"), RequestBody::Empty).await?;
+        dashboard.call(GROUPS, 204, "DELETE", &format!("/scim/Groups/{item}"), RequestBody::Empty).await?;
     }
     Ok(())
 }
@@ -187,31 +180,31 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         "client_name": "Analysis", "grant_types": ["client_credentials"], "scope": "openid storage.read:/",
         "token_endpoint_auth_method": "client_secret_basic", "contacts": ["ada@example.org"],
     });
-    let created = dashboard.call((class, 201), "POST", "/iam/api/clients", RequestBody::Json(new)).await?;
+    let created = dashboard.call(class, 201, "POST", "/iam/api/clients", RequestBody::Json(new)).await?;
     let id = as_text(&created["client_id"])?;
     let old = as_text(&created["client_secret"])?;
     let item = format!("/iam/api/clients/{id}");
     let read = dashboard.get(class, &item).await?;
     ensure!(read["client_name"] == "Analysis" && read.get("client_secret").is_none(), "{read}");
-    let secret = dashboard.call((class, 201), "POST", &format!("{item}/secret"), RequestBody::Empty).await?;
+    let secret = dashboard.call(class, 201, "POST", &format!("{item}/secret"), RequestBody::Empty).await?;
     let secret = as_text(&secret["client_secret"])?;
     // Save a form that has been open all along and still holds the old secret.
     let mut form = read.clone();
     form["client_description"] = "Batch jobs".into();
     form["client_secret"] = old.into();
-    let saved = dashboard.call((class, 200), "PUT", &item, RequestBody::Json(form)).await?;
+    let saved = dashboard.call(class, 200, "PUT", &item, RequestBody::Json(form)).await?;
     ensure!(saved["client_description"] == "Batch jobs" && saved.get("client_secret").is_none(), "{saved}");
     let client = |secret: &str| Client { id: id.to_owned(), secret: secret.to_owned() };
     dashboard.endpoint.request_token(&client(secret), "openid").await?.expect_status(200)?;
     dashboard.endpoint.request_token(&client(old), "openid").await?.expect_status(401)?;
     for (switch, is_served) in [("disable", false), ("enable", true)] {
-        dashboard.call((class, 200), "PATCH", &format!("{item}/{switch}"), RequestBody::Empty).await?;
+        dashboard.call(class, 200, "PATCH", &format!("{item}/{switch}"), RequestBody::Empty).await?;
         let response = dashboard.endpoint.request_token(&client(secret), "openid").await?;
         ensure!((response.status == 200) == is_served, "{switch}: {} {}", response.status, response.body);
     }
 
     let owner = format!("{item}/owners/{}", user.id);
-    dashboard.call((class, 201), "POST", &owner, RequestBody::Empty).await?;
+    dashboard.call(class, 201, "POST", &owner, RequestBody::Empty).await?;
     let owners = dashboard.get(class, &format!("{item}/owners?startIndex=1&count=10")).await?;
     ensure!(owners["totalResults"] == 1 && owners["Resources"][0]["id"] == user.id.as_str(), "{owners}");
     let account_controller = "api/account/client/AccountClientController";
@@ -227,8 +220,8 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let client_list = dashboard.get(class, "/iam/api/clients?count=100&startIndex=1").await?;
     let client_list = client_list["Resources"].as_array().context("no list")?;
     ensure!(client_list.iter().any(|client| client["client_id"] == id), "{client_list:?}");
-    dashboard.call((class, 204), "DELETE", &owner, RequestBody::Empty).await?;
-    dashboard.call((class, 204), "DELETE", &item, RequestBody::Empty).await.map(drop)
+    dashboard.call(class, 204, "DELETE", &owner, RequestBody::Empty).await?;
+    dashboard.call(class, 204, "DELETE", &item, RequestBody::Empty).await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -247,7 +240,7 @@ async fn new_dashboard_works_on_a_follower() -> Result<()> {
     let roles = me[USER_SCHEMA]["authorities"].as_array().with_context(|| format!("no authorities: {me}"))?;
     ensure!(roles.contains(&json!("ROLE_ADMIN")), "{me}");
     let profile = json!({ "displayName": "Ada", "name": { "givenName": "Ada", "familyName": "Test" } });
-    dashboard.call((ME, 204), "PATCH", "/scim/Me", patch_body(&json!({ "op": "replace", "value": profile }))).await?;
+    dashboard.call(ME, 204, "PATCH", "/scim/Me", patch_body(&json!({ "op": "replace", "value": profile }))).await?;
     manage_users(&dashboard).await?;
     manage_groups(&dashboard, &ada).await?;
     manage_clients(&dashboard, &ada).await?;
@@ -257,7 +250,7 @@ async fn new_dashboard_works_on_a_follower() -> Result<()> {
         RequestBody::Multipart(&[("currentPassword", PASSWORD), ("updatedPassword", "another winter 48 harbour")]);
     fixture.cluster.register_secret(new);
     dashboard
-        .call(("api/account/password_reset/PasswordUpdateController", 200), "POST", "/iam/password-update", form)
+        .call("api/account/password_reset/PasswordUpdateController", 200, "POST", "/iam/password-update", form)
         .await?;
     dashboard_user::run_scenario(&fixture, &client).await?;
     fixture.cluster.finish().await

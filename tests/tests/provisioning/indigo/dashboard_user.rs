@@ -18,7 +18,7 @@ pub(super) async fn run_scenario(fixture: &Fixture, client: &TestApplication) ->
     edit_profile(&dashboard, &user).await?;
     manage_clients(&dashboard).await?;
     let consents = "api/account/approved/ApprovedSiteController";
-    dashboard.call((consents, 200), "DELETE", "/api/approved/dashboard", RequestBody::Empty).await?;
+    dashboard.call(consents, 200, "DELETE", "/api/approved/dashboard", RequestBody::Empty).await?;
     ensure!(dashboard.send("GET", "/scim/Me", RequestBody::Empty).await?.status == 401, "the consent must be revoked");
 
     // To sign out, the dashboard removes INDIGO IAM's cookies and requests a new sign-in.
@@ -70,17 +70,17 @@ async fn edit_profile(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     ]);
     let schema = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
     let body = RequestBody::Scim(json!({ "schemas": [schema], "operations": profile }));
-    dashboard.call((ME, 204), "PATCH", "/scim/Me", body).await?;
+    dashboard.call(ME, 204, "PATCH", "/scim/Me", body).await?;
     let key = json!({ "display": "laptop", "value": SSH_KEY });
     let path = format!("/scim/Users/{}", user.id);
     let value = json!({ USER_SCHEMA: { "sshKeys": [key] } });
-    dashboard.call((USERS, 204), "PATCH", &path, patch_body(&json!({ "op": "add", "value": value }))).await?;
+    dashboard.call(USERS, 204, "PATCH", &path, patch_body(&json!({ "op": "add", "value": value }))).await?;
     let me = dashboard.get(ME, "/scim/Me").await?;
     let keys = me[USER_SCHEMA]["sshKeys"].as_array().with_context(|| format!("no key: {me}"))?;
     ensure!(me["name"]["formatted"] == "Mira Nowak" && keys.len() == 1 && keys[0]["display"] == "laptop", "{me}");
     let stored_key: Value = keys[0].clone();
     let removed = json!({ "op": "remove", "value": { USER_SCHEMA: { "sshKeys": [stored_key] } } });
-    dashboard.call((USERS, 204), "PATCH", &path, patch_body(&removed)).await.map(drop)
+    dashboard.call(USERS, 204, "PATCH", &path, patch_body(&removed)).await.map(drop)
 }
 
 async fn manage_clients(dashboard: &ApiClient) -> Result<()> {
@@ -90,11 +90,11 @@ async fn manage_clients(dashboard: &ApiClient) -> Result<()> {
         "token_endpoint_auth_method": "client_secret_basic",
     });
     let path = "/iam/api/client-registration";
-    let created = dashboard.call((REGISTRATION, 201), "POST", path, RequestBody::Json(new)).await?;
+    let created = dashboard.call(REGISTRATION, 201, "POST", path, RequestBody::Json(new)).await?;
     let client_path = format!("{path}/{}", created["client_id"].as_str().context("no id")?);
     let mut read = dashboard.get(REGISTRATION, &client_path).await?;
     read["client_description"] = "For the course".into();
-    let saved = dashboard.call((REGISTRATION, 200), "PUT", &client_path, RequestBody::Json(read)).await?;
+    let saved = dashboard.call(REGISTRATION, 200, "PUT", &client_path, RequestBody::Json(read)).await?;
     ensure!(saved["client_description"] == "For the course", "{saved}");
-    dashboard.call((REGISTRATION, 204), "DELETE", &client_path, RequestBody::Empty).await.map(drop)
+    dashboard.call(REGISTRATION, 204, "DELETE", &client_path, RequestBody::Empty).await.map(drop)
 }

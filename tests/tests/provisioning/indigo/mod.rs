@@ -88,7 +88,7 @@ impl ApiClient {
 
     /// Sends a request and asserts the status that the INDIGO IAM class `class` specifies. Returns the response body,
     /// or null if it is empty.
-    async fn call(&self, (class, status): (&str, u16), method: &str, path: &str, body: RequestBody) -> Result<Value> {
+    async fn call(&self, class: &str, status: u16, method: &str, path: &str, body: RequestBody) -> Result<Value> {
         let response = self.send(method, path, body).await?;
         let describe = || format!("{method} {path}: {} {}; {class} says {status}", response.status, response.body);
         ensure!(response.status == status, describe());
@@ -96,7 +96,7 @@ impl ApiClient {
     }
 
     async fn get(&self, class: &str, path: &str) -> Result<Value> {
-        self.call((class, 200), "GET", path, RequestBody::Empty).await
+        self.call(class, 200, "GET", path, RequestBody::Empty).await
     }
 }
 

@@ -30,7 +30,7 @@ async fn find_or_create_group(importer: &ApiClient, name: &str) -> Result<String
             body[GROUP_SCHEMA] = json!({ "parentGroup": { "value": id, "display": parent_name, "$ref": location } });
         }
         importer
-            .call(("api/scim/controller/ScimGroupController", 201), "POST", "/scim/Groups", RequestBody::Scim(body))
+            .call("api/scim/controller/ScimGroupController", 201, "POST", "/scim/Groups", RequestBody::Scim(body))
             .await?;
     }
     // The importer looks the group up again immediately and cannot continue without it.
@@ -56,7 +56,7 @@ async fn find_or_create_user(importer: &ApiClient, number: usize) -> Result<Valu
         "name": { "familyName": format!("Number {number}"), "givenName": "User" },
         "emails": [{ "value": email, "type": "work", "primary": true }],
     });
-    importer.call(("api/scim/controller/ScimUserController", 201), "POST", "/scim/Users", RequestBody::Scim(body)).await
+    importer.call("api/scim/controller/ScimUserController", 201, "POST", "/scim/Users", RequestBody::Scim(body)).await
 }
 
 async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_rerun: bool) -> Result<()> {
@@ -73,31 +73,31 @@ async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_
         json!({ "prefix": "hr.cern", "name": "cern_person_id", "value": 1_000_000 + number }),
     ] {
         importer
-            .call(("api/account/labels/AccountLabelsController", 200), "PUT", &labels, RequestBody::Json(label))
+            .call("api/account/labels/AccountLabelsController", 200, "PUT", &labels, RequestBody::Json(label))
             .await?;
     }
     let user = format!("/scim/Users/{id}");
     let users = "api/scim/controller/ScimUserController";
     importer
-        .call((users, 204), "PATCH", &user, patch_body(&json!({ "op": "replace", "value": { "active": true } })))
+        .call(users, 204, "PATCH", &user, patch_body(&json!({ "op": "replace", "value": { "active": true } })))
         .await?;
     // VOMS-Admin stores the time without a time zone.
     let end = RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00" }));
     let lifecycle = "api/account/lifecycle/AccountLifecycleController";
-    importer.call((lifecycle, 200), "PUT", &format!("/iam/account/{id}/endTime"), end).await?;
+    importer.call(lifecycle, 200, "PUT", &format!("/iam/account/{id}/endTime"), end).await?;
     let signature = RequestBody::Json(json!({ "signatureTime": "2024-01-31T12:00:00" }));
     let signatures = "api/aup/AupSignatureController";
-    importer.call((signatures, 201), "PATCH", &format!("/iam/aup/signature/{id}"), signature).await?;
+    importer.call(signatures, 201, "PATCH", &format!("/iam/aup/signature/{id}"), signature).await?;
     for group in groups {
         let add =
             patch_body(&json!({ "op": "add", "path": "members", "value": json!([{ "display": name, "value": id }]) }));
         let path = format!("/scim/Groups/{group}");
-        importer.call(("api/scim/controller/ScimGroupController", 204), "PATCH", &path, add).await?;
+        importer.call("api/scim/controller/ScimGroupController", 204, "PATCH", &path, add).await?;
     }
     let attribute = json!({ "name": "nickname", "value": format!("u{number}"), "description": null, "unique": true });
     let path = format!("/iam/account/{id}/attributes");
     let attributes = "api/account/attributes/AccountAttributesController";
-    importer.call((attributes, 200), "PUT", &path, RequestBody::Json(attribute)).await?;
+    importer.call(attributes, 200, "PUT", &path, RequestBody::Json(attribute)).await?;
 
     let certificate = json!({
         "label": format!("cert-{number}"),
@@ -136,7 +136,7 @@ async fn voms_importer_can_run_twice() -> Result<()> {
     let fixture = Fixture::new().await?;
     let importer = fixture.create_api_client("importer").await?;
     let aup = json!({ "url": "https://example.org/aup", "signatureValidityInDays": 0 });
-    importer.call(("api/aup/AupController", 201), "POST", "/iam/aup", RequestBody::Json(aup)).await?;
+    importer.call("api/aup/AupController", 201, "POST", "/iam/aup", RequestBody::Json(aup)).await?;
     let user_count = quick_or_full(6, 1_000);
     let mut before = Vec::new();
     let mut joined = Value::Null;
@@ -148,7 +148,7 @@ async fn voms_importer_can_run_twice() -> Result<()> {
                 for label in ["voms.role", "wlcg.optional-group"] {
                     let path = format!("/iam/group/{id}/labels");
                     let label = RequestBody::Json(json!({ "name": label }));
-                    importer.call(("api/group/GroupLabelsController", 200), "PUT", &path, label).await?;
+                    importer.call("api/group/GroupLabelsController", 200, "PUT", &path, label).await?;
                 }
             }
             groups.push(id);

@@ -191,7 +191,8 @@ impl DecisionClient {
         read: &impl Read,
         engine: &PolicyEngine,
         user: &str,
-        (resource, context): (&PolicyResource, &Map<String, Value>),
+        resource: &PolicyResource,
+        context: &Map<String, Value>,
     ) -> Result<Vec<String>, AbortError> {
         let Ok(subject) = self.load_subject(read, engine, user)? else { return Ok(Vec::new()) };
         let mut permitted = Vec::new();
@@ -211,7 +212,8 @@ impl DecisionClient {
     pub fn search_subjects(
         &self,
         view: &View<'_>,
-        (engine, request): (&PolicyEngine, &EvaluationRequest),
+        engine: &PolicyEngine,
+        request: &EvaluationRequest,
         after: Option<UserId>,
         limit: usize,
     ) -> Result<(Vec<String>, Option<UserId>), AbortError> {

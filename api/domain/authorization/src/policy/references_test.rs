@@ -135,7 +135,7 @@ fn users_in_a_request_have_their_groups_and_attributes() {
     let fixture = Fixture::new();
     fixture.join(BEN, fixture.create_group(1, "embargoed", None));
     fixture.set_user_active(BEN, false);
-    fixture.set_attribute(MIRA, ("boss", "ben"), Provenance::Administrator);
+    fixture.set_attribute(MIRA, "boss", "ben", Provenance::Administrator);
     let literal = format!(r#"resource.author.userName == User::"{BEN}".userName"#);
     for (condition, banned, other) in [
         (r#"resource.author in Group::"embargoed""#, ("ben", BEN), "mira"),

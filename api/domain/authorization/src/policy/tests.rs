@@ -65,7 +65,7 @@ impl Fixture {
             .map_or_else(|denial| json!(denial), |()| json!(true))
     }
 
-    pub(super) fn set_attribute(&self, user: UserId, (name, value): (&str, &str), provenance: Provenance) {
+    pub(super) fn set_attribute(&self, user: UserId, name: &str, value: &str, provenance: Provenance) {
         let attribute = Attribute { name: name.into(), value: value.into(), ..Attribute::default() };
         self.run_operation(|tx| {
             user::set_attribute(tx, &realm::get(tx, &vo())?.unwrap(), user, &attribute, provenance, &root())
@@ -84,10 +84,10 @@ fn a_forbid_that_cannot_be_evaluated_forbids() {
     let read = build_request("read", &json!({}));
     assert_eq!(fixture.decide("mira", &read), json!({ "reason": "forbid_failed", "policies": ["adults"] }));
     for (age, expected) in [("17", json!("forbidden")), ("soon", json!("invalid_value")), ("18", Value::Null)] {
-        fixture.set_attribute(MIRA, ("age", age), Provenance::Administrator);
+        fixture.set_attribute(MIRA, "age", age, Provenance::Administrator);
         assert_eq!(fixture.decide("mira", &read)["reason"], expected);
     }
-    fixture.set_attribute(BEN, ("age", "30"), Provenance::SelfService);
+    fixture.set_attribute(BEN, "age", "30", Provenance::SelfService);
     assert_eq!(fixture.decide("ben", &read)["reason"], "forbid_failed");
 }
 
@@ -135,12 +135,13 @@ fn denial_suggests_grants_and_roles_of_other_applications_are_ignored() {
             view,
             engine,
             "mira",
-            (&edit.resource, &edit.context)
+            &edit.resource,
+            &edit.context
         )),
         ["edit"]
     );
     assert_eq!(
-        fixture.with_engine(|view, client, engine| client.search_subjects(view, (engine, &edit), None, 9)),
+        fixture.with_engine(|view, client, engine| client.search_subjects(view, engine, &edit, None, 9)),
         (vec![MIRA.to_string()], None)
     );
 }

@@ -50,7 +50,7 @@ pub fn simulate_scope_policy(
         let changes = simulation.simulate(view, realm, user.clone())?;
         Ok(build_row(&user, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
     });
-    Ok(RunningReport::new((realm, caller, Permission::ReadRealm), COLUMNS, step, after))
+    Ok(RunningReport::new(realm, caller, Permission::ReadRealm, COLUMNS, step, after))
 }
 
 /// An application's policies before and after a change, and the requests to evaluate against both.
@@ -115,6 +115,6 @@ impl PolicySimulation {
             }
             Ok(build_row(&user, [gains, loses]))
         });
-        RunningReport::new((realm, caller, Permission::ReadRealm), COLUMNS, step, after)
+        RunningReport::new(realm, caller, Permission::ReadRealm, COLUMNS, step, after)
     }
 }

@@ -74,5 +74,5 @@ pub fn start(
         "stranded" => lists::start_source_only_users(view, realm, parameters)?,
         _ => security_findings::start(realm),
     };
-    Ok(RunningReport::new((realm, caller, permission), columns, step, parameters.get("after")))
+    Ok(RunningReport::new(realm, caller, permission, columns, step, parameters.get("after")))
 }

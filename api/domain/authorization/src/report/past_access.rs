@@ -199,7 +199,8 @@ impl ReplayedState {
         &mut self,
         view: &View<'_>,
         realm: &RealmId,
-        (replayed, until): (&mut u64, u64),
+        replayed: &mut u64,
+        until: u64,
         table: &mut ReportTable,
     ) -> Result<bool, AbortError> {
         let pruned = view.audit_base(realm.as_str())?.head.count;
@@ -258,7 +259,7 @@ pub(super) fn build_step(filter: AccessFilter, at: u64) -> ReportStep {
         // This report cannot be resumed from a cursor.
         table.next = None;
         if is_replaying {
-            is_replaying = state.replay(view, &realm.key, (&mut replayed, at), table)?;
+            is_replaying = state.replay(view, &realm.key, &mut replayed, at, table)?;
             return Ok(true);
         }
         table.rows.extend(state.take_rows(view, &realm.key, &filter, at)?);

@@ -55,7 +55,9 @@ impl std::fmt::Debug for RunningReport {
 
 impl RunningReport {
     pub(super) fn new(
-        (realm, caller, permission): (&RealmId, &Caller, Permission),
+        realm: &RealmId,
+        caller: &Caller,
+        permission: Permission,
         columns: ReportColumns,
         step: ReportStep,
         after: Option<&str>,

@@ -188,8 +188,8 @@ fn try_change(fixture: &Fixture, now: u64, (operation, one, other, hours): (u8, 
                 .map(drop)
         }),
         3 => fixture.run(|tx| group::remove_member(tx, &vo(), user, group, &root()).into_result()),
-        4..=7 => fixture.run(|tx| role::grant(tx, &vo(), (&role, holder), validity, &root()).map(drop)),
-        8 | 9 => fixture.run(|tx| role::revoke(tx, &vo(), (&role, holder), &root())),
+        4..=7 => fixture.run(|tx| role::grant(tx, &vo(), &role, holder, validity, &root()).map(drop)),
+        8 | 9 => fixture.run(|tx| role::revoke(tx, &vo(), &role, holder, &root())),
         10 => fixture.run(|tx| role::delete(tx, &vo(), &role, &root())),
         11 | 12 => {
             fixture.define_role_as(ROLES[usize::from(other)], &ROLES[..usize::from(one.min(other))], false, &root())

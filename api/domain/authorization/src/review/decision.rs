@@ -31,7 +31,7 @@ pub(super) fn revoke_access(
                 Err(error) => Err(OperationError::Rejected(error.into())),
             }
         }
-        _ => match role::revoke(tx, realm, (&role::parse_name(name)?, *holder), caller) {
+        _ => match role::revoke(tx, realm, &role::parse_name(name)?, *holder, caller) {
             Err(OperationError::Rejected(_)) => Ok(()),
             result => result,
         },

@@ -13,8 +13,10 @@ use crate::find;
 /// Changes an access review that is not closed, as an administrator. `edit` returns the details of the audit event.
 fn update_review(
     tx: &mut Tx<'_>,
-    (realm, review_id): (&RealmId, u64),
-    (event, caller): (&str, &Caller),
+    realm: &RealmId,
+    review_id: u64,
+    event: &str,
+    caller: &Caller,
     edit: impl FnOnce(&mut AccessReview) -> Result<Value, AuthorizationError>,
 ) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
@@ -40,7 +42,7 @@ pub fn extend(
     caller: &Caller,
 ) -> AuthorizationResult<()> {
     let now = tx.now().0;
-    update_review(tx, (realm, review_id), ("review.extend", caller), |review| {
+    update_review(tx, realm, review_id, "review.extend", caller, |review| {
         if ends_ms <= now.max(review.ends_ms) {
             return Err(AuthorizationError::invalid_field(
                 "ends_ms",
@@ -66,7 +68,7 @@ pub fn extend(
 /// stays revoked.
 pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<()> {
     let now = tx.now().0;
-    update_review(tx, (realm, review_id), ("review.cancel", caller), |review| {
+    update_review(tx, realm, review_id, "review.cancel", caller, |review| {
         review.closed_ms = now;
         review.cancelled = true;
         review.held_item_count = 0;
@@ -76,7 +78,7 @@ pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, caller: &Caller)
 
 /// Lets a held access review revoke its unanswered items.
 pub fn approve(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<()> {
-    update_review(tx, (realm, review_id), ("review.approve", caller), |review| {
+    update_review(tx, realm, review_id, "review.approve", caller, |review| {
         if review.held_item_count == 0 {
             return Err(AuthorizationError::ReviewNotHeld);
         }

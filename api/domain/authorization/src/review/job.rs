@@ -167,7 +167,8 @@ fn renew_retention(
 fn count_unanswered(
     tx: &mut Tx<'_>,
     review: &StoredRecord<AccessReviews>,
-    (after, mut unanswered): (Option<&ItemCursor>, UnansweredCount),
+    after: Option<&ItemCursor>,
+    mut unanswered: UnansweredCount,
 ) -> Result<Option<ReviewPhase>, AbortError> {
     let page = read_items(tx, review, after)?;
     let kept_until_ms = review.row.ends_ms + RETENTION_MS;
@@ -288,10 +289,10 @@ pub fn run_step(
         _ if review.row.cancelled => renew_retention(tx, review, None)?,
         (true, Some(ReviewPhase::Revoke(after))) => close(tx, review, after.as_ref(), caller)?,
         (true, Some(ReviewPhase::Count(after, unanswered))) => {
-            count_unanswered(tx, &review, (Some(after), unanswered.clone()))?
+            count_unanswered(tx, &review, Some(after), unanswered.clone())?
         }
         (true, Some(ReviewPhase::CountMembers(unanswered))) => count_members(tx, review, unanswered.clone(), caller)?,
-        (true, _) => count_unanswered(tx, &review, (None, UnansweredCount::default()))?,
+        (true, _) => count_unanswered(tx, &review, None, UnansweredCount::default())?,
         (false, _) if review.row.opened_ms != 0 => None,
         (false, Some(ReviewPhase::Collect(after))) => collect_items(tx, review, Some(after))?.map(ReviewPhase::Collect),
         (false, _) => collect_items(tx, review, None)?.map(ReviewPhase::Collect),

@@ -67,7 +67,7 @@ impl Fixture {
         self.memory.with_view(|view| unchecked::group::list_members(view, &vo(), gid(1), None, 100)).unwrap().len()
     }
 
-    fn submit_decision(&self, (user, role): (UserId, &str), keep: bool, caller: &Caller) -> Result<(), String> {
+    fn submit_decision(&self, user: UserId, role: &str, keep: bool, caller: &Caller) -> Result<(), String> {
         self.run(|tx| submit_decision(tx, &vo(), (1, User(user), role), keep, caller))
     }
 }
@@ -83,13 +83,13 @@ fn review_opens_with_a_complete_list_and_revokes_unconfirmed_access() {
     fixture.create_review(Some("wiki"), None);
     let list = || fixture.report("review", &[("review", "1")]);
     assert!(!list().complete);
-    assert_rejected(fixture.submit_decision((MIRA, "wiki/editor"), true, &ada), "review-not-open");
+    assert_rejected(fixture.submit_decision(MIRA, "wiki/editor", true, &ada), "review-not-open");
     fixture.run_review_job();
     assert_eq!((list().complete, list().rows.len()), (true, 213));
 
-    assert_rejected(fixture.submit_decision((ADA, "wiki/editor"), true, &ada), "own-access");
-    fixture.submit_decision((MIRA, "wiki/editor"), true, &ada).unwrap();
-    fixture.submit_decision((BEN, "wiki/editor"), false, &ada).unwrap();
+    assert_rejected(fixture.submit_decision(ADA, "wiki/editor", true, &ada), "own-access");
+    fixture.submit_decision(MIRA, "wiki/editor", true, &ada).unwrap();
+    fixture.submit_decision(BEN, "wiki/editor", false, &ada).unwrap();
     assert!(fixture.roles_of("ben").is_empty());
     fixture.advance_time(Duration::from_secs(3600));
     fixture.run_review_job();
@@ -109,9 +109,9 @@ fn managers_review_their_own_group() {
     fixture.create_review(None, Some("cms"));
     fixture.run_review_job();
     let ben = fixture.caller("ben");
-    assert_rejected(fixture.submit_decision((MIRA, ""), false, &ben), DENIED);
+    assert_rejected(fixture.submit_decision(MIRA, "", false, &ben), DENIED);
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), group, BEN, &root()));
-    fixture.submit_decision((MIRA, ""), false, &ben).unwrap();
+    fixture.submit_decision(MIRA, "", false, &ben).unwrap();
     assert!(fixture.report("access", &[("group", "cms")]).rows.is_empty());
 }
 
@@ -127,7 +127,7 @@ fn review_that_would_revoke_more_than_ten_is_held_until_it_is_extended() {
     assert_rejected(extend_to(hour(1)), "later than the current one");
     assert_rejected(extend_to(u64::MAX), "within the next 366 days");
     extend_to(hour(2)).unwrap();
-    fixture.submit_decision((members[0], ""), true, &root()).unwrap();
+    fixture.submit_decision(members[0], "", true, &root()).unwrap();
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("closed", 0), 1));
     assert_rejected(extend_to(hour(3)), "review-closed");
@@ -207,7 +207,7 @@ fn only_administrators_cancel_a_review_and_it_then_revokes_nothing() {
     assert_rejected(fixture.run(|tx| extend(tx, &vo(), 1, hour(2), &ben)), DENIED);
     assert_rejected(fixture.run(|tx| cancel(tx, &vo(), 2, &root())), "no-such-review");
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
-    assert_rejected(fixture.submit_decision((members[0], ""), false, &root()), "review-not-open");
+    assert_rejected(fixture.submit_decision(members[0], "", false, &root()), "review-not-open");
     fixture.advance_to_review_end();
     assert_eq!((fixture.review_state(), fixture.member_count()), (("cancelled", 0), 2));
 }
@@ -233,7 +233,7 @@ fn review_from_before_a_restore_revokes_nothing_until_it_is_approved() {
     let (last, members) = Fixture::with_members(2);
     let past = last.restore_point();
     for member in members {
-        last.submit_decision((member, ""), true, &root()).unwrap();
+        last.submit_decision(member, "", true, &root()).unwrap();
     }
     let new = past.restore(&last);
     new.advance_to_review_end();

@@ -79,7 +79,8 @@ fn validate_assignment(
 fn store_assignment(
     tx: &mut Tx<'_>,
     key: AssignmentKey,
-    (created_revision, validity): (u64, MembershipPeriod),
+    created_revision: u64,
+    validity: MembershipPeriod,
     proposer: Option<UserId>,
     write_access: &WriteAccess<'_>,
 ) -> AuthorizationResult<()> {
@@ -105,7 +106,8 @@ fn store_assignment(
 pub fn grant(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (role, holder): (&RoleName, RoleHolder),
+    role: &RoleName,
+    holder: RoleHolder,
     validity: MembershipPeriod,
     caller: &Caller,
 ) -> AuthorizationResult<GrantOutcome> {
@@ -127,11 +129,10 @@ pub fn grant(
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
     if !definition.needs_approval || access::can_skip_approval(tx, realm, caller)? {
-        if access::extends_own_role(tx, realm, caller, (&AnyRole::Application(role.clone()), holder), validity.ends_ms)?
-        {
+        if access::extends_own_role(tx, realm, caller, &AnyRole::Application(role.clone()), holder, validity.ends_ms)? {
             return AuthorizationError::ExtendsOwnRole.into_result();
         }
-        store_assignment(tx, key, (created_revision, validity), None, &write_access)?;
+        store_assignment(tx, key, created_revision, validity, None, &write_access)?;
         return Ok(GrantOutcome::Given);
     }
     // Only a user can propose, because a client could belong to the approver.
@@ -158,7 +159,8 @@ pub fn grant(
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (role, holder): (&RoleName, RoleHolder),
+    role: &RoleName,
+    holder: RoleHolder,
     expected_expiry_ms: Option<u64>,
     caller: &Caller,
 ) -> AuthorizationResult<()> {
@@ -177,14 +179,15 @@ pub fn approve(
     }
     let validity = MembershipPeriod { starts_ms: proposal.starts_ms, ends_ms: proposal.ends_ms };
     validate_assignment(tx, &key, validity)?;
-    store_assignment(tx, key, (proposal.role_revision, validity), proposer, &write_access)
+    store_assignment(tx, key, proposal.role_revision, validity, proposer, &write_access)
 }
 
 /// Rejects a proposal.
 pub fn reject(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (role, holder): (&RoleName, RoleHolder),
+    role: &RoleName,
+    holder: RoleHolder,
     caller: &Caller,
 ) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
@@ -205,7 +208,8 @@ pub fn reject(
 pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (role, holder): (&RoleName, RoleHolder),
+    role: &RoleName,
+    holder: RoleHolder,
     caller: &Caller,
 ) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;

@@ -66,7 +66,8 @@ pub fn list(
 pub fn is_assigned(
     read: &impl Read,
     realm: &RealmId,
-    (role, holder): (&RoleName, Option<RoleHolder>),
+    role: &RoleName,
+    holder: Option<RoleHolder>,
     caller: &Caller,
 ) -> AuthorizationResult<bool> {
     find::authorize(read, realm, caller, Permission::ReadRealm)?;

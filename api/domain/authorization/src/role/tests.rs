@@ -29,13 +29,13 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
     assert_eq!(fixture.roles_of("mira"), ["batch/submit", "staff", "wiki/editor", "wiki/reader"]);
 
     let period = MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
-    fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/reader")?, User(BEN)), period, &root())).unwrap();
+    fixture.run(|tx| grant(tx, &vo(), &parse_name("wiki/reader")?, User(BEN), period, &root())).unwrap();
     for expected in [0, 1, 0] {
         assert_eq!(fixture.roles_of("ben").len(), expected);
         fixture.advance_time(Duration::from_secs(3600));
     }
     assert_rejected(
-        fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), period, &root())),
+        fixture.run(|tx| grant(tx, &vo(), &parse_name("staff")?, User(BEN), period, &root())),
         "must be in the future",
     );
     assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");
@@ -59,7 +59,7 @@ fn recreated_role_has_none_of_the_old_holders() {
         sweep = fixture.memory.run(|tx| at.step(tx, &vo())).unwrap();
     }
     assert_rejected(
-        fixture.run(|tx| revoke(tx, &vo(), (&parse_name("wiki/editor")?, User(MIRA)), &root())),
+        fixture.run(|tx| revoke(tx, &vo(), &parse_name("wiki/editor")?, User(MIRA), &root())),
         "not-assigned",
     );
     assert_eq!(fixture.roles_of("ben"), ["staff"]);
@@ -90,7 +90,7 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
         })
     };
     assert_rejected(
-        fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/owner")?, User(HELEN)), UNLIMITED, &helen)),
+        fixture.run(|tx| grant(tx, &vo(), &parse_name("wiki/owner")?, User(HELEN), UNLIMITED, &helen)),
         DENIED,
     );
     assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], false, &helen), DENIED);
@@ -145,12 +145,12 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     let olaf = fixture.caller("olaf");
     let owner = testing::role_name("wiki/owner");
     fixture.define_role_as("wiki/owner", &[], true, &ada).unwrap();
-    let propose = |holder| fixture.run(|tx| grant(tx, &vo(), (&owner, holder), UNLIMITED, &ada));
-    let agree = |user, by| fixture.run(|tx| approve(tx, &vo(), (&owner, User(user)), None, by));
+    let propose = |holder| fixture.run(|tx| grant(tx, &vo(), &owner, holder, UNLIMITED, &ada));
+    let agree = |user, by| fixture.run(|tx| approve(tx, &vo(), &owner, User(user), None, by));
     assert_eq!(propose(User(MIRA)), Ok(GrantOutcome::Proposed));
     assert_rejected(agree(MIRA, &ada), "needs-second-person");
     assert!(fixture.roles_of("mira").is_empty());
-    assert_rejected(fixture.run(|tx| approve(tx, &vo(), (&owner, User(MIRA)), Some(1), &olaf)), "no-such-proposal");
+    assert_rejected(fixture.run(|tx| approve(tx, &vo(), &owner, User(MIRA), Some(1), &olaf)), "no-such-proposal");
     assert_eq!(agree(MIRA, &olaf), Ok(()));
     assert_eq!(fixture.roles_of("mira"), ["wiki/owner"]);
 
@@ -174,7 +174,7 @@ fn an_administrator_cannot_extend_their_own_application_role() {
         let role = testing::role_name("wiki/editor");
         let caller = fixture.caller(by);
         fixture.run(|tx| {
-            grant(tx, &vo(), (&role, User(ADA)), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
+            grant(tx, &vo(), &role, User(ADA), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
         })
     };
     grant_until(2, "olaf").unwrap();

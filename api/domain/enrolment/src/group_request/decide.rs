@@ -106,7 +106,7 @@ pub fn decide(
     let user = stored_request.row.user()?;
     let group = stored_request.row.group()?;
     let join_path = find_join_path(tx, &realm.key, user, group)?;
-    let write_access = authorize_decision(tx, &realm.key, (group, join_path), caller)?;
+    let write_access = authorize_decision(tx, &realm.key, group, join_path, caller)?;
     let from = stored_request.row.state()?;
     let to = decision.state();
     // A user who has joined the group by other means no longer needs a decision.
@@ -143,7 +143,7 @@ pub fn decide(
             "group_request.refuse"
         }
     };
-    notify_requester(tx, realm, (user, group), (&row.reason, ends_ms), random)?;
+    notify_requester(tx, realm, user, group, &row.reason, ends_ms, random)?;
     let key = (realm.key.clone(), id);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
@@ -157,7 +157,8 @@ pub fn decide(
 pub(super) fn authorize_decision<'a>(
     tx: &Tx<'_>,
     realm: &'a RealmId,
-    (group, join_path): (GroupId, JoinPath),
+    group: GroupId,
+    join_path: JoinPath,
     caller: &'a Caller,
 ) -> Result<WriteAccess<'a>, AbortError> {
     let permission = match join_path {
@@ -173,8 +174,10 @@ pub(super) fn authorize_decision<'a>(
 fn notify_requester(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (user, group): (UserId, GroupId),
-    (reason, ends_ms): (&str, u64),
+    user: UserId,
+    group: GroupId,
+    reason: &str,
+    ends_ms: u64,
     random: [u8; 10],
 ) -> Result<(), AbortError> {
     let user = user::get(tx, &realm.key, user)?.filter(|_| is_available(&realm.row));

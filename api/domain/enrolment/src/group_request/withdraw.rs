@@ -31,7 +31,7 @@ pub fn withdraw(
     let write_access = if is_own {
         access::authorize(tx, realm, caller, Permission::ManageSessions(user_id))?
     } else {
-        authorize_decision(tx, realm, (group, find_join_path(tx, realm, user_id, group)?), caller)?
+        authorize_decision(tx, realm, group, find_join_path(tx, realm, user_id, group)?, caller)?
     };
     tx.delete::<GroupRequests>(&request.key)?;
     let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });

@@ -98,7 +98,8 @@ pub fn list_expiring(
 pub fn extend(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (user, group): (UserId, GroupId),
+    user: UserId,
+    group: GroupId,
     ends_ms: u64,
     caller: &Caller,
 ) -> TxResult<(), ExtendMembershipError> {

@@ -99,7 +99,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
 
     let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
     let extend = |user, group, ends_ms, caller: &Caller| {
-        fixture.memory.run(|tx| extend(tx, &vo(), (user, group), ends_ms, caller)).unwrap()
+        fixture.memory.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
     };
     let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!(extend(PAT, PROD, day(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
@@ -121,7 +121,7 @@ fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     fixture.hold_end_date(&key, day(5), day(30));
 
     let manager = fixture.session_caller(MAX);
-    fixture.run_operation(|tx| extend(tx, &vo(), (PAT, CMS), day(40), &manager));
+    fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, day(40), &manager));
     assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
     let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!((ends(CMS), ends(PROD)), (day(40), day(5)));

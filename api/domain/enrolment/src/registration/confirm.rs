@@ -57,7 +57,7 @@ pub fn confirm(
                 proved: true,
                 ..stored.row
             };
-            auto_approve(tx, realm, (id, confirmed), token, random, caller)?
+            auto_approve(tx, realm, id, confirmed, token, random, caller)?
         }
         RequestStatus::Approved if !stored.row.proved => {
             let is_same_address = |address: &str| mailbox::is_same(address, &stored.row.email);
@@ -103,7 +103,8 @@ fn delete_other_requests(
 fn auto_approve(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (id, row): (RequestId, RegistrationRequest),
+    id: RequestId,
+    row: RegistrationRequest,
     token: &TokenHash,
     random: [u8; 10],
     caller: &Caller,
@@ -115,7 +116,7 @@ fn auto_approve(
     }
     let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
     let actor = unchecked::elevated_caller(caller);
-    let _ = one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, (*token, LINK_LIFETIME), &actor)?;
-    let message = notify_auto_approved(tx, realm, id, (&row, &user), random)?;
+    let _ = one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, *token, LINK_LIFETIME, &actor)?;
+    let message = notify_auto_approved(tx, realm, id, &row, &user, random)?;
     mark_approved(tx, &unchecked::unchecked_access(&realm.key, caller), id, row, &user, message)
 }

@@ -20,7 +20,8 @@ use super::{reject, save_request};
 pub fn import_request(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (id, row): (RequestId, &RegistrationRequest),
+    id: RequestId,
+    row: &RegistrationRequest,
     caller: &Caller,
 ) -> TxResult<(), InvalidUserError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;

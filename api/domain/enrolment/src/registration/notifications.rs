@@ -135,7 +135,8 @@ pub(super) fn notify_auto_approved(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     id: RequestId,
-    (row, user): (&RegistrationRequest, &StoredRecord<Users>),
+    row: &RegistrationRequest,
+    user: &StoredRecord<Users>,
     random: [u8; 10],
 ) -> Result<Option<MessageId>, AbortError> {
     let email_request = EmailRequest {

@@ -38,7 +38,8 @@ impl TrustChain {
     pub fn verify(
         leaf: EntityStatement,
         subordinate_statements: Vec<EntityStatement>,
-        (anchor, trusted): (EntityStatement, &TrustAnchor),
+        anchor: EntityStatement,
+        trusted: &TrustAnchor,
     ) -> Result<Self, String> {
         if anchor.subject() != trusted.id || subordinate_statements.is_empty() {
             return Err(format!("the chain does not end at {}", trusted.id));

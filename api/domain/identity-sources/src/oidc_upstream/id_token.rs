@@ -93,7 +93,8 @@ fn is_valid_subject(subject: &str) -> bool {
 pub fn verify_id_token(
     source: &SourceConfig,
     login_state: &UpstreamLoginState,
-    (token, keys): (&str, &KeySet),
+    token: &str,
+    keys: &KeySet,
     now: u64,
 ) -> Result<UpstreamIdentity, UpstreamIdTokenError> {
     let algorithms: Vec<AssertionAlg> =

@@ -38,7 +38,8 @@ pub fn decide_login(
     read: &impl Read,
     realm: &Realm,
     source: &SourceConfig,
-    (user, account): (&MappedUser, &LinkedIdentity),
+    user: &MappedUser,
+    account: &LinkedIdentity,
 ) -> Result<LoginDecision, AbortError> {
     let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
     let can_create =
@@ -59,7 +60,8 @@ pub fn decide_login(
 pub fn complete_login(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (source, identity): (&SourceConfig, &UpstreamIdentity),
+    source: &SourceConfig,
+    identity: &UpstreamIdentity,
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
@@ -78,7 +80,7 @@ pub fn complete_login(
             user = updated;
         }
     }
-    let decision = signin::with_provider(tx, realm, (user, &source.id), new, device, caller)?;
+    let decision = signin::with_provider(tx, realm, user, &source.id, new, device, caller)?;
     if let (TxDecision::Commit(_), Some(idp_session)) = (&decision, &identity.session) {
         session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
     }
@@ -92,7 +94,8 @@ pub fn complete_login(
 /// When storage fails.
 pub fn record_missing_groups(
     tx: &mut Tx<'_>,
-    (source, account): (&SourceConfig, &LinkedIdentity),
+    source: &SourceConfig,
+    account: &LinkedIdentity,
     too_many: bool,
     caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {

@@ -15,11 +15,12 @@ use crate::source::SourceConfig;
 /// When storage fails.
 pub fn terminate_sessions(
     tx: &mut Tx<'_>,
-    (source, idp): (&SourceConfig, &SamlIdp),
+    source: &SourceConfig,
+    idp: &SamlIdp,
     request: &LogoutRequest,
     caller: &Caller,
 ) -> Result<TxDecision<bool>, AbortError> {
-    if !mark_used(tx, &source.realm, (&idp.entity_id, &request.id), request.expires_at)? {
+    if !mark_used(tx, &source.realm, &idp.entity_id, &request.id, request.expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
     let selector = (idp.entity_id.as_str(), request.name_id.value.as_str(), request.session_indexes.as_slice());

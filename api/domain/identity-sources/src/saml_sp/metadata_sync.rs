@@ -99,7 +99,8 @@ pub fn upsert_idps(
 /// When storage fails.
 pub fn find_removed(
     view: &View<'_>,
-    (source, url): (&SourceConfig, &str),
+    source: &SourceConfig,
+    url: &str,
     seen_hashes: &BTreeSet<[u8; 32]>,
     after: Option<&IdpKey>,
 ) -> Result<(Vec<IdpKey>, Option<IdpKey>), AbortError> {

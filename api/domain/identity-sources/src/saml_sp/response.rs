@@ -29,7 +29,8 @@ pub struct VerifiedResponse {
 pub(super) fn mark_used(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (issuer, id): (&str, &str),
+    issuer: &str,
+    id: &str,
     expires_at: u64,
 ) -> Result<bool, AbortError> {
     unchecked::mark_used(tx, realm, &format!("saml {issuer}"), id, Timestamp(expires_at * 1000))
@@ -47,7 +48,7 @@ pub fn store(
     token: TokenHash,
 ) -> Result<TxDecision<bool>, AbortError> {
     let VerifiedAssertion { issuer, id, ends: expires_at, .. } = &response.assertion;
-    if expires_at * 1000 <= tx.now().0 || !mark_used(tx, realm, (issuer, id), *expires_at)? {
+    if expires_at * 1000 <= tx.now().0 || !mark_used(tx, realm, issuer, id, *expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
     let key = (realm.clone(), token);

@@ -64,8 +64,10 @@ pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, o
 #[must_use]
 pub fn build_sign_in_url(
     sp: &LocalSp<'_>,
-    (source, idp): (&SourceConfig, &SamlIdp),
-    (login_state, destination): (&UpstreamLoginState, &str),
+    source: &SourceConfig,
+    idp: &SamlIdp,
+    login_state: &UpstreamLoginState,
+    destination: &str,
     now: u64,
 ) -> String {
     let request = AuthnRequest {

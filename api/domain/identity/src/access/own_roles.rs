@@ -87,7 +87,8 @@ pub fn extends_own_role(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
-    (role, holder): (&AnyRole, RoleHolder),
+    role: &AnyRole,
+    holder: RoleHolder,
     ends_ms: u64,
 ) -> Result<bool, AbortError> {
     let Some(id) = caller.user_id() else { return Ok(false) };
@@ -110,9 +111,10 @@ pub(crate) fn authorize_permanent_grant(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
-    (role, user): (Role, UserId),
+    role: Role,
+    user: UserId,
 ) -> Result<(), AbortError> {
-    if extends_own_role(read, realm, caller, (&AnyRole::Administrative(role), RoleHolder::User(user)), 0)? {
+    if extends_own_role(read, realm, caller, &AnyRole::Administrative(role), RoleHolder::User(user), 0)? {
         return Err(AbortError::denied(PermissionDenial::Outranked));
     }
     Ok(())

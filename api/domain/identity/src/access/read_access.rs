@@ -388,7 +388,7 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {
         let after = after.map(|(user, group)| (self.realm.clone(), user, group));
-        restore::list_held_end_dates(self.read, (self.realm, selector), after.as_ref(), limit)
+        restore::list_held_end_dates(self.read, self.realm, selector, after.as_ref(), limit)
     }
 
     /// Lists at most `limit` role end dates that are on hold since a restore, after `after`, for all users or for one.
@@ -399,7 +399,7 @@ impl ReadAccess<'_, View<'_>> {
         limit: usize,
     ) -> Result<Vec<StoredRecord<HeldRoleEnds>>, AbortError> {
         let after = after.map(|(holder, role)| (self.realm.clone(), holder, role));
-        restore::list_held_role_ends(self.read, (self.realm, selector), after.as_ref(), limit)
+        restore::list_held_role_ends(self.read, self.realm, selector, after.as_ref(), limit)
     }
 
     /// Returns the status of a date from [`held_end_dates`](Self::held_end_dates).

@@ -187,7 +187,8 @@ impl ResourceList {
         filter: &RowFilter<'_>,
         order: &SortedView<'_>,
         positions: Range<usize>,
-        (count, backward): (usize, bool),
+        count: usize,
+        backward: bool,
     ) -> Vec<ResourceId> {
         let hints = self.rows.prioritize_hints(&filter.hints);
         let mut candidates: Vec<Option<ChunkBitSet>> = vec![None; self.rows.chunk_views().len()];

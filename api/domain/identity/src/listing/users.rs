@@ -134,7 +134,7 @@ impl UserListQuery {
             None => (order, self.build_filter(&predicate)),
         };
         let mut ids =
-            users.find_first(&filter, &order, self.position_range(&order), (self.page_size + 1, self.is_reverse));
+            users.find_first(&filter, &order, self.position_range(&order), self.page_size + 1, self.is_reverse);
         let is_last = ids.len() <= self.page_size;
         ids.truncate(self.page_size);
         let next = ids

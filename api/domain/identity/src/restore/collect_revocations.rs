@@ -382,7 +382,8 @@ impl<'a> RevocationCollector<'a> {
                 }
             }
             for user in user_tokens::find_unexplained_revocations(
-                (self.restore_point, self.last_state),
+                self.restore_point,
+                self.last_state,
                 &realm.key,
                 &self.revocations,
             )? {

@@ -184,7 +184,7 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     let hash = TokenHash::digest(b"link");
     let lifetime = std::time::Duration::from_secs(60);
     last.transact(|tx| {
-        one_time_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync_operator())
+        one_time_link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, hash, lifetime, &sync_operator())
     })
     .unwrap();
     last.transact(|tx| {

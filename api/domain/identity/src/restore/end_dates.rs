@@ -138,7 +138,8 @@ pub fn drop_held_end_date(
 /// When storage fails.
 pub(crate) fn list_held_end_dates(
     view: &View<'_>,
-    (realm, user_filter): (&RealmId, Option<UserId>),
+    realm: &RealmId,
+    user_filter: Option<UserId>,
     after: Option<&(RealmId, UserId, GroupId)>,
     limit: usize,
 ) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {

@@ -45,7 +45,7 @@ fn setup() -> TestRealm {
 
 fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
     let held_dates =
-        fixture.store.with_view(|view| end_dates::list_held_end_dates(view, (&vo(), Some(ANNA)), None, 10)).unwrap();
+        fixture.store.with_view(|view| end_dates::list_held_end_dates(view, &vo(), Some(ANNA), None, 10)).unwrap();
     held_dates.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
 }
 
@@ -321,7 +321,7 @@ fn many_dates_are_held_in_bounded_steps() {
     assert_eq!(new.store.with_view(|view| count_held_end_dates(view, 1000)), Ok(usize::from(USERS) + 2));
     assert_eq!(new.store.with_view(|view| count_held_end_dates(view, 7)), Ok(7));
     let elsewhere = RealmId::parse("elsewhere").unwrap();
-    let none = new.store.with_view(|view| end_dates::list_held_end_dates(view, (&elsewhere, None), None, 10)).unwrap();
+    let none = new.store.with_view(|view| end_dates::list_held_end_dates(view, &elsewhere, None, None, 10)).unwrap();
     assert!(none.is_empty());
 }
 

@@ -138,7 +138,7 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
         for record in page {
             report.memberships += 1;
             let (realm_id, user, group) = record.key;
-            check_user_and_group_exist(view, report, "a membership", (&realm_id, user, group))?;
+            check_user_and_group_exist(view, report, "a membership", &realm_id, user, group)?;
         }
     }
     let mut roles = PagedScan::<RoleGrants>::new();
@@ -163,7 +163,7 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
     while let Some(page) = managers.next_page(view)? {
         for record in page {
             let (realm_id, group, user) = record.key;
-            check_user_and_group_exist(view, report, "a manager", (&realm_id, user, group))?;
+            check_user_and_group_exist(view, report, "a manager", &realm_id, user, group)?;
         }
     }
     Ok(())
@@ -175,7 +175,9 @@ fn check_user_and_group_exist(
     view: &View<'_>,
     report: &mut Inventory,
     description: &str,
-    (realm_id, user, id): (&RealmId, UserId, GroupId),
+    realm_id: &RealmId,
+    user: UserId,
+    id: GroupId,
 ) -> Result<(), AbortError> {
     if view.get::<Users>(&(realm_id.clone(), user))?.is_none() {
         report.add_error(|| {

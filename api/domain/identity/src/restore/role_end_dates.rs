@@ -253,7 +253,8 @@ fn record_drop(
 /// Lists at most `limit` held end dates of roles in a realm, or of one user's roles, starting after the key `after`.
 pub(crate) fn list_held_role_ends(
     view: &View<'_>,
-    (realm, user_filter): (&RealmId, Option<UserId>),
+    realm: &RealmId,
+    user_filter: Option<UserId>,
     after: Option<&HeldRoleKey>,
     limit: usize,
 ) -> Result<Vec<StoredRecord<HeldRoleEnds>>, AbortError> {

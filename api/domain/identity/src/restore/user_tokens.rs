@@ -117,7 +117,8 @@ fn revoked_user(revocation: &Revocation) -> Option<UserId> {
 /// Returns the users whose tokens were revoked after the restore point by anything other than the revocations in
 /// `revocations`.
 pub(super) fn find_unexplained_revocations(
-    (past, last): (&View<'_>, &View<'_>),
+    past: &View<'_>,
+    last: &View<'_>,
     realm: &RealmId,
     revocations: &[Revocation],
 ) -> Result<Vec<UserId>, AbortError> {

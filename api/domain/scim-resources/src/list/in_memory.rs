@@ -169,7 +169,7 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
             None => order.ids(start..start + remaining),
             Some(prefilter) => {
                 let predicate = |row: RowFields<'_>| prefilter.matches(row);
-                list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), (remaining, false))
+                list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), remaining, false)
             }
         };
         entries.extend(ids.into_iter().map(|id| ListEntry { sort_key: None, type_index: kind, id }));

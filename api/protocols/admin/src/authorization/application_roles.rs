@@ -63,7 +63,7 @@ pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<Gra
         MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
     let outcome = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
-        role::grant(tx, realm, (&role::parse_name(role)?, holder), validity, &call.caller)
+        role::grant(tx, realm, &role::parse_name(role)?, holder, validity, &call.caller)
     });
     Ok(Json(GrantApplicationRoleResponse { outcome: outcome.await? }))
 }

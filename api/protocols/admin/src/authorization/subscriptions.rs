@@ -39,7 +39,7 @@ pub(super) async fn set(
     let random = call.random_bytes()?;
     let key = call
         .write_in_realm(|tx, realm| {
-            woad_events::set(tx, realm, (&call.path.subscription, &call.body), &random, &call.caller)
+            woad_events::set(tx, realm, &call.path.subscription, &call.body, &random, &call.caller)
         })
         .await?;
     Ok(Json(SetSubscriptionResponse { key: key.map(|key| key.to_string()) }))

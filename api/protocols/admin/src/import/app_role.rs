@@ -23,7 +23,8 @@ impl Importer<'_, '_, '_> {
         Ok(role::is_assigned(
             self.tx,
             &self.realm.key,
-            (&role::parse_name(role)?, self.resolve_holder(holder_keys)?),
+            &role::parse_name(role)?,
+            self.resolve_holder(holder_keys)?,
             self.caller,
         )?)
     }
@@ -72,7 +73,8 @@ impl Importer<'_, '_, '_> {
         role::grant(
             self.tx,
             &self.realm.key,
-            (&role::parse_name(role)?, holder),
+            &role::parse_name(role)?,
+            holder,
             MembershipPeriod::PERMANENT,
             self.caller,
         )?;

@@ -40,7 +40,8 @@ impl Importer<'_, '_, '_> {
     pub(super) fn compare_client(
         &mut self,
         imported: &ImportedClient,
-        (key, entry): (&str, LedgerEntry),
+        key: &str,
+        entry: LedgerEntry,
     ) -> ComparisonResult {
         let (imported, disabled) = (parse_client(imported)?, imported.disabled);
         if disabled && !entry.suspended {

@@ -21,7 +21,7 @@ impl Importer<'_, '_, '_> {
         let client = self.resolve_client(&grant.client)?;
         let scopes = parse_scopes(grant)?;
         let approved =
-            import::create_consent(self.tx, &self.realm.key, (user, &client), (&scopes, grant.expires_ms), self.caller);
+            import::create_consent(self.tx, &self.realm.key, user, &client, &scopes, grant.expires_ms, self.caller);
         ImportedRecord::from_create_result(approved.into_result())
     }
 
@@ -37,7 +37,7 @@ impl Importer<'_, '_, '_> {
             exchanged: grant.exchanged,
         };
         ImportedRecord::from_create_result(
-            import::create_refresh_token(self.tx, &self.realm, (&token, user), self.caller).into_result(),
+            import::create_refresh_token(self.tx, &self.realm, &token, user, self.caller).into_result(),
         )
     }
 
@@ -56,13 +56,8 @@ impl Importer<'_, '_, '_> {
         let user = self.resolve_user(user)?;
         let id = UserId::parse(subject).ok().filter(|id| id.to_string() == subject);
         let subject = id.ok_or_else(|| reject("the subject is not a lower-case UUID"))?;
-        let recorded = import::set_pairwise_subject(
-            self.tx,
-            (&self.realm.key, &self.ledger),
-            sector,
-            (user, subject),
-            self.caller,
-        );
+        let recorded =
+            import::set_pairwise_subject(self.tx, &self.realm.key, &self.ledger, sector, user, subject, self.caller);
         ImportedRecord::from_create_result(recorded.into_result())
     }
 }

@@ -52,7 +52,8 @@ impl Importer<'_, '_, '_> {
         &mut self,
         user: &str,
         group: &str,
-        (starts_ms, ends_ms): (u64, u64),
+        starts_ms: u64,
+        ends_ms: u64,
     ) -> Result<ImportedRecord, ImportError> {
         let user = self.resolve_user(user)?;
         let group = self.resolve_group(group)?;

@@ -186,7 +186,7 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::SshKey { person: user, ssh_key } => self.import_ssh_key(user, ssh_key),
             ImportRecordKind::LinkedAccount { person: user, account } => self.import_linked_account(user, account),
             ImportRecordKind::Membership { person: user, group, starts_ms, ends_ms } => {
-                self.import_membership(user, group, (*starts_ms, *ends_ms))
+                self.import_membership(user, group, *starts_ms, *ends_ms)
             }
             ImportRecordKind::Manager { person: user, group } => self.import_manager(user, group),
             ImportRecordKind::Administrator { person: user } => {
@@ -227,8 +227,8 @@ impl Importer<'_, '_, '_> {
         password: &user::PreparedPassword,
     ) -> ComparisonResult {
         match &record.thing {
-            ImportRecordKind::User(imported) => self.compare_user(imported, password, (&record.key, entry)),
-            ImportRecordKind::Client(imported) => self.compare_client(imported, (&record.key, entry)),
+            ImportRecordKind::User(imported) => self.compare_user(imported, password, &record.key, entry),
+            ImportRecordKind::Client(imported) => self.compare_client(imported, &record.key, entry),
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
             ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),
             ImportRecordKind::AppRole { role, .. } => {

@@ -44,7 +44,7 @@ impl Importer<'_, '_, '_> {
         };
         let id = RequestId::from_random(self.random_id_bytes(false));
         ImportedRecord::from_create_result(
-            registration::import_request(self.tx, &self.realm, (id, &row), self.caller).into_result(),
+            registration::import_request(self.tx, &self.realm, id, &row, self.caller).into_result(),
         )
     }
 

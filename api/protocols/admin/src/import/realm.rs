@@ -98,7 +98,7 @@ impl Importer<'_, '_, '_> {
         let id = SourceId::parse(id).map_err(reject)?;
         let change = crate::identity_sources::build_change(Some(preset), settings, None);
         ImportedRecord::from_create_result(
-            woad_identity_sources::save(self.tx, (&self.realm.key, &id), &change, self.caller).into_result(),
+            woad_identity_sources::save(self.tx, &self.realm.key, &id, &change, self.caller).into_result(),
         )
     }
 

@@ -219,7 +219,8 @@ impl Importer<'_, '_, '_> {
         &mut self,
         imported: &ImportedUser,
         password: &PreparedPassword,
-        (key, entry): (&str, LedgerEntry),
+        key: &str,
+        entry: LedgerEntry,
     ) -> ComparisonResult {
         let realm = self.realm.key.clone();
         let suspended = imported.fields.active == Some(false);
@@ -233,7 +234,7 @@ impl Importer<'_, '_, '_> {
             return Ok(Some("was suspended at the source since the last import, and is now suspended here".to_owned()));
         }
         let user = self.parse_user(imported, password, &mut Vec::new())?;
-        Ok(describe_differences(import::diff_user(self.tx, &realm, (&user, entry), self.caller)?))
+        Ok(describe_differences(import::diff_user(self.tx, &realm, &user, entry, self.caller)?))
     }
 
     pub(super) fn import_certificate(

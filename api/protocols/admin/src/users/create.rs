@@ -256,7 +256,7 @@ fn create_administrator_in_tx(
     let new = NewUser { id, fields: build_administrator_patch(&call.body), provenance: PROVENANCE };
     user::create(tx, &realm, &new, None, caller).into_result()?;
     user::set_authority(tx, &realm.key, id, Authority::Administrator, true, caller).into_result()?;
-    PasswordLinkView::create(tx, &realm, id, (LinkKind::FirstAdministrator, token, MAX_LIFETIME), caller)
+    PasswordLinkView::create(tx, &realm, id, LinkKind::FirstAdministrator, token, MAX_LIFETIME, caller)
 }
 
 /// Handles `POST /v1/realms/{realm}/administrators`.

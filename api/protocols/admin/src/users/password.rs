@@ -63,11 +63,12 @@ impl PasswordLinkView {
         tx: &mut Tx<'_>,
         realm: &StoredRecord<Realms>,
         id: UserId,
-        (kind, token, lifetime): (LinkKind, &OpaqueToken, Duration),
+        kind: LinkKind,
+        token: &OpaqueToken,
+        lifetime: Duration,
         caller: &Caller,
     ) -> Result<Self, HandlerError<Problem>> {
-        let created =
-            one_time_link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).into_result()?;
+        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), lifetime, caller).into_result()?;
         let base = woad_identity::tokens::discovery::endpoint_url(&realm.row.issuer, "");
         Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires.0 })
     }
@@ -80,7 +81,7 @@ pub(crate) async fn create_link(
     let lifetime = call.body.valid_seconds.map_or(MAX_LIFETIME, Duration::from_secs);
     let token = OpaqueToken::from_random(&call.random_bytes()?);
     let created = change_user(&call, &call.path.user, |tx, realm, id| {
-        PasswordLinkView::create(tx, realm, id, (LinkKind::SetPassword, &token, lifetime), &call.caller)
+        PasswordLinkView::create(tx, realm, id, LinkKind::SetPassword, &token, lifetime, &call.caller)
     });
     Ok(CreatedResponse { location: None, replayed: false, body: created.await?.value.1 })
 }

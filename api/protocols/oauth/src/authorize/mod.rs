@@ -78,7 +78,8 @@ impl ResolvedRequest {
         services: &Services,
         read: &impl Read,
         realm: &StoredRecord<Realms>,
-        (call, source): (&RawParametersCall, &RequestSource),
+        call: &RawParametersCall,
+        source: &RequestSource,
     ) -> Result<Result<Self, NextStep>, AbortError> {
         let new_request = |request| Self { request, login_after_ms: None, continuation: None };
         let parsed = match source {
@@ -185,7 +186,7 @@ fn evaluate(
     let Some(realm) = realm::get(tx, &call.page.realm.key)? else {
         return Ok(TxDecision::NoWrite(NextStep::ErrorPage(PageErrorKind::NotFound)));
     };
-    let resolved = match ResolvedRequest::resolve(services, tx, &realm, (call, source))? {
+    let resolved = match ResolvedRequest::resolve(services, tx, &realm, call, source)? {
         Ok(resolved) => resolved,
         Err(next) => return Ok(TxDecision::NoWrite(next)),
     };
@@ -233,7 +234,7 @@ pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> 
     };
     let request = call.page.context.store_request();
     let lookup = services.store.view(&request, Freshness::Linearizable, |view| {
-        let resolved = match ResolvedRequest::resolve(&services, view, &call.page.realm, (&call, &source))? {
+        let resolved = match ResolvedRequest::resolve(&services, view, &call.page.realm, &call, &source)? {
             Ok(resolved) => resolved,
             Err(next) => return Ok(next),
         };

@@ -126,7 +126,7 @@ async fn revalidate_owners(
     };
     let is_due = services.store.view(&call.context.store_request(), Freshness::Local, is_due).await?.value;
     if is_due {
-        refresh_user(services, (&call.context, &call.realm), PresentedCredential::Client(&id, &scopes)).await?;
+        refresh_user(services, &call.context, &call.realm, PresentedCredential::Client(&id, &scopes)).await?;
     }
     Ok(is_due)
 }

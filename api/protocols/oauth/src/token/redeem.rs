@@ -41,7 +41,7 @@ pub(super) async fn redeem_credential<T: Send, E: Into<TokenError>>(
     redeem: impl Fn(&mut Tx<'_>, &StoredRecord<Realms>, &AuthenticatedClient, &Caller) -> TxResult<T, E> + Send + Sync,
     permit: fn(&T) -> &TokenPermit,
 ) -> Result<StoreResponse<RedeemResult<T>>, TokenError> {
-    refresh_user(services, (&call.context, &call.realm), credential).await.map_err(|error| match error {
+    refresh_user(services, &call.context, &call.realm, credential).await.map_err(|error| match error {
         UserRefreshError::Connector(ConnectorError::Store(error)) => TokenError::Store(error),
         error => error.into(),
     })?;

@@ -31,7 +31,7 @@ pub(crate) async fn handle(
         let (write_access, stored) = load_for_update(tx, &call, id, &conditions)?;
         let mut resource = group_fields(&stored.row);
         patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
-        write_group(tx, &call, (write_access, &stored), &fields::from_resource(&resource)?, &members)?;
+        write_group(tx, &call, write_access, &stored, &fields::from_resource(&resource)?, &members)?;
         Ok(write_access)
     });
     respond_updated(&services, &call, (&GROUPS, id.0), &projection, outcome.await?, |_| true).await

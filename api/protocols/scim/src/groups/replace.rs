@@ -29,7 +29,7 @@ pub(crate) async fn handle(
     let outcome = call.transact(&services, |tx| {
         let (write_access, stored) = load_for_update(tx, &call, id, &conditions)?;
         let parent = fields.parent.or_else(|| stored.row.parent());
-        write_group(tx, &call, (write_access, &stored), &GroupFields { parent, ..fields.clone() }, &members)?;
+        write_group(tx, &call, write_access, &stored, &GroupFields { parent, ..fields.clone() }, &members)?;
         Ok(write_access)
     });
     respond_updated(&services, &call, (&GROUPS, id.0), &projection, outcome.await?, |_| true).await

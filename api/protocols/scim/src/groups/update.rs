@@ -35,7 +35,8 @@ pub(super) fn effective_caller(tx: &Tx<'_>, call: &ScimCall, id: GroupId) -> Res
 pub(super) fn write_group(
     tx: &mut Tx<'_>,
     call: &ScimCall,
-    (write_access, stored): (WriteAccess<'_>, &StoredRecord<Groups>),
+    write_access: WriteAccess<'_>,
+    stored: &StoredRecord<Groups>,
     fields: &GroupFields,
     changes: &[MemberChange],
 ) -> Result<(), HandlerError<ScimApiError>> {

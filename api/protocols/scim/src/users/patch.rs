@@ -43,7 +43,7 @@ pub(crate) async fn patch(services: &Services, call: &ScimCall, access: UserAcce
         let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
         let mut resource = user_fields(&stored.row)?;
         patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
-        write_user(tx, call, (access, &stored), fields::to_patch(access, &resource), &password)?;
+        write_user(tx, call, access, &stored, fields::to_patch(access, &resource), &password)?;
         Ok(write_access)
     });
     let is_visible = |name: &str| access.is_visible(call, name);

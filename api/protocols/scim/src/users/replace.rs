@@ -35,7 +35,7 @@ pub(crate) async fn replace(
     let password = PasswordChange::from_attribute(services, call, access.permission(), password).await?;
     let committed = call.transact(services, |tx| {
         let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
-        write_user(tx, call, (access, &stored), patch.clone(), &password)?;
+        write_user(tx, call, access, &stored, patch.clone(), &password)?;
         Ok(write_access)
     });
     let is_visible = |name: &str| access.is_visible(call, name);

@@ -32,7 +32,8 @@ pub(super) fn load_for_update<'c>(
 pub(super) fn write_user(
     tx: &mut Tx<'_>,
     call: &ScimCall,
-    (access, before): (UserAccess, &StoredRecord<Users>),
+    access: UserAccess,
+    before: &StoredRecord<Users>,
     patch: UserPatch,
     password: &PasswordChange,
 ) -> Result<(), HandlerError<ScimApiError>> {

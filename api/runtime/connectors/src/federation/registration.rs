@@ -47,7 +47,8 @@ type RealmContext<'a> = (&'a RequestContext, &'a StoredRecord<Realms>);
 async fn resolve_and_register(
     services: &Services,
     (context, realm): RealmContext<'_>,
-    (id, now): (&ClientId, u64),
+    id: &ClientId,
+    now: u64,
     request: Option<(EntityStatement, String)>,
 ) -> Result<(ResolvedEntity, RegisteredClient, ClientSecret), FederationRegistrationError> {
     let outgoing = services.outgoing.as_deref().ok_or_else(|| {
@@ -108,7 +109,7 @@ async fn register_if_due(
     if !is_due || services.device_flow.admit(context, "trust chains").is_err() {
         return Ok(false);
     }
-    resolve_and_register(services, (context, realm), (id, now.seconds()), None).await.map(|_| true)
+    resolve_and_register(services, (context, realm), id, now.seconds(), None).await.map(|_| true)
 }
 
 /// Runs before a request on behalf of a client is processed. If the client ID is that of a federation entity that is
@@ -149,7 +150,7 @@ pub async fn register_explicitly(
     let name = BASE64_URL_SAFE_NO_PAD
         .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
     let (resolved, registered, secret) =
-        resolve_and_register(services, (context, realm), (&id, now), Some((configuration, name))).await?;
+        resolve_and_register(services, (context, realm), &id, now, Some((configuration, name))).await?;
     let client = &registered.client;
     let mut metadata = resolved.metadata;
     let expires_at = client.trust_chain_ends_ms.unwrap_or_default() / 1000;

@@ -149,7 +149,7 @@ impl<'a> TrustChainResolver<'a> {
         }
         let anchor = anchors.iter().find(|anchor| anchor.id == superior);
         anchor
-            .map(|anchor| TrustChain::verify(search.configuration.clone(), statements, (configuration, anchor)))
+            .map(|anchor| TrustChain::verify(search.configuration.clone(), statements, configuration, anchor))
             .transpose()
     }
 

@@ -134,7 +134,8 @@ impl LdapConnection {
     /// Runs a search and, if it succeeds, returns its entries and response controls.
     async fn search(
         &mut self,
-        (base, scope): (&str, Scope),
+        base: &str,
+        scope: Scope,
         filter: &str,
         attributes: &[String],
     ) -> Result<(Vec<LdapEntry>, Vec<Control>), ConnectorError> {
@@ -156,7 +157,7 @@ impl LdapConnection {
         for _ in 0..MAX_RANGES {
             let Some((name, next)) = entry.pending_ranges.pop() else { return Ok(()) };
             let attributes = [format!("{name};range={next}-*")];
-            let (parts, _) = self.search((&entry.dn, Scope::Base), "(objectClass=*)", &attributes).await?;
+            let (parts, _) = self.search(&entry.dn, Scope::Base, "(objectClass=*)", &attributes).await?;
             let part = parts.into_iter().next().filter(|part| part.has_attribute(&name));
             entry.extend(part.ok_or_else(|| {
                 ConnectorError::BadResponse(format!("the values of {name} from index {next} onwards are missing"))
@@ -177,11 +178,7 @@ pub(crate) struct PagedSearch<'a> {
 }
 
 impl<'a> PagedSearch<'a> {
-    pub(crate) fn new(
-        connector: &SourceConnector,
-        (base, filter): (&'a str, &'a str),
-        attributes: &'a [String],
-    ) -> Self {
+    pub(crate) fn new(connector: &SourceConnector, base: &'a str, filter: &'a str, attributes: &'a [String]) -> Self {
         let size = i32::try_from(connector.source().number(setting::PAGE_SIZE)).unwrap_or(i32::MAX);
         Self { base_dn: base, filter, attributes, page_size: size, cookie: Some(Vec::new()) }
     }
@@ -194,7 +191,7 @@ impl<'a> PagedSearch<'a> {
         let Some(cookie) = self.cookie.take() else { return Ok(None) };
         connection.ldap.with_controls(PagedResults { size: self.page_size, cookie });
         let (mut entries, controls) =
-            connection.search((self.base_dn, Scope::Subtree), self.filter, self.attributes).await?;
+            connection.search(self.base_dn, Scope::Subtree, self.filter, self.attributes).await?;
         let paging = controls.iter().find(|control| matches!(control.0, Some(ControlType::PagedResults)));
         self.cookie =
             paging.map(|control| control.1.parse::<PagedResults>().cookie).filter(|cookie| !cookie.is_empty());

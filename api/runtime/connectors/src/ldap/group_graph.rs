@@ -56,7 +56,7 @@ impl GroupGraph {
         let members = source.text(setting::GROUP_MEMBER);
         let sid = source.is_on(setting::ACTIVE_DIRECTORY).then_some("objectSid");
         let attributes: Vec<String> = [name, members].into_iter().chain(sid).map(str::to_owned).collect();
-        let mut pages = PagedSearch::new(connector, (group_base(source), filter), &attributes);
+        let mut pages = PagedSearch::new(connector, group_base(source), filter, &attributes);
         while let Some(page) = pages.next_page(connection).await? {
             for group in page {
                 let listed = group.values(members).iter().map(|listed| member_key(source, listed));

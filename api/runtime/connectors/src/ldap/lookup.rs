@@ -102,7 +102,7 @@ async fn find_entry(
     };
     let filter = and_any(source.text(setting::FILTER), alternatives);
     let attributes = user_attribute_names(connector);
-    let (mut found, _) = PagedSearch::new(connector, (source.text(setting::BASE), &filter), &attributes)
+    let (mut found, _) = PagedSearch::new(connector, source.text(setting::BASE), &filter, &attributes)
         .collect_at_least(connection, 2)
         .await?;
     if let LookupKey::Login(login) = key {
@@ -138,7 +138,7 @@ async fn find_groups(
         let mut parents = Vec::new();
         for chunk in level.chunks(GROUPS_PER_FILTER) {
             let filter = and_any(filter, chunk.iter().cloned());
-            let (groups, _) = PagedSearch::new(connector, (group_base(source), &filter), &name)
+            let (groups, _) = PagedSearch::new(connector, group_base(source), &filter, &name)
                 .collect_at_least(connection, MAX_GROUPS)
                 .await?;
             for group in groups {

@@ -53,14 +53,16 @@ pub(crate) async fn process_identity(
     source_context: &SourceRequestContext<'_>,
     connector: &SourceConnector,
     realm: &Realm,
-    (identity, attributes, is_linking): (UpstreamIdentity, SourceAttributes, bool),
+    identity: UpstreamIdentity,
+    attributes: SourceAttributes,
+    is_linking: bool,
     read_ms: u64,
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
     let source = connector.source();
     let account = &identity.account;
     let record_missing_groups = |too_many| {
         source_context.transact(source, WriteMode::Commit, move |tx, _| {
-            oidc_upstream::record_missing_groups(tx, (source, account), too_many, &source_context.caller)
+            oidc_upstream::record_missing_groups(tx, source, account, too_many, &source_context.caller)
         })
     };
     let mut user = match connector.mapping.map_user(&attributes) {
@@ -72,7 +74,7 @@ pub(crate) async fn process_identity(
             return Err(error.into());
         }
     };
-    let read = |view: &View<'_>| oidc_upstream::decide_login(view, realm, source, (&user, account));
+    let read = |view: &View<'_>| oidc_upstream::decide_login(view, realm, source, &user, account);
     let mut decision =
         if is_linking { LoginDecision::NoAccount } else { source_context.view(Freshness::Linearizable, read).await? };
     if decision == LoginDecision::LinkedAccount
@@ -85,7 +87,7 @@ pub(crate) async fn process_identity(
             return Err(UpstreamLoginError::NotListed);
         }
         if let AccountChange::Skipped(error) =
-            source_context.upsert_user(source, (&user, Some(account)), true, read_ms).await?.change
+            source_context.upsert_user(source, &user, Some(account), true, read_ms).await?.change
         {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
@@ -107,19 +109,21 @@ pub(crate) async fn process_identity(
 /// See [`UpstreamLoginError`].
 pub async fn handle_callback(
     source_context: &SourceRequestContext<'_>,
-    (connector, realm): (&SourceConnector, &Realm),
+    connector: &SourceConnector,
+    realm: &Realm,
     login_state: &UpstreamLoginState,
-    (params, code): (CallbackParams<'_>, &str),
+    params: CallbackParams<'_>,
+    code: &str,
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
     let outcome = async {
         let metadata = connector.metadata().await?;
         params.require_issuer(&metadata)?;
         let now_ms = source_context.view(Freshness::Local, |view| Ok(view.now().0)).await?;
         let redirect_uri = oidc_upstream::redirect_uri(realm, connector.source());
-        let identity = connector.exchange_code(&metadata, login_state, (code, &redirect_uri), now_ms / 1000).await?;
+        let identity = connector.exchange_code(&metadata, login_state, code, &redirect_uri, now_ms / 1000).await?;
         let attributes =
             SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
-        process_identity(source_context, connector, realm, (identity, attributes, login_state.links), now_ms).await
+        process_identity(source_context, connector, realm, identity, attributes, login_state.links, now_ms).await
     };
     connector.record_login(Box::pin(outcome).await)
 }

@@ -99,7 +99,8 @@ impl SourceConnector {
     /// assertion.
     pub(super) async fn post(
         &self,
-        (url, audience): (&str, &str),
+        url: &str,
+        audience: &str,
         form: &[(&str, &str)],
         now: u64,
     ) -> Result<Map<String, Value>, ConnectorError> {

@@ -69,7 +69,7 @@ pub async fn introspect(
                 "the provider's discovery document has no introspection_endpoint".to_owned(),
             ));
         }
-        connector.post((&metadata.introspection_endpoint, &metadata.token_endpoint), &[("token", token)], now).await
+        connector.post(&metadata.introspection_endpoint, &metadata.token_endpoint, &[("token", token)], now).await
     };
     let mut claims = response.await.inspect_err(|error| connector.record_failure("introspection", error))?;
     let has_audience = |audience: &str| {

@@ -17,7 +17,8 @@ use crate::oidc_upstream::{UpstreamLoginError, UpstreamLoginOutcome, process_ide
 /// See [`UpstreamLoginError`].
 pub async fn handle_response(
     source_context: &SourceRequestContext<'_>,
-    (connector, realm): (&SourceConnector, &Realm),
+    connector: &SourceConnector,
+    realm: &Realm,
     login_state: &UpstreamLoginState,
     response: &VerifiedResponse,
 ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
@@ -40,7 +41,7 @@ pub async fn handle_response(
                 return Err(UpstreamLoginError::AmbiguousIdentity);
             }
         }
-        process_identity(source_context, connector, realm, (identity, attributes, login_state.links), now_ms).await
+        process_identity(source_context, connector, realm, identity, attributes, login_state.links, now_ms).await
     };
     connector.record_login(Box::pin(outcome).await)
 }

@@ -129,7 +129,7 @@ impl MetadataLoader<'_> {
         let source = self.connector.source();
         let mut after = None;
         loop {
-            let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), imported_ids, after.as_ref());
+            let read = |view: &View<'_>| metadata_sync::find_removed(view, source, url, imported_ids, after.as_ref());
             let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
             if !removed.is_empty() {
                 self.context

@@ -57,7 +57,7 @@ pub(super) async fn suspend(writer: &mut SyncWriter<'_>, plan: &SyncPlan) -> Res
             let mut suspended = 0;
             for id in batch {
                 let outcome =
-                    woad_identity_sources::suspend_user(tx, source, (*id, read_ms), &mut notes, &context.caller)?;
+                    woad_identity_sources::suspend_user(tx, source, *id, read_ms, &mut notes, &context.caller)?;
                 suspended += u64::from(outcome == AccountChange::Suspended);
             }
             Ok((notes, suspended))

@@ -43,11 +43,7 @@ async fn has_changed(
     }
     let filter = changed_since(connector.source(), filter, since);
     let no_attributes = ["1.1".to_owned()];
-    Ok(!PagedSearch::new(connector, (base, &filter), &no_attributes)
-        .collect_at_least(connection, 1)
-        .await?
-        .0
-        .is_empty())
+    Ok(!PagedSearch::new(connector, base, &filter, &no_attributes).collect_at_least(connection, 1).await?.0.is_empty())
 }
 
 /// Sends the groups, and then the users page by page.
@@ -84,7 +80,7 @@ pub(super) async fn read_directory(
     pages.send(first).await.map_err(|_| ConnectorError::SettingsChanged)?;
     let filter = since.map_or_else(|| users.1.to_owned(), |ms| changed_since(source, users.1, ms));
     let attributes = ldap::user_attribute_names(&connector);
-    let mut search = PagedSearch::new(&connector, (users.0, &filter), &attributes);
+    let mut search = PagedSearch::new(&connector, users.0, &filter, &attributes);
     while let Some(entries) = search.next_page(&mut connection).await? {
         let mut page = SyncPage::default();
         for entry in entries {

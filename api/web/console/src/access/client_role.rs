@@ -95,7 +95,7 @@ async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
     let group = optional_value(visitor, "group");
     let result = panel::transact(visitor, |tx| {
         let grantee = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), caller)?;
-        role::grant(tx, realm, (&role::parse_name(name)?, grantee), period, caller)
+        role::grant(tx, realm, &role::parse_name(name)?, grantee, period, caller)
     });
     Ok(match result.await? {
         Ok(GrantOutcome::Given) => Ok(FlashMessage::success(lang.text("app-roles-is-given"))),
@@ -129,7 +129,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let result = panel::transact(&visitor, |tx| {
                 let grantee =
                     resolve_holder(tx, realm, (visitor.form().get("user"), visitor.form().get("group")), caller)?;
-                role::revoke(tx, realm, (&role::parse_name(name)?, grantee), caller)
+                role::revoke(tx, realm, &role::parse_name(name)?, grantee, caller)
             });
             Ok(panel::to_outcome(lang, result.await?))
         }
@@ -146,7 +146,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             }
             let effects: Vec<String> = [lang.text("app-roles-delete-text")].into_iter().chain(notice.cascade).collect();
             let message = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
-            return panel::confirm(&visitor, (MenuSection::Access, PATH, href(name)), message, &effects, name).await;
+            return panel::confirm(&visitor, MenuSection::Access, PATH, href(name), message, &effects, name).await;
         }
         _ => Err(FormErrors::empty()),
     };

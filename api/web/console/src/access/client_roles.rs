@@ -157,7 +157,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if action == "new" {
         let created = panel::transact(&visitor, |tx| {
             let role_name = role::parse_name(name)?;
-            let is_new = !role::is_assigned(tx, realm, (&role_name, None), caller)?;
+            let is_new = !role::is_assigned(tx, realm, &role_name, None, caller)?;
             is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(&visitor), caller)).transpose()
         });
         return match created.await? {
@@ -177,9 +177,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         // Approve only the proposal that the approver was shown.
         let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
         if action == "approve" {
-            role::approve(tx, realm, (&role_name, grantee), proposal_expiry, caller)
+            role::approve(tx, realm, &role_name, grantee, proposal_expiry, caller)
         } else {
-            role::reject(tx, realm, (&role_name, grantee), caller)
+            role::reject(tx, realm, &role_name, grantee, caller)
         }
     });
     visitor.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result.await?)).await

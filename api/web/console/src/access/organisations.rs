@@ -131,7 +131,9 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraphs| !paragraphs.is_empty()).collect();
     panel::confirm(
         visitor,
-        (MenuSection::Access, PATH, href(id)),
+        MenuSection::Access,
+        PATH,
+        href(id),
         [lang.text("organisations-delete-title"), lang.text("panel-delete")],
         &paragraphs,
         &count.to_string(),

@@ -55,7 +55,8 @@ fn describe_effect(
     lang: Lang,
     reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
-    (id, fields): (PolicyId, &PolicyFields),
+    id: PolicyId,
+    fields: &PolicyFields,
 ) -> Result<String, AbortError> {
     let permits = |other: &StoredRecord<ScopePolicies>| -> Result<bool, AbortError> {
         Ok(other.key.1 != id && other.row.to_fields()?.rule == PolicyRule::Permit)
@@ -79,7 +80,7 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
         let page_data = visitor.read_listings(Permission::Administer, |reader, lists| {
             let Some(stored) = reader.policy(id)? else { return Ok(None) };
             let fields = stored.row.to_fields()?;
-            let effect = describe_effect(lang, reader, lists, (id, &fields))?;
+            let effect = describe_effect(lang, reader, lists, id, &fields)?;
             Ok(Some((policy_text::describe_policy(lang, reader, &fields)?, effect, stored.revision, fields)))
         });
         let Some((sentence, effect, revision, fields)) = page_data.await? else {

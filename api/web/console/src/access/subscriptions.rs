@@ -226,7 +226,7 @@ async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
     if is_new && subscriptions.iter().any(|subscription| subscription.id == id) {
         return render(visitor, "", None, FormErrors::single("name", lang.text("panel-exists"))).await;
     }
-    match panel::transact(visitor, |tx| woad_events::set(tx, realm, (id, &fields), &random, caller)).await? {
+    match panel::transact(visitor, |tx| woad_events::set(tx, realm, id, &fields, &random, caller)).await? {
         Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
         Ok(Some(key)) => render(visitor, id, Some(key.to_string()), FormErrors::empty()).await,
         Err(error) => {
@@ -266,7 +266,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let message = [lang.with("panel-delete-title", "name", id), lang.text("panel-delete")];
             return panel::confirm(
                 &visitor,
-                (MenuSection::Access, PATH, href(id)),
+                MenuSection::Access,
+                PATH,
+                href(id),
                 message,
                 &[lang.text("subscriptions-delete-text")],
                 id,

@@ -20,7 +20,8 @@ pub(super) struct EventBatch<T> {
 pub(super) async fn scan_events<T: Send>(
     visitor: &AuthenticatedRequest,
     filter: &AuditFilterForm,
-    (before, limit): (Option<u64>, usize),
+    before: Option<u64>,
+    limit: usize,
     row: impl Fn(&EventFormatter<'_, '_>, u64, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<EventBatch<T>, PageError> {
     let read_batch = |view: &View<'_>| {

@@ -90,7 +90,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     if filter.errors.is_empty() {
         for _ in 0..MAX_SCANS {
             let batch =
-                scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event)
+                scan_events(&visitor, &filter, next, page_size.saturating_sub(rows.len()), AuditEventRow::from_event)
                     .await?;
             rows.extend(batch.rows);
             next = batch.next;

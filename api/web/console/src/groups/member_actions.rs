@@ -180,7 +180,7 @@ fn apply(
     }
     if membership.ends_ms != 0 && (ends_ms == 0 || ends_ms > membership.ends_ms) {
         // This also extends the subgroup memberships that would have expired with it.
-        let result = extend(tx, realm, (user, group), ends_ms, caller)?;
+        let result = extend(tx, realm, user, group, ends_ms, caller)?;
         return Ok(result.map(|result| result.map_err(SkipReason::from)));
     }
     add(tx, Some(MembershipPeriod { starts_ms: membership.starts_ms, ends_ms }))
@@ -294,7 +294,7 @@ async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) ->
     let caller = &visitor.caller;
     let mut failures = 0;
     for (user, previous) in before.by_user() {
-        let result = visitor.transact(|tx| match restore_memberships(tx, realm, (user, &previous), caller) {
+        let result = visitor.transact(|tx| match restore_memberships(tx, realm, user, &previous, caller) {
             Err(abort)
                 if matches!(
                     abort.denial(),

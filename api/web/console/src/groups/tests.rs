@@ -348,7 +348,7 @@ async fn undoing_new_expiry_keeps_subgroup_date_on_hold() {
 
     join_group(&fixture, MIRA, id(1), END_OF_JANUARY_MS - 1_000);
     let spans = [id(1), id(2)].map(|group| (group, Some((0, END_OF_JANUARY_MS))));
-    fixture.run_operation(|tx| restore_memberships(tx, &vo(), (MIRA, &spans), &Caller::system()));
+    fixture.run_operation(|tx| restore_memberships(tx, &vo(), MIRA, &spans, &Caller::system()));
     assert_eq!(membership_expiries(&fixture, MIRA), before);
     assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
     assert_eq!(

@@ -100,7 +100,8 @@ impl MembershipUndo {
 pub(crate) fn restore_memberships(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (user, previous_periods): (UserId, &[(GroupId, PreviousPeriod)]),
+    user: UserId,
+    previous_periods: &[(GroupId, PreviousPeriod)],
     caller: &Caller,
 ) -> TxResult<(), DomainError> {
     // Parents first: a membership cannot outlast the one in the parent group, and leaving a group also removes the user

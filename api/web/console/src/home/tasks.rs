@@ -20,7 +20,7 @@ pub(super) struct UserTask {
 }
 
 impl UserTask {
-    fn new(title: String, message: String, (href, button): (&str, String)) -> Self {
+    fn new(title: String, message: String, href: &str, button: String) -> Self {
         Self { title, text: message, next: Some((href.to_owned(), button)) }
     }
 }
@@ -46,7 +46,7 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         } else {
             lang.with("home-aup-text", "day", format_last_day(lang, stop))
         };
-        tasks.push(UserTask::new(lang.text("home-aup"), message, ("/rules", lang.text("home-aup-go"))));
+        tasks.push(UserTask::new(lang.text("home-aup"), message, "/rules", lang.text("home-aup-go")));
     }
     if user.end_time_ms != 0 && user.end_time_ms <= soon {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
@@ -62,7 +62,7 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         (claims, "home-invitations", "home-invitations-text", "/requests/invitations", "home-invitations-go"),
     ] {
         if count > 0 {
-            tasks.push(UserTask::new(lang.with(key, "count", count), lang.text(message), (href, lang.text(button))));
+            tasks.push(UserTask::new(lang.with(key, "count", count), lang.text(message), href, lang.text(button)));
         }
     }
     Ok(tasks)
@@ -97,5 +97,5 @@ fn expiring_memberships_task(
     } else {
         (lang.with("home-memberships", "count", listed.len()), lang.with("home-memberships-text", "day", day))
     };
-    Ok(Some(UserTask::new(title, message, ("/account/groups", lang.text("home-membership-go")))))
+    Ok(Some(UserTask::new(title, message, "/account/groups", lang.text("home-membership-go"))))
 }

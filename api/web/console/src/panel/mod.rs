@@ -118,7 +118,9 @@ pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked:
 /// user confirms.
 pub(crate) async fn confirm(
     visitor: &AuthenticatedRequest,
-    (nav, action, back): (MenuSection, &str, String),
+    nav: MenuSection,
+    action: &str,
+    back: String,
     [title, submit]: [String; 2],
     texts: &[String],
     confirmation: &str,

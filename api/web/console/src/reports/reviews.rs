@@ -231,7 +231,9 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
         let paragraphs = [format!("{} ({})", campaign.name, subject_label(lang, &campaign)), effect];
         return panel::confirm(
             visitor,
-            (MenuSection::Reports, PATH, href(&id)),
+            MenuSection::Reports,
+            PATH,
+            href(&id),
             [title.clone(), title],
             &paragraphs,
             &id,

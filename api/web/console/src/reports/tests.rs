@@ -96,7 +96,7 @@ fn create_two_held_reviews(fixture: &ConsoleFixture) {
         let id = UserId([0x60 + number; 16]);
         fixture.insert_user(id, &format!("p{number}"), "", None);
         fixture.commit(|tx| {
-            role::grant(tx, &vo(), (&staff, RoleHolder::User(id)), MembershipPeriod::default(), &by).unwrap();
+            role::grant(tx, &vo(), &staff, RoleHolder::User(id), MembershipPeriod::default(), &by).unwrap();
         });
     }
     let new = CreateAccessReviewRequest {

@@ -68,7 +68,8 @@ impl ClaimSetView {
     pub(super) fn from_claims(
         lang: Lang,
         id: &'static str,
-        (title, description): (&str, &str),
+        title: &str,
+        description: &str,
         claims: &Map<String, Value>,
     ) -> Option<Self> {
         let claim = |(name, claim_value): (&String, &Value)| ClaimRow {

@@ -94,22 +94,13 @@ fn build_page(
         Err(_) => None,
     };
     let claim_sets = [
-        ClaimSetView::from_claims(
-            lang,
-            "id-token",
-            ("token-preview-id-token", "token-preview-id-token-text"),
-            id_token,
-        ),
-        ClaimSetView::from_claims(
-            lang,
-            "userinfo",
-            ("token-preview-userinfo", "token-preview-userinfo-text"),
-            userinfo,
-        ),
+        ClaimSetView::from_claims(lang, "id-token", "token-preview-id-token", "token-preview-id-token-text", id_token),
+        ClaimSetView::from_claims(lang, "userinfo", "token-preview-userinfo", "token-preview-userinfo-text", userinfo),
         ClaimSetView::from_claims(
             lang,
             "access-token",
-            ("token-preview-access-token", "token-preview-access-token-text"),
+            "token-preview-access-token",
+            "token-preview-access-token-text",
             access_token,
         ),
     ];

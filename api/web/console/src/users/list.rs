@@ -88,7 +88,8 @@ impl UserRow {
     fn from_user(
         lang: Lang,
         user: &StoredRecord<Users>,
-        (category, now_ms): (UserCategory, u64),
+        category: UserCategory,
+        now_ms: u64,
         roles: Vec<String>,
     ) -> Self {
         let row = &user.row;
@@ -182,7 +183,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             } else {
                 Vec::new()
             };
-            page_rows.push(UserRow::from_user(lang, &user, (filter.category, now_ms), roles));
+            page_rows.push(UserRow::from_user(lang, &user, filter.category, now_ms, roles));
         }
         Ok::<_, AbortError>((page_rows, page.next, page.total))
     });

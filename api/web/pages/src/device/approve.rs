@@ -27,7 +27,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         let displayed_scopes = displayed_scopes.map_err(|_| visit.fail(PageErrorKind::BadRequest))?;
         let grant = visit.random()?;
         let result = transact_as_user(&visit, |tx, realm, session, caller| {
-            device::approve(tx, realm, session, (code, &displayed_scopes), &grant, caller)
+            device::approve(tx, realm, session, code, &displayed_scopes, &grant, caller)
         });
         (DeviceCodeStep::Approved, "/device?done=allowed", result.await?)
     };

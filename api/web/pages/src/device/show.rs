@@ -90,7 +90,8 @@ async fn render_consent(
             view,
             &realm.key,
             lang,
-            (&prompt.audiences, &prompt.client.row.role_audiences),
+            &prompt.audiences,
+            &prompt.client.row.role_audiences,
         )?;
         Ok((
             visit.layout(view)?,

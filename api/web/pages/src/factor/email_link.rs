@@ -55,7 +55,7 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
     let mut visit = PageRequest::new(services, call);
     let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
     if !sign_in.has_valid_csrf(&visit).await? {
-        return render(&visit, &sign_in, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
+        return render(&visit, &sign_in, StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired"))).await;
     }
     let random = visit.random()?;
     let caller = visit.call.caller(None);
@@ -68,7 +68,7 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
         Err(FactorLinkError::RateLimited) => (StatusCode::TOO_MANY_REQUESTS, "factor-email-too-many"),
         Err(FactorLinkError::EmailUnavailable) => (StatusCode::CONFLICT, "factor-email-failed"),
     };
-    render(&visit, &sign_in, (status, Some(visit.lang.text(key)))).await
+    render(&visit, &sign_in, status, Some(visit.lang.text(key))).await
 }
 
 /// Handles `GET /login/factor/mail/{secret}`. Opening the link can take effect immediately, because an email scanner

@@ -66,7 +66,8 @@ async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarg
 async fn render(
     visit: &PageRequest,
     return_target: Option<&ReturnTarget>,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let (browser, cookie) = if let Some(browser) = visit.call.csrf_binding() {
         (browser, None)
@@ -111,7 +112,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     let return_target = load_return_target(&mut visit).await?;
-    render(&visit, return_target.as_ref(), (StatusCode::OK, None)).await
+    render(&visit, return_target.as_ref(), StatusCode::OK, None).await
 }
 
 /// Handles `POST /login/passkey`.
@@ -121,7 +122,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let return_target = return_target.as_ref();
     let has_valid_csrf = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
     let Some(browser) = visit.call.csrf_binding().filter(|_| has_valid_csrf) else {
-        return render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
+        return render(&visit, return_target, StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired"))).await;
     };
     let assertion = passkey_form::parse_assertion(&visit.call.form);
     let (token, session) = login::new_session(&visit, Vec::new(), return_target.map(ReturnTarget::continuation))?;
@@ -129,7 +130,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let device = visit.call.cookie(cookie::DEVICE);
     let sign_in = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
-        signin::with_passkey(tx, &realm, (&assertion, &browser), &session, device, &caller)
+        signin::with_passkey(tx, &realm, &assertion, &browser, &session, device, &caller)
     });
     let is_listed = confirm_user(&visit, PresentedCredential::Passkey(&assertion)).await?;
     let outcome =
@@ -150,7 +151,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
                 PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",
             };
-            render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text(key)))).await
+            render(&visit, return_target, StatusCode::FORBIDDEN, Some(visit.lang.text(key))).await
         }
     }
 }

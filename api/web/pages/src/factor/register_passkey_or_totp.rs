@@ -46,7 +46,8 @@ struct AddFactorPage {
 async fn render(
     visit: &PageRequest,
     sign_in: &PendingFactorStep,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let new_seed = TotpSecret::from_random(&visit.random()?);
@@ -90,9 +91,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let mut visit = PageRequest::new(services, call);
     let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
     if sign_in.needs_email_link {
-        return email_link::render(&visit, &sign_in, (StatusCode::OK, None)).await;
+        return email_link::render(&visit, &sign_in, StatusCode::OK, None).await;
     }
-    render(&visit, &sign_in, (StatusCode::OK, None), FormErrors::empty()).await
+    render(&visit, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor/new`.
@@ -101,7 +102,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
     if !sign_in.has_valid_csrf(&visit).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &sign_in, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     let form = &visit.call.form;
     let passkey = passkey_form::has_response(form).then(|| NewPasskey {
@@ -115,7 +116,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let codes = RecoveryCodes::from_random(&visit.random()?);
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
-        required_action::add_factor(tx, &realm, (&sign_in.token, next_token.hash()), new, &codes, &caller)
+        required_action::add_factor(tx, &realm, &sign_in.token, next_token.hash(), new, &codes, &caller)
     });
     let is_first = match result.await? {
         Ok(is_first) => is_first,
@@ -145,7 +146,7 @@ async fn reject(
         AddFactorError::InvalidLabel => "factor-passkey-bad-label",
     });
     if reason == AddFactorError::WrongCode {
-        return render(visit, sign_in, (StatusCode::BAD_REQUEST, None), FormErrors::single(CODE, message)).await;
+        return render(visit, sign_in, StatusCode::BAD_REQUEST, None, FormErrors::single(CODE, message)).await;
     }
-    render(visit, sign_in, (StatusCode::BAD_REQUEST, Some(message)), FormErrors::empty()).await
+    render(visit, sign_in, StatusCode::BAD_REQUEST, Some(message), FormErrors::empty()).await
 }

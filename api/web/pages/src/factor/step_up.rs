@@ -45,7 +45,7 @@ async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInP
     let result = match &visit.call.session {
         Some(session) => {
             visit
-                .transact(|tx| required_action::step_up(tx, &realm.key, session, (purpose, continuation), token.hash()))
+                .transact(|tx| required_action::step_up(tx, &realm.key, session, purpose, continuation, token.hash()))
                 .await?
         }
         None => Err(StepUpError::ReauthenticationRequired),

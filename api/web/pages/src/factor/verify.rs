@@ -90,7 +90,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
-    render(&visit, &sign_in, (StatusCode::OK, None), FormErrors::empty()).await
+    render(&visit, &sign_in, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor`.
@@ -99,7 +99,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
     if !sign_in.has_valid_csrf(&visit).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &sign_in, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &sign_in, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     let form = &visit.call.form;
     let field = if form.has(RECOVERY) { RECOVERY } else { CODE };
@@ -151,7 +151,7 @@ async fn reject(
     let has_field =
         if field == RECOVERY { !sign_in.factors.recovery_codes.is_empty() } else { sign_in.factors.app.is_some() };
     if has_field && !matches!(reason, VerifyFactorError::InvalidPasskey(_)) {
-        return render(visit, sign_in, (StatusCode::FORBIDDEN, None), FormErrors::single(field, message)).await;
+        return render(visit, sign_in, StatusCode::FORBIDDEN, None, FormErrors::single(field, message)).await;
     }
-    render(visit, sign_in, (StatusCode::FORBIDDEN, Some(message)), FormErrors::empty()).await
+    render(visit, sign_in, StatusCode::FORBIDDEN, Some(message), FormErrors::empty()).await
 }

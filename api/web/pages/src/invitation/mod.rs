@@ -110,7 +110,8 @@ fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession)
 async fn render(
     visit: &PageRequest,
     invite: &ResolvedInvitation,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
@@ -163,7 +164,7 @@ pub(crate) async fn show(
     }
     let visit = PageRequest::new(services, call);
     let (_, invite) = load_invitation(&visit, &path).await?;
-    render(&visit, &invite, (StatusCode::OK, None), FormErrors::empty()).await
+    render(&visit, &invite, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /invitation/{token}`.
@@ -175,13 +176,13 @@ pub(crate) async fn submit(
     let (hash, invite) = load_invitation(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("register-expired"));
-        return render(&visit, &invite, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &invite, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     match session {
         Some(session) if visit.call.form.has("accept") => accept::accept(&visit, &hash, &session).await,
         // A user has since signed in in another window, so they must decide again.
-        Some(_) => render(&visit, &invite, (StatusCode::OK, None), FormErrors::empty()).await,
+        Some(_) => render(&visit, &invite, StatusCode::OK, None, FormErrors::empty()).await,
         None => register::register(&visit, &hash, &invite).await,
     }
 }

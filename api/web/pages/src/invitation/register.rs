@@ -27,11 +27,11 @@ pub(super) async fn register(
     let form_spec = RegistrationFormSpec::for_invitation(visit);
     let registration = match RegistrationSubmission::parse(visit, &form_spec) {
         Ok(RegistrationSubmission(registration)) => registration,
-        Err(errors) => return render(visit, invite, (StatusCode::BAD_REQUEST, None), errors).await,
+        Err(errors) => return render(visit, invite, StatusCode::BAD_REQUEST, None, errors).await,
     };
     if visit.view(Freshness::Local, |view| is_suspected_bot(visit, view)).await? {
         let form_error = Some(lang.text("register-once-more"));
-        return render(visit, invite, (StatusCode::BAD_REQUEST, form_error), FormErrors::empty()).await;
+        return render(visit, invite, StatusCode::BAD_REQUEST, form_error, FormErrors::empty()).await;
     }
     let ids = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
@@ -49,11 +49,11 @@ pub(super) async fn register(
         // The visitor has proved that the email address is theirs, so they may learn whether it has an account.
         Err(InviteeRegistrationError::Account(CreateAccountError::EmailTaken)) => {
             let form_error = Some(lang.text("invitation-known"));
-            render(visit, invite, (StatusCode::CONFLICT, form_error), FormErrors::empty()).await
+            render(visit, invite, StatusCode::CONFLICT, form_error, FormErrors::empty()).await
         }
         Err(error) => {
             let (form_error, errors) = to_form_errors(lang, &form_spec, &error);
-            render(visit, invite, (StatusCode::BAD_REQUEST, form_error), errors).await
+            render(visit, invite, StatusCode::BAD_REQUEST, form_error, errors).await
         }
     }
 }

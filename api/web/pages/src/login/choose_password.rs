@@ -60,7 +60,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     match load_pending_step(&mut visit).await? {
-        Some(step) => render(&visit, &step, (StatusCode::OK, None), FormErrors::empty()).await,
+        Some(step) => render(&visit, &step, StatusCode::OK, None, FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
@@ -71,9 +71,9 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &step, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
-    let reject = async |errors| render(&visit, &step, (StatusCode::BAD_REQUEST, None), errors).await;
+    let reject = async |errors| render(&visit, &step, StatusCode::BAD_REQUEST, None, errors).await;
     let new = match new_password::validate_form(&visit, &step.pending.user.row, FormErrors::empty()) {
         Ok(new) => new,
         Err(errors) => return reject(errors).await,

@@ -65,7 +65,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     match load_pending_step(&mut visit).await? {
-        Some(step) => render(&visit, &step, (StatusCode::OK, None), FormErrors::empty()).await,
+        Some(step) => render(&visit, &step, StatusCode::OK, None, FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
@@ -76,7 +76,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render(&visit, &step, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
+        return render(&visit, &step, StatusCode::FORBIDDEN, error, FormErrors::empty()).await;
     }
     let next_token = OpaqueToken::from_random(&visit.random()?);
     let caller = visit.call.caller(None);
@@ -96,7 +96,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 let key = if invalid.is_some() { "register-wrong" } else { "register-needed" };
                 errors.push(field.name().to_owned(), visit.lang.text(key));
             }
-            render(&visit, &step, (StatusCode::BAD_REQUEST, None), errors).await
+            render(&visit, &step, StatusCode::BAD_REQUEST, None, errors).await
         }
     }
 }

@@ -58,7 +58,7 @@ pub(crate) async fn show(
     }
     let visit = PageRequest::new(services, call);
     let (_, linked) = load_registration(&visit, &path).await?;
-    status::render(&visit, &linked, (StatusCode::OK, None)).await
+    status::render(&visit, &linked, StatusCode::OK, None).await
 }
 
 /// Handles `POST /register/confirm/{token}`. It is idempotent.
@@ -70,7 +70,7 @@ pub(crate) async fn submit(
     let (hash, linked) = load_registration(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("register-expired"));
-        return status::render(&visit, &linked, (StatusCode::FORBIDDEN, error)).await;
+        return status::render(&visit, &linked, StatusCode::FORBIDDEN, error).await;
     }
     if visit.call.form.has(CLAIM_FIELD) {
         return merge(&visit, &hash, &linked).await;
@@ -109,5 +109,5 @@ async fn merge(visit: &PageRequest, token: &TokenHash, linked: &LinkedRegistrati
         // state.
         Err(_) => return Ok(page::see_other(visit.call.parts.uri.path())),
     };
-    status::render(visit, linked, (StatusCode::CONFLICT, Some(visit.lang.text(key)))).await
+    status::render(visit, linked, StatusCode::CONFLICT, Some(visit.lang.text(key))).await
 }

@@ -111,7 +111,8 @@ fn check_member_session(
 pub(super) async fn render(
     visit: &PageRequest,
     linked: &LinkedRegistration,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let row = &linked.request.row;

@@ -42,7 +42,8 @@ pub(crate) async fn render_rejection(
 /// other sites.
 pub(crate) async fn render_external_logout(
     visit: &PageRequest,
-    (name, url): (&str, String),
+    name: &str,
+    url: String,
     cookie_value: &str,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;

@@ -112,7 +112,8 @@ pub(crate) fn put(
 pub(crate) fn add_participant(
     tx: &mut Tx<'_>,
     key: &(RealmId, UserId),
-    (sid, client_sid): (&str, &str),
+    sid: &str,
+    client_sid: &str,
     client: &ClientId,
     name_id: Option<NameId>,
 ) -> Result<(), AbortError> {

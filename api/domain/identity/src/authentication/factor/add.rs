@@ -83,8 +83,7 @@ pub(crate) fn add_app(
     tx.delete::<PendingAuthenticatorApps>(key)?;
     let SealedValue(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
     let app = AuthenticatorApp { sealed_secret: seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
-    store_factor(tx, (realm, user), ("app", |factors: &mut UserFactors| factors.app = Some(app)), options, allowed)
-        .map(Ok)
+    store_factor(tx, realm, user, "app", |factors: &mut UserFactors| factors.app = Some(app), options, allowed).map(Ok)
 }
 
 /// Adds a passkey that was created for a challenge of the browser with this token. Returns whether this is the user's
@@ -92,7 +91,8 @@ pub(crate) fn add_app(
 pub(crate) fn add_passkey(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (user, browser): (UserId, &TokenHash),
+    user: UserId,
+    browser: &TokenHash,
     new: &NewPasskey,
     options: FirstFactorOptions<'_>,
     allowed: &WriteAccess<'_>,
@@ -120,8 +120,10 @@ pub(crate) fn add_passkey(
     let passkey = Passkey { label, signs_in_alone: passwordless, created_ms: tx.now().0, ..passkey };
     store_factor(
         tx,
-        (&realm.key, user),
-        ("passkey", |factors: &mut UserFactors| factors.passkeys.push(passkey)),
+        &realm.key,
+        user,
+        "passkey",
+        |factors: &mut UserFactors| factors.passkeys.push(passkey),
         options,
         allowed,
     )
@@ -130,8 +132,10 @@ pub(crate) fn add_passkey(
 
 fn store_factor(
     tx: &mut Tx<'_>,
-    (realm, user): (&RealmId, UserId),
-    (kind, add): (&str, impl FnOnce(&mut UserFactors)),
+    realm: &RealmId,
+    user: UserId,
+    kind: &str,
+    add: impl FnOnce(&mut UserFactors),
     options: FirstFactorOptions<'_>,
     allowed: &WriteAccess<'_>,
 ) -> Result<bool, AbortError> {

@@ -65,7 +65,7 @@ fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     let response = sign_challenge(&fixture, &mut passkey);
     let realm = fixture.realm();
     let at = |tx: &mut raft_store_core::Tx<'_>, browser: TokenHash, session: &[u8]| {
-        with_passkey(tx, &realm, (&response, &browser), &new_session(session), None, &root())
+        with_passkey(tx, &realm, &response, &browser, &new_session(session), None, &root())
     };
     let gone = Err(PasskeyError::InvalidChallenge.into());
     assert_eq!(fixture.transact(|tx| at(tx, TokenHash::digest(b"another"), b"1")), gone);

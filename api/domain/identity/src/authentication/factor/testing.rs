@@ -70,7 +70,8 @@ pub(crate) fn try_add_passkey(
         let added = add_passkey(
             tx,
             &realm,
-            (user, &browser()),
+            user,
+            &browser(),
             &new,
             options,
             &WriteAccess::from_verified_secret(&vo(), &root()),
@@ -109,7 +110,7 @@ pub(crate) fn new_session(name: &[u8]) -> NewSession {
 pub(crate) fn sign_in(fixture: &TestRealm, assertion: &Assertion) -> Result<SignInProgress, PasskeySignInError> {
     let realm = fixture.realm();
     let new = new_session(&assertion.signature);
-    fixture.transact(|tx| with_passkey(tx, &realm, (assertion, &browser()), &new, None, &Caller::anonymous(None, "")))
+    fixture.transact(|tx| with_passkey(tx, &realm, assertion, &browser(), &new, None, &Caller::anonymous(None, "")))
 }
 
 /// Sets the realm's MFA requirement.

@@ -81,9 +81,9 @@ pub(crate) fn verify_code(
     }
     let mut factors = get(tx, realm, user)?;
     let verdict = if is_totp {
-        verify_totp_code(tx, (realm, user), &mut factors, &code)?
+        verify_totp_code(tx, realm, user, &mut factors, &code)?
     } else {
-        verify_recovery_code(tx, (realm, user), &mut factors, &code, allowed)?
+        verify_recovery_code(tx, realm, user, &mut factors, &code, allowed)?
     };
     match verdict {
         Ok(()) => {
@@ -109,7 +109,8 @@ pub(crate) fn verify_code(
 
 fn verify_totp_code(
     tx: &Tx<'_>,
-    (realm, user): (&RealmId, UserId),
+    realm: &RealmId,
+    user: UserId,
     factors: &mut UserFactors,
     code: &str,
 ) -> Result<Result<(), VerifyFactorError>, AbortError> {
@@ -134,7 +135,8 @@ fn verify_totp_code(
 
 fn verify_recovery_code(
     tx: &mut Tx<'_>,
-    (realm, user): (&RealmId, UserId),
+    realm: &RealmId,
+    user: UserId,
     factors: &mut UserFactors,
     code: &str,
     allowed: &WriteAccess<'_>,
@@ -156,8 +158,10 @@ fn verify_recovery_code(
 pub(crate) fn verify_passkey(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (user, browser): (UserId, &TokenHash),
-    (assertion, passwordless): (&Assertion, bool),
+    user: UserId,
+    browser: &TokenHash,
+    assertion: &Assertion,
+    passwordless: bool,
     allowed: &WriteAccess<'_>,
 ) -> Result<Result<Vec<Amr>, PasskeyError>, AbortError> {
     let mut factors = get(tx, &realm.key, user)?;

@@ -69,7 +69,8 @@ pub fn create(
     realm: &RealmId,
     user: UserId,
     kind: LinkKind,
-    (hash, lifetime): (TokenHash, Duration),
+    hash: TokenHash,
+    lifetime: Duration,
     caller: &Caller,
 ) -> TxResult<CreatedLink, CreateLinkError> {
     let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
@@ -114,7 +115,8 @@ pub fn create_decoy(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     kind: LinkKind,
-    (hash, lifetime): (TokenHash, Duration),
+    hash: TokenHash,
+    lifetime: Duration,
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let expires_ms = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;

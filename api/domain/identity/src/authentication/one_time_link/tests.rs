@@ -29,7 +29,7 @@ fn token_hash(name: &str) -> TokenHash {
 }
 
 fn create_link(fixture: &TestRealm, name: &str, lifetime: Duration) -> Result<CreatedLink, CreateLinkError> {
-    fixture.transact(|tx| create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (token_hash(name), lifetime), &root()))
+    fixture.transact(|tx| create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, token_hash(name), lifetime, &root()))
 }
 
 fn validate_link(fixture: &TestRealm, name: &str) -> Result<LiveLink, InvalidLinkError> {
@@ -107,7 +107,7 @@ fn links_last_at_most_an_hour_and_require_an_active_user() {
     set_active(&fixture, ANNA, false);
     assert_eq!(create_link(&fixture, "two", LIFETIME), Err(CreateLinkError::UserInactive));
     let kind = LinkKind::SetPassword;
-    let unknown = fixture.transact(|tx| create(tx, &vo(), UserId([9; 16]), kind, (token_hash("x"), LIFETIME), &root()));
+    let unknown = fixture.transact(|tx| create(tx, &vo(), UserId([9; 16]), kind, token_hash("x"), LIFETIME, &root()));
     assert_eq!(unknown, Err(CreateLinkError::UserNotFound));
     assert_eq!(validate_link(&fixture, "never made"), Err(InvalidLinkError));
 }
@@ -152,7 +152,7 @@ fn an_emailed_link_is_valid_only_while_the_account_has_its_mailbox() {
         for (addresses, is_valid) in cases {
             let fixture = setup();
             set_emails(&fixture, &["anna@strasse.example"]);
-            fixture.transact(|tx| create(tx, &vo(), ANNA, kind, (token_hash("one"), LIFETIME), &root())).unwrap();
+            fixture.transact(|tx| create(tx, &vo(), ANNA, kind, token_hash("one"), LIFETIME, &root())).unwrap();
             set_emails(&fixture, addresses);
             assert_eq!(redeem_link(&fixture, "one").is_ok(), is_valid, "{kind:?} {addresses:?}");
         }
@@ -163,9 +163,7 @@ fn an_emailed_link_is_valid_only_while_the_account_has_its_mailbox() {
 fn verification_does_not_pass_to_a_similar_address() {
     let fixture = setup();
     set_emails(&fixture, &["anna@strasse.example"]);
-    fixture
-        .transact(|tx| create(tx, &vo(), ANNA, LinkKind::NewAccount, (token_hash("one"), LIFETIME), &root()))
-        .unwrap();
+    fixture.transact(|tx| create(tx, &vo(), ANNA, LinkKind::NewAccount, token_hash("one"), LIFETIME, &root())).unwrap();
     redeem_link(&fixture, "one").unwrap();
     assert!(set_emails(&fixture, &["ANNA@strasse.example"])[0].verified);
     assert!(!set_emails(&fixture, &["anna@straße.example"])[0].verified);

@@ -81,7 +81,7 @@ pub fn load_temporary_hash(
 /// Stores a stronger hash of the same password, which revokes nothing. Does nothing if the user has no password.
 pub(crate) fn rehash(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, hash: &PasswordHash) -> Result<(), AbortError> {
     match tx.get::<Passwords>(&(realm.clone(), user))? {
-        Some(stored) => put_with_temporary_flag(tx, realm, user, hash, (stored.row.changed_ms, stored.row.temporary)),
+        Some(stored) => put_with_temporary_flag(tx, realm, user, hash, stored.row.changed_ms, stored.row.temporary),
         None => Ok(()),
     }
 }
@@ -94,7 +94,7 @@ pub(crate) fn put(
     hash: &PasswordHash,
     changed_ms: u64,
 ) -> Result<(), AbortError> {
-    put_with_temporary_flag(tx, realm, user, hash, (changed_ms, false))
+    put_with_temporary_flag(tx, realm, user, hash, changed_ms, false)
 }
 
 /// Like [`put`]. If `temporary` is `true`, the user must replace the password.
@@ -103,7 +103,8 @@ pub(crate) fn put_with_temporary_flag(
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
-    (changed_ms, temporary): (u64, bool),
+    changed_ms: u64,
+    temporary: bool,
 ) -> Result<(), AbortError> {
     let key = (realm.clone(), user);
     let SealedValue(hash) = tx.seal::<Passwords>(&key, hash.reveal().as_bytes())?;

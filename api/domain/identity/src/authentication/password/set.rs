@@ -101,7 +101,7 @@ pub fn set_temporary(
         return reject(error);
     }
     let now = tx.now().0;
-    put_with_temporary_flag(tx, realm, user, hash, (now, true))?;
+    put_with_temporary_flag(tx, realm, user, hash, now, true)?;
     user::revoke_access(tx, &(realm.clone(), user))?;
     allowed.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))

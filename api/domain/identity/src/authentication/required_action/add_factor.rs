@@ -129,7 +129,7 @@ pub fn confirm_email(
     };
     match validate(tx, &realm.key, token)? {
         Ok(pending) if has_mailbox(&pending) && needs_email_confirmation(tx, realm, &pending)? => {
-            advance(tx, &realm.key, (token, next), PendingSignIn { email_confirmed: true, ..pending.record }, &[])?;
+            advance(tx, &realm.key, token, next, PendingSignIn { email_confirmed: true, ..pending.record }, &[])?;
             Ok(TxDecision::Commit(Ok(())))
         }
         _ => reject(InvalidPendingSignInError),
@@ -165,7 +165,8 @@ pub fn get_or_store_app_secret(
 pub fn add_factor(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (token, next): (&TokenHash, TokenHash),
+    token: &TokenHash,
+    next: TokenHash,
     new: NewFactor<'_>,
     codes: &RecoveryCodes,
     caller: &Caller,
@@ -180,9 +181,7 @@ pub fn add_factor(
         NewFactor::App(code) => {
             (factor::add_app(tx, &(realm.key.clone(), user, *token), code, options, &allowed)?, Amr::OneTimePassword)
         }
-        NewFactor::Passkey(new) => {
-            (factor::add_passkey(tx, realm, (user, token), new, options, &allowed)?, Amr::Passkey)
-        }
+        NewFactor::Passkey(new) => (factor::add_passkey(tx, realm, user, token, new, options, &allowed)?, Amr::Passkey),
     };
     let is_first = match added {
         Ok(is_first) => is_first,
@@ -191,6 +190,6 @@ pub fn add_factor(
     // An additional factor proves nothing new, and must not make an old sign-in look recent.
     let methods = if Amr::is_multi_factor(&pending.record.methods()?) { &[][..] } else { &[method] };
     let record = PendingSignIn { purpose: SignInPurpose::Session.stored(), ..pending.record };
-    advance(tx, &realm.key, (token, next), record, methods)?;
+    advance(tx, &realm.key, token, next, record, methods)?;
     Ok(TxDecision::Commit(Ok(is_first)))
 }

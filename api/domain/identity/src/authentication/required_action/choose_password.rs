@@ -61,6 +61,6 @@ pub fn choose_password(
     let user = pending.user.key.1;
     let caller = caller.as_user(user);
     password::change(tx, realm, user, &chosen.hash, &WriteAccess::from_verified_secret(realm, &caller))?;
-    advance(tx, realm, (token, next), pending.record, &[])?;
+    advance(tx, realm, token, next, pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

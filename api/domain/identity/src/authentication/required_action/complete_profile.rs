@@ -79,6 +79,6 @@ pub fn complete_profile(
         // Cannot happen: each value was validated, and none of them can conflict with another user's.
         return reject(InvalidPendingSignInError.into());
     }
-    advance(tx, &realm.key, (token, next), pending.record, &[])?;
+    advance(tx, &realm.key, token, next, pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

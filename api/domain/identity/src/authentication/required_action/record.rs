@@ -116,7 +116,8 @@ pub(crate) fn create(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: Pe
 pub(super) fn advance(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (token, next): (&TokenHash, TokenHash),
+    token: &TokenHash,
+    next: TokenHash,
     mut row: PendingSignIn,
     methods: &[Amr],
 ) -> Result<(), AbortError> {

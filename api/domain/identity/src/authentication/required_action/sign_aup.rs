@@ -46,6 +46,6 @@ pub fn sign_aup(
     {
         return reject(error.into());
     }
-    advance(tx, realm, (token, next), pending.record, &[])?;
+    advance(tx, realm, token, next, pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -34,7 +34,8 @@ pub fn step_up(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     session: &TokenHash,
-    (purpose, return_to): (SignInPurpose, &str),
+    purpose: SignInPurpose,
+    return_to: &str,
     token: TokenHash,
 ) -> TxResult<AccessBlocker, StepUpError> {
     if !factor::is_available(tx) {

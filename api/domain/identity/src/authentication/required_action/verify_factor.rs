@@ -62,13 +62,12 @@ pub fn verify_factor(
             factor::verify_code(tx, &realm.key, user, input, &allowed)?.map(|()| vec![Amr::OneTimePassword])
         }
         PresentedFactor::Passkey(assertion) => {
-            factor::verify_passkey(tx, realm, (user, token), (assertion, false), &allowed)?
-                .map_err(VerifyFactorError::from)
+            factor::verify_passkey(tx, realm, user, token, assertion, false, &allowed)?.map_err(VerifyFactorError::from)
         }
     };
     match result {
         Ok(methods) => {
-            advance(tx, &realm.key, (token, next), pending.record, &methods)?;
+            advance(tx, &realm.key, token, next, pending.record, &methods)?;
             Ok(TxDecision::Commit(Ok(())))
         }
         Err(reason) if tx.has_written() => Ok(TxDecision::Commit(Err(reason.into()))),

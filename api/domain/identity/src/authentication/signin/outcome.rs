@@ -75,7 +75,7 @@ pub(super) fn start_session_or_pending(
     caller: &Caller,
 ) -> Result<SignInProgress, AbortError> {
     let Some(required_action) = context.required_action else {
-        let completed = begin_session(tx, realm, context, (new, &[]), caller)?;
+        let completed = begin_session(tx, realm, context, new, &[], caller)?;
         return Ok(SignInProgress::SignedIn(Box::new(completed)));
     };
     let user = context.user.key.1;
@@ -107,7 +107,8 @@ pub(crate) fn complete_pending(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     user: StoredRecord<Users>,
-    (new, evidence): (&NewSession, &[AuthenticationEvidence]),
+    new: &NewSession,
+    evidence: &[AuthenticationEvidence],
     device: Option<&str>,
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
@@ -117,14 +118,15 @@ pub(crate) fn complete_pending(
     let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
     let context =
         SignInContext { user, previous_login, required_action: None, device, certificate: None, source: None };
-    begin_session(tx, realm, context, (new, evidence), caller)
+    begin_session(tx, realm, context, new, evidence, caller)
 }
 
 fn begin_session(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     context: SignInContext<'_>,
-    (new, earlier): (&NewSession, &[AuthenticationEvidence]),
+    new: &NewSession,
+    earlier: &[AuthenticationEvidence],
     caller: &Caller,
 ) -> Result<CompletedSignIn, AbortError> {
     let id = context.user.key.1;

@@ -34,7 +34,8 @@ pub enum PasskeySignInError {
 pub fn with_passkey(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (assertion, browser): (&Assertion, &TokenHash),
+    assertion: &Assertion,
+    browser: &TokenHash,
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
@@ -46,7 +47,7 @@ pub fn with_passkey(
     let id = user.key.1;
     let user_caller = caller.as_user(user.key.1);
     let allowed = WriteAccess::from_verified_secret(&realm.key, &user_caller);
-    let amr = match factor::verify_passkey(tx, realm, (id, browser), (assertion, true), &allowed)? {
+    let amr = match factor::verify_passkey(tx, realm, id, browser, assertion, true, &allowed)? {
         Ok(amr) => amr,
         Err(error) => return reject(error.into()),
     };

@@ -21,7 +21,8 @@ use crate::{TxResult, reject};
 pub fn with_provider(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (user, source): (StoredRecord<Users>, &SourceId),
+    user: StoredRecord<Users>,
+    source: &SourceId,
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,

@@ -122,7 +122,7 @@ pub(super) fn create_unchecked(
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));
     }
-    if let Err(invalid) = super::saml::sync_entity_id(tx, (&realm.key, &new.id), [None, Some(&row)])? {
+    if let Err(invalid) = super::saml::sync_entity_id(tx, &realm.key, &new.id, [None, Some(&row)])? {
         return Ok(Err(invalid.into()));
     }
     let with_secret = row.auth_method()?.needs_secret() && row.saml.is_none();

@@ -61,7 +61,8 @@ pub struct ImportedClient {
 /// Removes unsupported entries from a list field, and adds a note for each.
 fn retain_supported(
     fields: &mut Map<String, Value>,
-    (name, reason): (&str, &str),
+    name: &str,
+    reason: &str,
     is_supported: impl Fn(&str) -> bool,
     notes: &mut Vec<String>,
 ) {
@@ -79,13 +80,14 @@ fn retain_supported(
 /// Drops or replaces the values that this server rejects. Returns the patch, with a note for each change.
 fn adapt_fields(
     imported: &ImportedClient,
-    (realm, level): (&Realm, ClusterLevel),
+    realm: &Realm,
+    level: ClusterLevel,
 ) -> Result<Result<(ClientPatch, Vec<String>), InvalidClientError>, AbortError> {
     let mut fields = imported.fields.clone();
     let mut notes = Vec::new();
     for name in ["redirect_uris", "post_logout_redirect_uris"] {
         let reason = "it must be exact, and http is allowed only for loopback addresses";
-        retain_supported(&mut fields, (name, reason), |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
+        retain_supported(&mut fields, name, reason, |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
     }
     let has_redirects =
         fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
@@ -93,7 +95,7 @@ fn adapt_fields(
         Some(GrantType::AuthorizationCode | GrantType::Implicit) => has_redirects,
         grant => grant.is_some(),
     };
-    retain_supported(&mut fields, ("grant_types", "it is unknown, or needs a redirect URI"), can_be_used, &mut notes);
+    retain_supported(&mut fields, "grant_types", "it is unknown, or needs a redirect URI", can_be_used, &mut notes);
     if fields.get("grant_types").and_then(Value::as_array).is_none_or(Vec::is_empty) {
         // A client needs at least one grant type. This one grants nothing by itself, which suits clients that only
         // introspect.
@@ -148,7 +150,7 @@ pub fn create_client(
     caller: &Caller,
 ) -> TxResult<Vec<String>, CreateClientError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
-    let (fields, mut notes) = match adapt_fields(imported, (&realm.row, tx.level()))? {
+    let (fields, mut notes) = match adapt_fields(imported, &realm.row, tx.level())? {
         Ok(adapted) => adapted,
         Err(invalid) => return reject(invalid.into()),
     };
@@ -207,7 +209,7 @@ pub fn diff_client(
     access::authorize(read, &realm.key, caller, Permission::Operate)?;
     let Some(StoredRecord { row, .. }) = super::get(read, &realm.key, &imported.id)? else { return Ok(None) };
     let mut expected = row.clone();
-    let is_valid = match adapt_fields(imported, (&realm.row, read.level()))? {
+    let is_valid = match adapt_fields(imported, &realm.row, read.level())? {
         Ok((patch, _)) => patch.apply(&mut expected, &realm.row, read.level())?.is_ok(),
         Err(_) => false,
     };

@@ -83,7 +83,8 @@ pub(crate) fn find_by_entity_id(
 /// creation or a deletion. Writes nothing on error.
 pub(super) fn sync_entity_id(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &ClientId),
+    realm: &RealmId,
+    id: &ClientId,
     rows: [Option<&Client>; 2],
 ) -> Result<Result<(), InvalidClientError>, AbortError> {
     let [old, new] = rows.map(|row| Some(entity_key(realm, &row?.saml.as_ref()?.service_provider.entity_id)));

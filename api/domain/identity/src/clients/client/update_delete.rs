@@ -106,7 +106,7 @@ pub fn update(
         // provider.
         let _ = access::authorize(tx, &realm.key, caller, access::Permission::ManageClients)?;
     }
-    if let Err(invalid) = super::saml::sync_entity_id(tx, (&realm.key, id), [Some(&stored.row), Some(&row)])? {
+    if let Err(invalid) = super::saml::sync_entity_id(tx, &realm.key, id, [Some(&stored.row), Some(&row)])? {
         return reject(ClientOperationError::Other(invalid));
     }
     put(tx, &realm.key, id, &row)?;
@@ -213,7 +213,7 @@ pub(crate) fn delete_unchecked(
     let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
     tx.delete::<Clients>(&key)?;
     // Cannot fail: deleting a client claims no entity ID.
-    let _ = super::saml::sync_entity_id(tx, (realm, id), [Some(&old.row), None])?;
+    let _ = super::saml::sync_entity_id(tx, realm, id, [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&key);
     registration::delete_registration(tx, realm, id)?;
     // A later client with this ID must inherit neither roles nor policies.

@@ -20,8 +20,10 @@ use crate::{TxResult, reject};
 pub fn create_consent(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (user, client): (UserId, &ClientId),
-    (scopes, expires_ms): (&ScopeList, u64),
+    user: UserId,
+    client: &ClientId,
+    scopes: &ScopeList,
+    expires_ms: u64,
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;

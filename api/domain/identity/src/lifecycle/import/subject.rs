@@ -14,9 +14,11 @@ use crate::{TxResult, reject};
 /// Inner error: the subject belongs to another user, or the user already has another subject; nothing is written then.
 pub fn set_pairwise_subject(
     tx: &mut Tx<'_>,
-    (realm, ledger): (&RealmId, &ImportLedger),
+    realm: &RealmId,
+    ledger: &ImportLedger,
     sector: &str,
-    (user, subject): (UserId, UserId),
+    user: UserId,
+    subject: UserId,
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;

@@ -44,7 +44,8 @@ pub struct ImportedRefreshToken {
 pub fn create_refresh_token(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (imported, user_id): (&ImportedRefreshToken, UserId),
+    imported: &ImportedRefreshToken,
+    user_id: UserId,
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;

@@ -84,7 +84,7 @@ pub fn create_user(
     };
     let now = tx.now().0;
     if let Some(hash) = imported.password.as_ref().filter(|_| imported.is_password_temporary) {
-        password::put_with_temporary_flag(tx, &realm.key, imported.id, hash, (now, true))?;
+        password::put_with_temporary_flag(tx, &realm.key, imported.id, hash, now, true)?;
     }
     if !factors.is_empty() {
         factors.write(tx, &realm, imported.id)?;
@@ -114,7 +114,8 @@ pub fn create_user(
 pub fn diff_user(
     read: &impl Read,
     realm: &RealmId,
-    (imported, entry): (&ImportedUser, LedgerEntry),
+    imported: &ImportedUser,
+    entry: LedgerEntry,
     caller: &Caller,
 ) -> Result<Option<Vec<&'static str>>, AbortError> {
     access::authorize(read, realm, caller, Permission::Operate)?;

@@ -24,7 +24,8 @@ use crate::users::access_blocker::AccessMethod;
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (pending, code): (&PendingSamlRequest, &str),
+    pending: &PendingSamlRequest,
+    code: &str,
     session: &LiveSession,
 ) -> Result<TxDecision<Option<Result<AssertionContent, FailureStatus>>>, AbortError> {
     let stored_code =
@@ -41,12 +42,13 @@ pub fn redeem(
         return Ok(TxDecision::NoWrite(None));
     }
     tx.delete::<Codes>(&code.key)?;
-    let statement = build_statement(tx, realm, pending, (grant, session))?;
+    let statement = build_statement(tx, realm, pending, grant, session)?;
     if let Ok(statement) = &statement {
         backchannel_logout::add_participant(
             tx,
             &session.user().key,
-            (&session.sid(), &grant.sid),
+            &session.sid(),
+            &grant.sid,
             &grant.client()?,
             Some(statement.name_id.clone()),
         )?;
@@ -59,7 +61,8 @@ fn build_statement(
     tx: &Tx<'_>,
     realm: &StoredRecord<Realms>,
     pending: &PendingSamlRequest,
-    (grant, session): (&Grant, &LiveSession),
+    grant: &Grant,
+    session: &LiveSession,
 ) -> Result<Result<AssertionContent, FailureStatus>, AbortError> {
     let active = grant::validate_user_grant(
         tx,

@@ -187,7 +187,7 @@ impl LogoutRound {
             LogoutDestination::At(url) => Some(url),
             LogoutDestination::Response(client, request, relay_state) => {
                 (find_client(read, realm, &client)?.and_then(|client| client.row.saml)).and_then(|saml| {
-                    idp.single_logout(&saml.service_provider).build_response_url((&request, &relay_state), id, now)
+                    idp.single_logout(&saml.service_provider).build_response_url(&request, &relay_state, id, now)
                 })
             }
         }))
@@ -217,7 +217,8 @@ fn find_target_session(
 /// Inner error: see [`SamlRequestError`]. Outer error: when storage fails.
 pub fn handle_request(
     tx: &mut Tx<'_>,
-    (realm, idp): (&StoredRecord<Realms>, &LocalIdp),
+    realm: &StoredRecord<Realms>,
+    idp: &LocalIdp,
     received: &ReceivedMessage,
     browser_session: Option<&LiveSession>,
     caller: &Caller,

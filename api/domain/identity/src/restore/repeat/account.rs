@@ -13,7 +13,8 @@ use crate::users::user::{self, User, UserNotBefore, UserStatus, Users, is_active
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
-    (realm, id): (&RealmId, UserId),
+    realm: &RealmId,
+    id: UserId,
     revocation: &Revocation,
 ) -> Result<bool, AbortError> {
     let Some(stored) = user::get(tx, realm, id)? else { return Ok(false) };

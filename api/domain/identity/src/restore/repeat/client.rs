@@ -11,7 +11,8 @@ use crate::restore::revocation_kind::RevocationKind;
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
-    (realm, id): (&RealmId, &ClientId),
+    realm: &RealmId,
+    id: &ClientId,
     revocation: &Revocation,
 ) -> Result<bool, AbortError> {
     let Some(stored) = client::get(tx, realm, id)? else { return Ok(false) };

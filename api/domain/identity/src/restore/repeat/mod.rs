@@ -114,8 +114,8 @@ fn repeat_in_realm(
             tx.touch::<RealmNotBefore>(realm);
             Ok(true)
         }
-        RevocationTarget::User(id) => account::repeat(tx, trusted, (realm, *id), revocation),
-        RevocationTarget::Client(id) => client::repeat(tx, trusted, (realm, id), revocation),
+        RevocationTarget::User(id) => account::repeat(tx, trusted, realm, *id, revocation),
+        RevocationTarget::Client(id) => client::repeat(tx, trusted, realm, id, revocation),
         RevocationTarget::Grant(id) => {
             grant::revoke(tx, realm, *id)?;
             Ok(true)

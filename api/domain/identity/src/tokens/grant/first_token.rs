@@ -55,7 +55,8 @@ pub(crate) fn authorize_first_token(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    (id, record): (GrantId, &Grant),
+    id: GrantId,
+    record: &Grant,
     request: &FirstTokenRequest<'_>,
 ) -> Result<Result<FirstToken, GrantError>, AbortError> {
     let method = AccessMethod::from_grant(request.grant_type, false);
@@ -70,7 +71,7 @@ pub(crate) fn authorize_first_token(
     let FirstTokenRequest { grant_type: grant, expires_in, group_limit: groups, .. } = *request;
     let request =
         GrantTokenRequest { grant_type: grant, scopes: &scopes, audience: &audience, expires_in, group_limit: groups };
-    Ok(authorize_token(read, realm, client, (id, record), &request)?.map_err(GrantError::from).map(|permit| {
+    Ok(authorize_token(read, realm, client, id, record, &request)?.map_err(GrantError::from).map(|permit| {
         let with_refresh_token =
             permit.scopes().has("offline_access") && client.record().allows_grant(GrantType::RefreshToken);
         FirstToken { permit, user, with_refresh_token }

@@ -61,7 +61,8 @@ pub(crate) fn authorize_token(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    (id, grant): (GrantId, &Grant),
+    id: GrantId,
+    grant: &Grant,
     requested: &GrantTokenRequest<'_>,
 ) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let subject = if grant.is_exchanged() {

@@ -101,7 +101,7 @@ pub(crate) fn validate(
     }
     let subject = match grant.subject()? {
         DelegatedSubject::User(user) => {
-            validate_user(read, (realm, user), &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user)))
+            validate_user(read, realm, user, &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user)))
         }
         DelegatedSubject::Service(service) => {
             self::validate_service(read, realm, service, created, is_revoked)?.map(GrantSubject::Service)
@@ -122,7 +122,8 @@ pub(crate) fn validate(
 
 fn validate_user(
     read: &impl Read,
-    (realm, user): (&RealmId, UserId),
+    realm: &RealmId,
+    user: UserId,
     client: &ClientId,
     is_revoked: impl Fn(Option<Revision>) -> bool,
     method: AccessMethod,

@@ -102,7 +102,7 @@ impl<'a> HeldScopes<'a> {
     #[must_use]
     pub fn allows(&self, requested: &Scope) -> bool {
         classify(requested.as_str(), self.path_scopes)
-            .is_ok_and(|kind| self.all.iter().any(|held| covers(held, (requested, &kind))))
+            .is_ok_and(|kind| self.all.iter().any(|held| covers(held, requested, &kind)))
     }
 
     /// Returns the held scopes that cover at least one of the given scopes.
@@ -112,12 +112,12 @@ impl<'a> HeldScopes<'a> {
             .filter_map(|candidate| Some((candidate, classify(candidate.as_str(), self.path_scopes).ok()?)))
             .collect();
         let covers_any =
-            |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, (candidate, kind)));
+            |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, candidate, kind));
         self.all.iter().filter(covers_any).map(|(scope, _)| (*scope).clone()).collect()
     }
 }
 
-fn covers((held, held_kind): &(&Scope, ScopeKind<'_>), (requested, requested_kind): (&Scope, &ScopeKind<'_>)) -> bool {
+fn covers((held, held_kind): &(&Scope, ScopeKind<'_>), requested: &Scope, requested_kind: &ScopeKind<'_>) -> bool {
     match (held_kind, requested_kind) {
         (ScopeKind::Equal, ScopeKind::Equal) => {
             *held == requested

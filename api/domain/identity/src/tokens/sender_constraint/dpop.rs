@@ -68,7 +68,8 @@ impl DpopProof {
     pub fn parse(
         text: &str,
         realm: &Realm,
-        (method, path): (&str, &str),
+        method: &str,
+        path: &str,
         access_token: Option<&str>,
     ) -> Result<Self, DpopError> {
         if text.len() > MAX_PROOF_BYTES {

@@ -374,7 +374,7 @@ pub(super) fn decide_with(
     let applications = request.audience.values().iter().map(String::as_str).chain([request.client.key.1.as_str()]);
     let roles = signed_in
         .as_ref()
-        .map(|login| TokenRoles::load(read, request.client, (&login.user, evaluation.profile), applications));
+        .map(|login| TokenRoles::load(read, request.client, &login.user, evaluation.profile, applications));
     let roles = roles.transpose()?.unwrap_or_default();
     if let Some(login) = signed_in.as_ref().filter(|login| !roles.is_empty() && !Amr::is_multi_factor(&login.amr))
         && access::roles_require_second_factor(read, realm, login.user.id())?

@@ -141,7 +141,7 @@ pub(super) fn evaluate(
     let mut error = check_client(input).or(user_error);
     let scopes = match (input.user, &token_user) {
         (None, _) => {
-            let mut verdicts = evaluate_scopes((&held, path_scopes), input.scopes, |_| ScopeVerdict::HELD);
+            let mut verdicts = evaluate_scopes(&held, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
             let service = input.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
             // The owners are not present, just like a user whose token is refreshed.
             let subject = (service.as_ref().unwrap_or(input.client), AccessMethod::RefreshToken);
@@ -154,11 +154,11 @@ pub(super) fn evaluate(
             let policies = token_user.load_policies(read, realm)?;
             let roles = load_roles(read, realm, token_user, &held)?;
             let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
-            let verdicts = evaluate_scopes((&held, path_scopes), input.scopes, evaluate_held);
+            let verdicts = evaluate_scopes(&held, path_scopes, input.scopes, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
             if matches!(input.scopes, ScopeSource::Request(_)) {
                 let verdicts =
-                    expand_capability_sets(verdicts, (token_user, &policies), (&held, path_scopes), evaluate_held);
+                    expand_capability_sets(verdicts, token_user, &policies, &held, path_scopes, evaluate_held);
                 add_self_service_scopes(verdicts, evaluate_held)?
             } else {
                 verdicts
@@ -181,7 +181,7 @@ pub(super) fn current_user_scopes(
     let held = client.row.scopes()?;
     let policies = token_user.load_policies(read, realm)?;
     let roles = load_roles(read, realm, token_user, &held)?;
-    let verdicts = evaluate_scopes((&held, &realm.row.path_scopes), ScopeSource::Grant(scopes), |scope| {
+    let verdicts = evaluate_scopes(&held, &realm.row.path_scopes, ScopeSource::Grant(scopes), |scope| {
         evaluate_for_user(&policies, token_user, &roles, scope)
     });
     let granted = verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted());
@@ -193,7 +193,8 @@ pub(super) fn current_user_scopes(
 pub(super) fn current_client_scopes(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
-    (client, service): (&StoredRecord<Clients>, Option<&ClientId>),
+    client: &StoredRecord<Clients>,
+    service: Option<&ClientId>,
     scopes: &ScopeList,
 ) -> Result<ScopeList, AbortError> {
     let held = client.row.scopes()?;
@@ -243,7 +244,8 @@ fn load_user(
 }
 
 fn evaluate_scopes(
-    (held, path_scopes): (&ScopeList, &[String]),
+    held: &ScopeList,
+    path_scopes: &[String],
     source: ScopeSource<'_>,
     evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
 ) -> Vec<(Scope, ScopeVerdict)> {
@@ -271,8 +273,10 @@ fn evaluate_scopes(
 /// explicitly.
 fn expand_capability_sets(
     mut verdicts: Vec<(Scope, ScopeVerdict)>,
-    (token_user, policies): (&TokenUser, &ApplicablePolicies),
-    (held, path_scopes): (&ScopeList, &[String]),
+    token_user: &TokenUser,
+    policies: &ApplicablePolicies,
+    held: &ScopeList,
+    path_scopes: &[String],
     evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
 ) -> Vec<(Scope, ScopeVerdict)> {
     let mut additional = Vec::new();

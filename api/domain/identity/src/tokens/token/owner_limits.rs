@@ -57,7 +57,8 @@ pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Client
 pub(super) fn apply(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
-    (subject, method): (&StoredRecord<Clients>, AccessMethod),
+    subject: &StoredRecord<Clients>,
+    method: AccessMethod,
     verdicts: &mut [(Scope, ScopeVerdict)],
 ) -> Result<bool, AbortError> {
     if subject.row.owner_scope.is_empty() {
@@ -94,7 +95,7 @@ pub(super) fn remaining_scopes(
         return Ok(scopes);
     }
     let mut verdicts: Vec<_> = scopes.iter().map(|scope| (scope.clone(), ScopeVerdict::HELD)).collect();
-    apply(read, realm, (subject, AccessMethod::AccessToken), &mut verdicts)?;
+    apply(read, realm, subject, AccessMethod::AccessToken, &mut verdicts)?;
     Ok(verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted()).map(|(scope, _)| scope).collect())
 }
 

@@ -31,7 +31,8 @@ pub(crate) fn import_key(direction: &str, sector: &str, id: UserId) -> String {
 
 fn find_imported(
     read: &impl Read,
-    (realm, sector): (&RealmId, &str),
+    realm: &RealmId,
+    sector: &str,
     direction: &str,
     id: UserId,
 ) -> Result<Option<UserId>, AbortError> {
@@ -44,7 +45,8 @@ fn find_imported(
 /// Encrypts or decrypts an ID. It is a single block, so no cipher mode needs to be chosen.
 fn apply_cipher(
     read: &impl Read,
-    (realm, sector): (&RealmId, &str),
+    realm: &RealmId,
+    sector: &str,
     mut id: UserId,
     cipher: fn(UnboundCipherKey, &mut [u8]) -> Result<(), Unspecified>,
 ) -> Result<UserId, AbortError> {
@@ -59,10 +61,10 @@ fn apply_cipher(
 
 /// Returns a user's subject in a sector. Without a sector, this is the user's real ID.
 pub(crate) fn to_subject(read: &impl Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, AbortError> {
-    if let Some(subject) = find_imported(read, (realm, sector), USER_TO_SUBJECT, user)? {
+    if let Some(subject) = find_imported(read, realm, sector, USER_TO_SUBJECT, user)? {
         return Ok(subject);
     }
-    apply_cipher(read, (realm, sector), user, |key, block| EncryptingKey::ecb(key)?.encrypt(block).map(drop))
+    apply_cipher(read, realm, sector, user, |key, block| EncryptingKey::ecb(key)?.encrypt(block).map(drop))
 }
 
 /// Returns the ID of the user who has this subject in a sector.
@@ -72,10 +74,10 @@ pub(crate) fn to_user_id(
     sector: &str,
     subject: UserId,
 ) -> Result<UserId, AbortError> {
-    if let Some(user) = find_imported(read, (realm, sector), SUBJECT_TO_USER, subject)? {
+    if let Some(user) = find_imported(read, realm, sector, SUBJECT_TO_USER, subject)? {
         return Ok(user);
     }
-    apply_cipher(read, (realm, sector), subject, |key, block| {
+    apply_cipher(read, realm, sector, subject, |key, block| {
         DecryptingKey::ecb(key)?.decrypt(block, DecryptionContext::None).map(drop)
     })
 }

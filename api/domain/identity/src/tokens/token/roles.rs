@@ -29,7 +29,8 @@ impl TokenRoles {
     pub(super) fn load<'a>(
         read: &impl Read,
         client: &StoredRecord<Clients>,
-        (token_user, profile): (&TokenUser, JwtProfile),
+        token_user: &TokenUser,
+        profile: JwtProfile,
         applications: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, AbortError> {
         let mut catalogues = CatalogueCache::new(read, &client.key.0);
@@ -111,7 +112,7 @@ pub(super) fn current_role_claims(
     if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
         applications = vec![&claims.client_id];
     }
-    let mut now = TokenRoles::load(read, client, (token_user, profile), applications.iter().copied())?
+    let mut now = TokenRoles::load(read, client, token_user, profile, applications.iter().copied())?
         .to_claims(profile, &applications);
     retain_common(&mut now, &claims.rest);
     Ok(now)

@@ -37,7 +37,8 @@ pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Resu
 fn evaluate_policies(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
-    (token_user, policies): (&TokenUser, &[StoredRecord<ScopePolicies>]),
+    token_user: &TokenUser,
+    policies: &[StoredRecord<ScopePolicies>],
     scopes: &ScopeList,
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
     let policies = ApplicablePolicies::for_user(policies, token_user.facts())?;
@@ -59,12 +60,7 @@ pub fn list_permitted_scopes(
     user: StoredRecord<Users>,
     scopes: &ScopeList,
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
-    evaluate_policies(
-        read,
-        realm,
-        (&TokenUser::load(read, realm, user)?, &scope_policy::list(read, &realm.key)?),
-        scopes,
-    )
+    evaluate_policies(read, realm, &TokenUser::load(read, realm, user)?, &scope_policy::list(read, &realm.key)?, scopes)
 }
 
 /// A change to one scope policy, to be simulated for users.
@@ -100,7 +96,7 @@ impl ScopePolicySimulation {
             return Ok([Vec::new(), Vec::new()]);
         }
         let granted_under = |policies| -> Result<Vec<Scope>, AbortError> {
-            Ok(evaluate_policies(read, realm, (&token_user, policies), &self.scopes)?
+            Ok(evaluate_policies(read, realm, &token_user, policies, &self.scopes)?
                 .into_iter()
                 .map(|(scope, _)| scope)
                 .collect())

@@ -89,7 +89,7 @@ pub fn build_userinfo(
     out.extend(build_claims(&token_user, &scopes, &token.claims));
     let profile = JwtProfile::from_claims(&token.claims);
     let client_ids = [active.client.key.1.as_str()];
-    let roles = TokenRoles::load(read, &active.client, (&token_user, profile), client_ids)?;
+    let roles = TokenRoles::load(read, &active.client, &token_user, profile, client_ids)?;
     if !roles.is_empty()
         && (Amr::is_multi_factor(&token.authentication().1)
             || !access::roles_require_second_factor(read, realm, token_user.id())?)

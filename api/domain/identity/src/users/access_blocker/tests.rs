@@ -180,7 +180,7 @@ impl Fixture {
                 let anonymous = Caller::anonymous(None, "");
                 let outcome = fixture.transact(|tx| {
                     let anna = user::get(tx, &vo(), ANNA)?.unwrap();
-                    crate::authentication::signin::with_provider(tx, &realm, (anna, &by), &new, None, &anonymous)
+                    crate::authentication::signin::with_provider(tx, &realm, anna, &by, &new, None, &anonymous)
                 });
                 matches!(outcome, Ok(SignInProgress::SignedIn(_)))
             }),
@@ -209,7 +209,7 @@ impl Fixture {
             AccessMethod::OneTimeLink => {
                 let token = TokenHash::digest(b"link");
                 let kind = LinkKind::SetPassword;
-                fixture.transact(|tx| one_time_link::create(tx, &vo(), ANNA, kind, (token, HOUR), &root())).unwrap();
+                fixture.transact(|tx| one_time_link::create(tx, &vo(), ANNA, kind, token, HOUR, &root())).unwrap();
                 Box::new(move || {
                     fixture.store.with_view(|view| one_time_link::validate(view, &vo(), &token)).unwrap().is_ok()
                 })

@@ -150,13 +150,8 @@ pub fn grant(
     if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
         return reject(error);
     }
-    if access::extends_own_role(
-        tx,
-        realm,
-        caller,
-        (&AnyRole::Administrative(role), holder),
-        ends_ms.unwrap_or_default(),
-    )? {
+    if access::extends_own_role(tx, realm, caller, &AnyRole::Administrative(role), holder, ends_ms.unwrap_or_default())?
+    {
         return reject(RoleError::ExtendsOwnRole);
     }
     if let (RoleHolder::User(user), Some(storage)) = (holder, role.legacy_storage()) {

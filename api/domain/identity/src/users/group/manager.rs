@@ -58,7 +58,7 @@ pub fn add_manager(
     if tx.get::<GroupManagers>(&key)?.is_some() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    access::authorize_permanent_grant(tx, realm, caller, (Role::Manager(group), user))?;
+    access::authorize_permanent_grant(tx, realm, caller, Role::Manager(group), user)?;
     if list_managers(tx, realm, group)?.len() >= MAX_MANAGERS {
         return reject(GroupManagerError::TooMany);
     }

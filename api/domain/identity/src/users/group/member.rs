@@ -113,7 +113,8 @@ impl JoinPlan {
         &self,
         read: &impl Read,
         realm: &RealmId,
-        (user, group): (UserId, GroupId),
+        user: UserId,
+        group: GroupId,
         caller: &Caller,
     ) -> Result<(), AbortError> {
         // A manager of a subgroup may not add users to its ancestors.
@@ -200,7 +201,7 @@ pub fn add_member(
         replaced.filter(|held_date| period.is_some_and(|period| period.ends_ms != held_date.row.extended_ms));
     let changed = plan.len() > 0 || replaced.is_some();
     if changed {
-        plan.authorize(tx, realm, (user, group), caller)?;
+        plan.authorize(tx, realm, user, group, caller)?;
         plan.write(tx, realm, user, group, &allowed)?;
     }
     if let Some(held_date) = replaced {
@@ -232,7 +233,7 @@ pub fn authorize_add_member(
                 })?
         {
             access::authorize(read, realm, caller, Permission::ManageGroup(group))?;
-            plan.authorize(read, realm, (user, group), caller)?;
+            plan.authorize(read, realm, user, group, caller)?;
         }
     }
     Ok(())

@@ -168,7 +168,7 @@ pub fn set_authority(
     }
     *flag = granted;
     if granted {
-        access::authorize_permanent_grant(tx, realm, caller, (role, id))?;
+        access::authorize_permanent_grant(tx, realm, caller, role, id)?;
     } else {
         if authority == Authority::Administrator && administrators::is_last_administrator(tx, realm, &stored)? {
             return reject(UserStatusError::LastAdministrator);

@@ -97,7 +97,9 @@ fn build_patch(
 pub(super) fn write(
     tx: &mut Tx<'_>,
     context: &ConfigContext,
-    (name, desired, secrets): (&str, &ItemFields, &BTreeMap<String, Secret>),
+    name: &str,
+    desired: &ItemFields,
+    secrets: &BTreeMap<String, Secret>,
     old: Option<&StoredItem>,
     random: &[u8; 64],
 ) -> ConfigResult<WriteReport> {

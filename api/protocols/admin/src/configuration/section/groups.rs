@@ -103,7 +103,7 @@ fn validate_spelling(tx: &Tx<'_>, context: &ConfigContext, name: &str) -> Config
     })
 }
 
-fn rename(tx: &mut Tx<'_>, context: &ConfigContext, id: GroupId, (old_name, name): (&str, &str)) -> ConfigResult<()> {
+fn rename(tx: &mut Tx<'_>, context: &ConfigContext, id: GroupId, old_name: &str, name: &str) -> ConfigResult<()> {
     let (parent, leaf) = split_full_name(tx, context, name)?;
     let renamed_in_place =
         old_name.rsplit_once('/').map_or_else(|| leaf.to_owned(), |(parent_name, _)| format!("{parent_name}/{leaf}"));
@@ -124,7 +124,8 @@ fn parse_id(old: &StoredItem) -> Result<GroupId, AbortError> {
 pub(super) fn write(
     tx: &mut Tx<'_>,
     context: &ConfigContext,
-    (name, desired): (&str, &ItemFields),
+    name: &str,
+    desired: &ItemFields,
     old: Option<&StoredItem>,
     random: &[u8; 64],
 ) -> ConfigResult<()> {
@@ -133,7 +134,7 @@ pub(super) fn write(
     let attributes = to_record_parts(&attributes);
     if let Some(old) = old {
         if let Some(old_name) = old.fields.get(GROUP_NAME).and_then(Value::as_str) {
-            rename(tx, context, parse_id(old)?, (old_name, name))?;
+            rename(tx, context, parse_id(old)?, old_name, name)?;
         }
         let description = Some(description);
         let external_id = Some(external_id);

@@ -175,7 +175,7 @@ pub(super) fn write(
 ) -> ConfigResult<WriteReport> {
     let id = parse_id(name)?;
     let before = SourceConfig::load(tx, &context.realm, &id)?;
-    woad_identity_sources::save(tx, (&context.realm, &id), change, &context.caller).into_result()?;
+    woad_identity_sources::save(tx, &context.realm, &id, change, &context.caller).into_result()?;
     let after = SourceConfig::load(tx, &context.realm, &id)?;
     let differs = |entry: &&&SourceSetting| {
         let [before, after] = [&before, &after].map(|source| source.as_ref().map_or("", |source| source.secret(entry)));
@@ -188,5 +188,5 @@ pub(super) fn write(
 }
 
 pub(super) fn delete(tx: &mut Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
-    Ok(woad_identity_sources::delete(tx, (&context.realm, &parse_id(name)?), &context.caller).into_result()?)
+    Ok(woad_identity_sources::delete(tx, &context.realm, &parse_id(name)?, &context.caller).into_result()?)
 }

@@ -155,9 +155,9 @@ pub(super) fn write(
             identity_sources::validate_group_parent(tx, context, fields, old)?;
             return identity_sources::write(tx, context, name, &prepared.source_change);
         }
-        ConfigSection::Clients => return clients::write(tx, context, (name, fields, secrets), old, &prepared.random),
+        ConfigSection::Clients => return clients::write(tx, context, name, fields, secrets, old, &prepared.random),
         ConfigSection::Aup => realm::write_aup(tx, context, fields)?,
-        ConfigSection::Groups => groups::write(tx, context, (name, fields), old, &prepared.random)?,
+        ConfigSection::Groups => groups::write(tx, context, name, fields, old, &prepared.random)?,
         ConfigSection::Scopes => scopes::write(tx, context, name, fields)?,
         ConfigSection::Roles => roles::write(tx, context, name, fields)?,
         ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, fields)?,

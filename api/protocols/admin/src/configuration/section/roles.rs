@@ -46,12 +46,12 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desire
     for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default()
     {
         if !holders.contains(&old) {
-            role::revoke(tx, realm, (&role_name, old), caller)?;
+            role::revoke(tx, realm, &role_name, old, caller)?;
         }
     }
     role::define(tx, realm, &role_name, &RoleSettings { description, includes, needs_approval }, caller)?;
     for holder in holders {
-        role::grant(tx, realm, (&role_name, holder), MembershipPeriod::default(), caller)?;
+        role::grant(tx, realm, &role_name, holder, MembershipPeriod::default(), caller)?;
     }
     Ok(())
 }

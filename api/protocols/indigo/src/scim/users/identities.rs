@@ -208,7 +208,8 @@ fn is_matching_key(input: &SshKeyInput, key: &SshKey) -> bool {
 /// Removes the specified identities, ignoring those that the user does not have.
 pub(super) fn remove(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, UserId),
+    realm: &RealmId,
+    id: UserId,
     row: &User,
     input: &UserExtensionInput,
     caller: &Caller,

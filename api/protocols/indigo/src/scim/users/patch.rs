@@ -241,7 +241,7 @@ impl PreparedOperation {
     ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
         let id = user.key.1;
         if self.op == PatchOp::Remove {
-            identities::remove(tx, (&realm.key, id), &user.row, self.value.extension(), &call.caller)?;
+            identities::remove(tx, &realm.key, id, &user.row, self.value.extension(), &call.caller)?;
             if self.value.photos.is_some() {
                 let photos = Some(user.row.photos.iter().skip(1).cloned().collect());
                 let fields = UserPatch { photos, ..UserPatch::default() };

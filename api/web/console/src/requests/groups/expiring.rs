@@ -175,7 +175,7 @@ pub(crate) async fn submit(
     let caller = &visitor.caller;
     let mut last_error = None;
     for user in selected {
-        let result = visitor.transact(|tx| extend(tx, realm, (user, group), expiry_ms, caller)).await?;
+        let result = visitor.transact(|tx| extend(tx, realm, user, group, expiry_ms, caller)).await?;
         if let Err(error) = result {
             last_error = Some(error);
         }

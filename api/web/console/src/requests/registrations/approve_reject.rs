@@ -57,7 +57,7 @@ pub(super) async fn decide_one(
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     if visitor.is_redisplay() {
-        return render(&visitor, (StatusCode::OK, None)).await;
+        return render(&visitor, StatusCode::OK, None).await;
     }
     let form = visitor.form();
     let decision = parse_decision(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
@@ -68,7 +68,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
     if selected.is_empty() {
         let error = Some(visitor.lang().text("requests-none-chosen"));
-        return render(&visitor, (StatusCode::BAD_REQUEST, error)).await;
+        return render(&visitor, StatusCode::BAD_REQUEST, error).await;
     }
     let mut outcomes = Vec::with_capacity(selected.len());
     for id in selected {

@@ -49,7 +49,8 @@ struct RegistrationListPage {
 /// Renders the page, with the errors of the previous submission.
 pub(super) async fn render(
     visitor: &AuthenticatedRequest,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
@@ -104,5 +105,5 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
 /// Lists the pending registration requests.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, (StatusCode::OK, None)).await
+    render(&visitor, StatusCode::OK, None).await
 }

@@ -218,7 +218,7 @@ pub(super) async fn undo_memberships(
     let mut failure = 0_usize;
     for (user, previous) in before.by_user() {
         let outcome = visitor.transact(|tx| {
-            match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {
+            match undo::restore_memberships(tx, visitor.realm(), user, &previous, &visitor.caller) {
                 Err(abort)
                     if matches!(
                         abort.denial(),

@@ -81,7 +81,7 @@ async fn sign_in_user(
     let device = visit.call.cookie(cookie::DEVICE);
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
-        oidc_upstream::complete_login(tx, &realm, (source, identity), &session, device, &caller)
+        oidc_upstream::complete_login(tx, &realm, source, identity, &session, device, &caller)
     });
     let progress = match result.await? {
         Ok(progress) => progress.ok_or_else(|| visit.fail(PageErrorKind::Stale))?,
@@ -124,8 +124,9 @@ async fn process_response(
     complete_sign_in(
         visit,
         source,
-        (login_state, continuation),
-        handle_callback(&source_context, (remote, &realm.row), login_state, (callback_params, code)).await,
+        login_state,
+        continuation,
+        handle_callback(&source_context, remote, &realm.row, login_state, callback_params, code).await,
     )
     .await
 }
@@ -135,7 +136,8 @@ async fn process_response(
 pub(crate) async fn complete_sign_in(
     visit: &PageRequest,
     source: &SourceConfig,
-    (login_state, continuation): (&UpstreamLoginState, &str),
+    login_state: &UpstreamLoginState,
+    continuation: &str,
     outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
 ) -> Result<Response, PageError> {
     let realm = &visit.call.realm;

@@ -49,7 +49,8 @@ async fn handle_logout_request(
         let session_before = visit.session_to_terminate(tx)?;
         let result = logout::handle_request(
             tx,
-            (realm, &identity_provider),
+            realm,
+            &identity_provider,
             &received,
             session_before.as_ref(),
             &visit.call.caller(None),
@@ -92,7 +93,7 @@ pub(super) async fn logout_get(
     match visit.view(Freshness::Local, |view| round.clone().next_step(view, realm, &identity_provider, &id)).await? {
         LogoutStep::Notify(url, name, rest) => {
             let cookie_value = visit.view(Freshness::Local, |view| rest.to_continuation(view, realm)).await?;
-            render_external_logout(&visit, (&name, url), &cookie_value).await
+            render_external_logout(&visit, &name, url, &cookie_value).await
         }
         LogoutStep::Finish(url) => Ok(page::see_other(url.as_deref().unwrap_or(SIGNED_OUT_URL))),
     }

@@ -79,7 +79,7 @@ async fn resolve_outcome(
         return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
     let redeemed = visit.transact(|tx| match visit.session(tx)? {
-        Some(session) => saml_idp::redeem(tx, &visit.call.realm, (pending, code), &session),
+        Some(session) => saml_idp::redeem(tx, &visit.call.realm, pending, code, &session),
         None => Ok(TxDecision::NoWrite(None)),
     });
     redeemed.await

@@ -100,7 +100,8 @@ async fn consume_response(
         .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     let outcome = saml_sp::handle_response(
         &SourceRequestContext::anonymous(&visit.services, &visit.call.context),
-        (remote, &realm.row),
+        remote,
+        &realm.row,
         login_state,
         &verified,
     )
@@ -111,8 +112,7 @@ async fn consume_response(
     let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
         && source.is_on(setting::FEDERATION);
     let mut response =
-        complete_sign_in(visit, source, (login_state, login_state.continuation(&verified.relay_state)), outcome)
-            .await?;
+        complete_sign_in(visit, source, login_state, login_state.continuation(&verified.relay_state), outcome).await?;
     let idp_cookie = should_remember.then(|| discovery::remember_idp_cookie(&verified.assertion.issuer)).flatten();
     response.headers_mut().extend(idp_cookie.map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)

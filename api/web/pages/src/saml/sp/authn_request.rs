@@ -47,7 +47,7 @@ pub(crate) async fn build_sign_in_url(
             ProviderFailureReason::Unavailable.redirect_to_login(source, continuation)
         }));
     };
-    Ok(saml_sp::build_sign_in_url(&service_provider, (source, &idp), (login_state, continuation), now))
+    Ok(saml_sp::build_sign_in_url(&service_provider, source, &idp, login_state, continuation, now))
 }
 
 /// Returns a redirect to the IdP with this entity ID, if an identity source has it.

@@ -54,7 +54,7 @@ pub(crate) async fn redirect_to_idp_logout(
     } else {
         remote.source().display_name()
     };
-    render_external_logout(visit, (name, url), &cookie_value).await.map(Some)
+    render_external_logout(visit, name, url, &cookie_value).await.map(Some)
 }
 
 /// Executes an IdP's logout request, under the first identity source to which it is addressed. Returns the URL to
@@ -86,13 +86,14 @@ async fn execute_logout_request(
         };
         let caller = visit.call.caller(None);
         if !visit
-            .transact(|tx| saml_sp::logout::terminate_sessions(tx, (remote.source(), idp), &request, &caller))
+            .transact(|tx| saml_sp::logout::terminate_sessions(tx, remote.source(), idp, &request, &caller))
             .await?
         {
             return Ok(Err(SamlMessageError::Replayed));
         }
         let url = service_provider.single_logout(idp).build_response_url(
-            (&request.id, &received.relay_state),
+            &request.id,
+            &received.relay_state,
             &generate_message_id(visit)?,
             now,
         );

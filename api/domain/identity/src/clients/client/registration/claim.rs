@@ -25,7 +25,7 @@ pub(crate) fn claim(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserI
         && list_owners(tx, realm, id)?.is_empty()
         && !is_at_client_limit(tx, realm, user)?
     {
-        put(tx, (realm, id), user, true)?;
+        put(tx, realm, id, user, true)?;
     }
     Ok(())
 }

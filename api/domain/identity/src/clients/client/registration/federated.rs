@@ -62,7 +62,8 @@ pub fn is_chain_due(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<
 fn apply_metadata(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (member, old): (&FederationMember, Option<&Client>),
+    member: &FederationMember,
+    old: Option<&Client>,
     new_secret: &ClientSecret,
 ) -> Result<Result<Client, RegistrationError>, AbortError> {
     let known_scopes = realm_scope::list_known(tx, &realm.key)?;
@@ -137,7 +138,7 @@ pub fn register_member(
         );
     }
     let is_new = old.is_none();
-    let mut row = match apply_metadata(tx, realm, (member, old.as_ref()), new_secret)? {
+    let mut row = match apply_metadata(tx, realm, member, old.as_ref(), new_secret)? {
         Ok(row) => row,
         Err(error) => return reject(error),
     };

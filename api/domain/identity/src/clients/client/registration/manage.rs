@@ -128,7 +128,7 @@ fn apply_metadata(
         provenance::record_administrator_update(tx, &realm.row, stored, &fields, &mut client)?;
         return Ok(Ok((client, rejected_scopes)));
     }
-    let checked = provenance::record_owner_update(tx, (&realm.row, &known_scopes), old, &mut client)?
+    let checked = provenance::record_owner_update(tx, &realm.row, &known_scopes, old, &mut client)?
         .and_then(|()| sector::enforce(tx, (&realm.key, request.id), Some(old), &client));
     Ok(checked.map(|()| (client, rejected_scopes)).map_err(Into::into))
 }

@@ -52,12 +52,13 @@ pub(super) fn is_at_client_limit(read: &impl Read, realm: &RealmId, user: UserId
 }
 
 pub(super) fn add(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), AbortError> {
-    put(tx, (realm, client), user, false)
+    put(tx, realm, client, user, false)
 }
 
 pub(super) fn put(
     tx: &mut Tx<'_>,
-    (realm, client): (&RealmId, &ClientId),
+    realm: &RealmId,
+    client: &ClientId,
     user: UserId,
     by_consent: bool,
 ) -> Result<(), AbortError> {

@@ -16,7 +16,8 @@ pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 /// chose.
 pub(super) fn record_owner_update(
     read: &impl Read,
-    (realm, known_scopes): (&Realm, &[KnownScope]),
+    realm: &Realm,
+    known_scopes: &[KnownScope],
     old: &Client,
     new: &mut Client,
 ) -> Result<Result<(), InvalidClientError>, AbortError> {

@@ -92,7 +92,8 @@ pub fn approve(
         backchannel_logout::add_participant(
             tx,
             &session.user().key,
-            (&session.sid(), &granted.grant.sid),
+            &session.sid(),
+            &granted.grant.sid,
             &granted.prompt.client.key.1,
             None,
         )?;

@@ -116,7 +116,7 @@ pub fn redeem(
         group_limit: None,
     };
     let FirstToken { permit, user, with_refresh_token } =
-        match grant::authorize_first_token(tx, realm, client, (id, &grant), &request)? {
+        match grant::authorize_first_token(tx, realm, client, id, &grant, &request)? {
             Ok(first) => first,
             Err(grant_error) => return reject(grant_error.into()),
         };

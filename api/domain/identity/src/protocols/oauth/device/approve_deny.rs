@@ -25,7 +25,8 @@ pub fn approve(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    (user_code, displayed_scopes): (UserCode, &ScopeList),
+    user_code: UserCode,
+    displayed_scopes: &ScopeList,
     grant_id: &[u8; 16],
     caller: &Caller,
 ) -> TxResult<(), UserCodeError> {
@@ -33,7 +34,7 @@ pub fn approve(
     let result = match find(tx, &realm.key, user, user_code, caller)? {
         Ok(code) if is_approved_by(&code.row, session)? => Ok(()),
         Ok(code) => match check_pending(tx, &code)? {
-            Ok(()) => approve_pending(tx, realm, session, (code, displayed_scopes), grant_id, caller)?,
+            Ok(()) => approve_pending(tx, realm, session, code, displayed_scopes, grant_id, caller)?,
             Err(error) => Err(error),
         },
         Err(reason) => Err(reason),
@@ -53,7 +54,8 @@ fn approve_pending(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    (code, displayed_scopes): (StoredRecord<DeviceCodes>, &ScopeList),
+    code: StoredRecord<DeviceCodes>,
+    displayed_scopes: &ScopeList,
     grant_id: &[u8; 16],
     caller: &Caller,
 ) -> Result<Result<(), UserCodeError>, AbortError> {

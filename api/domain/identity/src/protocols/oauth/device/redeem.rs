@@ -124,7 +124,7 @@ pub fn redeem(
             handle_reuse(tx, realm, code, caller)
         }
         DeviceCodeState::Approved | DeviceCodeState::Redeemed => {
-            issue_tokens(tx, realm, client, presented, (code, &request))
+            issue_tokens(tx, realm, client, presented, code, &request)
         }
     }
 }
@@ -163,7 +163,8 @@ fn issue_tokens(
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedDeviceCode<'_>,
-    (code, request): (StoredRecord<DeviceCodes>, &AuthorizationRequest),
+    code: StoredRecord<DeviceCodes>,
+    request: &AuthorizationRequest,
 ) -> TxResult<RedeemedGrant, PollError> {
     let (id, grant) = code.row.grant()?;
     let grant = grant.clone();
@@ -174,7 +175,7 @@ fn issue_tokens(
         group_limit: None,
     };
     let FirstToken { permit, user, with_refresh_token } =
-        match grant::authorize_first_token(tx, realm, client, (id, &grant), &token_request)? {
+        match grant::authorize_first_token(tx, realm, client, id, &grant, &token_request)? {
             Ok(first) => first,
             Err(error) => return reject(error.into()),
         };

@@ -75,7 +75,7 @@ impl DeviceFixture {
         let realm = self.flow.fixture.realm();
         let displayed = ScopeList::parse(displayed).unwrap();
         let id = self.flow.unique_bytes();
-        self.run_in_session(|tx, session, caller| approve(tx, &realm, session, (code, &displayed), &id, caller))
+        self.run_in_session(|tx, session, caller| approve(tx, &realm, session, code, &displayed, &id, caller))
     }
 
     pub(crate) fn deny(&self, code: UserCode) -> Result<(), UserCodeError> {

@@ -106,7 +106,7 @@ fn create_grant(
         group_limit: groups,
     };
     let FirstToken { permit, user, with_refresh_token } =
-        match grant::authorize_first_token(tx, realm, client, (request.grant_id, &record), &token_request)? {
+        match grant::authorize_first_token(tx, realm, client, request.grant_id, &record, &token_request)? {
             // The scopes may have come from policies for groups that the limit excludes.
             Ok(first) if first.permit.scopes().is_empty() => return Ok(Err(GrantError::NoScope)),
             Ok(first) => first,

@@ -204,7 +204,7 @@ fn authorize_refresh(
     let grant_type = GrantType::RefreshToken;
     let expires_in = presented.expires_in;
     let request = GrantTokenRequest { grant_type, scopes: &scopes, audience: &audience, expires_in, group_limit: None };
-    Ok(grant::authorize_token(read, realm, client, (id, grant), &request)?
+    Ok(grant::authorize_token(read, realm, client, id, grant, &request)?
         .map_err(|error| GrantError::from(error).into()))
 }
 
