@@ -107,7 +107,7 @@ async fn authenticator_app_is_added_required_and_removed() {
 }
 
 #[tokio::test]
-async fn c3_lg13_password_alone_cannot_skip_a_step_or_add_a_factor() {
+async fn password_alone_cannot_skip_a_step_or_add_a_factor() {
     let fixture = Fixture::new();
     sign_in_with_app(&fixture).await;
     let thief = browser_after_password(&fixture, VERIFY_PATH).await;
@@ -138,7 +138,7 @@ async fn c3_lg13_password_alone_cannot_skip_a_step_or_add_a_factor() {
 }
 
 #[tokio::test]
-async fn c1_password_reset_by_link_changes_nothing_else() {
+async fn password_reset_by_link_changes_nothing_else() {
     let fixture = Fixture::new();
     sign_in_with_app(&fixture).await;
     let browser = fixture.browser();
@@ -150,7 +150,7 @@ async fn c1_password_reset_by_link_changes_nothing_else() {
 }
 
 #[tokio::test]
-async fn c2_c16_one_secret_per_browser_and_old_app_works_until_new_one_is_confirmed() {
+async fn one_secret_per_browser_and_old_app_works_until_new_one_is_confirmed() {
     let fixture = Fixture::new();
     let (browser, old, _) = sign_in_with_app(&fixture).await;
     let new = AuthenticatorApp::from_page(&open_add_factor_page(&browser).await.text).unwrap();
@@ -171,7 +171,7 @@ async fn c2_c16_one_secret_per_browser_and_old_app_works_until_new_one_is_confir
 }
 
 #[tokio::test]
-async fn c3_first_required_factor_needs_email_link_bound_to_this_browser() {
+async fn first_required_factor_needs_email_link_bound_to_this_browser() {
     let fixture = Fixture::new();
     update_settings(&fixture, SettingsPatch { mail_language: Some("en".into()), ..SettingsPatch::default() });
     let set_email = |email: &str| {
@@ -213,7 +213,7 @@ async fn c3_first_required_factor_needs_email_link_bound_to_this_browser() {
 }
 
 #[tokio::test]
-async fn c4_lg08_client_requiring_mfa_triggers_step_up_with_new_session() {
+async fn client_requiring_mfa_triggers_step_up_with_new_session() {
     let fixture = Fixture::new();
     fixture.patch_client("rp", &ClientPatch { require_second_factor: Some(true), ..ClientPatch::default() });
     let browser = fixture.signed_in("alice").await;
@@ -229,7 +229,7 @@ async fn c4_lg08_client_requiring_mfa_triggers_step_up_with_new_session() {
 }
 
 #[tokio::test]
-async fn lg14_changing_factors_requires_recent_sign_in() {
+async fn changing_factors_requires_recent_sign_in() {
     let fixture = Fixture::new();
     let (browser, ..) = sign_in_with_app(&fixture).await;
     let bob = fixture.signed_in("bob").await;
@@ -276,7 +276,7 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
 }
 
 #[tokio::test]
-async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
+async fn passwordless_sign_in_needs_user_verification_and_opt_in() {
     let fixture = Fixture::new();
     let mut phone = Passkey::new(ORIGIN, PasskeyAlgorithm::Es256);
     let mut key = Passkey::new(ORIGIN, PasskeyAlgorithm::EdDsa);
@@ -303,7 +303,7 @@ async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
 }
 
 #[tokio::test]
-async fn c14_other_host_names_redirect_to_the_passkey_host() {
+async fn other_host_names_redirect_to_the_passkey_host() {
     let fixture = Fixture::new();
     let hosts = ["iam.example.org", "login.example.net"].map(|host| HostName::parse(host).unwrap());
     let patch = RealmPatch { hosts: Some(hosts.into()), ..RealmPatch::default() };

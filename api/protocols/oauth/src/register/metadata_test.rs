@@ -115,7 +115,7 @@ async fn invalid_values_are_rejected_with_a_reason() {
 }
 
 #[tokio::test]
-async fn c10_pairwise_sector_is_the_single_host_of_the_redirect_uris() {
+async fn pairwise_sector_is_the_single_host_of_the_redirect_uris() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
     let mut metadata = metadata_with("subject_type", json!("pairwise"));
     metadata["redirect_uris"] = json!(["https://App.example/a", "https://app.example:8443/b"]);

@@ -82,7 +82,7 @@ fn sign_in_in_same_browser(flow: &FlowFixture, user_id: crate::UserId) {
 }
 
 #[test]
-fn c8_signing_out_everywhere_sends_one_message_per_session_including_timed_out_ones() {
+fn signing_out_everywhere_sends_one_message_per_session_including_timed_out_ones() {
     let flow = setup();
     let idle = sign_in_for_sid(&flow);
     flow.fixture.advance_seconds(86_400);
@@ -97,7 +97,7 @@ fn c8_signing_out_everywhere_sends_one_message_per_session_including_timed_out_o
 }
 
 #[test]
-fn c9_token_revocation_does_not_end_the_session_or_notify_clients() {
+fn token_revocation_does_not_end_the_session_or_notify_clients() {
     let flow = setup();
     let sid = sign_in_for_sid(&flow);
     let code = flow.issue_code(&WEB_QUERY.replace("=web", "=other"));
@@ -141,7 +141,7 @@ fn clients_are_notified_of_a_new_password_suspension_or_deletion() {
 }
 
 #[test]
-fn ir11_jw09_each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout() {
+fn each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout() {
     let flow = setup();
     let sid = sign_in_for_sid(&flow);
     sign_out(&flow);

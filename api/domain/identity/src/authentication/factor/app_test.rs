@@ -21,7 +21,7 @@ fn enter_code(fixture: &TestRealm, code: &str) -> Result<(), VerifyFactorError> 
 }
 
 #[test]
-fn lg11_time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
+fn time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
     let fixture = setup();
     let app = enrol_app(&fixture, ANNA, None);
     let earlier = current_code(&fixture, &app);
@@ -39,7 +39,7 @@ fn lg11_time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
 }
 
 #[test]
-fn lg12_a_recovery_code_is_accepted_once_and_is_not_stored() {
+fn a_recovery_code_is_accepted_once_and_is_not_stored() {
     let fixture = setup();
     enrol_app(&fixture, ANNA, None);
     let code = test_recovery_codes().reveal().swap_remove(3);

@@ -29,7 +29,7 @@ fn passwordless_sign_in_proves_two_factors_with_each_algorithm() {
 }
 
 #[test]
-fn lg19_c5_assertions_for_other_sites_or_users_or_without_user_presence_are_rejected() {
+fn assertions_for_other_sites_or_users_or_without_user_presence_are_rejected() {
     type DeviceMutation = fn(&mut Device);
     let table: [(DeviceMutation, PasskeyError); 9] = [
         (|device| device.origin = "https://badvo.example.org".into(), PasskeyError::WrongOrigin),
@@ -59,7 +59,7 @@ fn lg19_c5_assertions_for_other_sites_or_users_or_without_user_presence_are_reje
 }
 
 #[test]
-fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
+fn challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     let fixture = setup();
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
     let response = sign_challenge(&fixture, &mut passkey);
@@ -81,7 +81,7 @@ fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
 }
 
 #[test]
-fn c13_counter_regression_and_backup_flag_change_are_audited_but_accepted() {
+fn counter_regression_and_backup_flag_change_are_audited_but_accepted() {
     let fixture = setup();
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
     let mut changes = |change: fn(&mut Device)| {

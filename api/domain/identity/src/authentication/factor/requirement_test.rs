@@ -111,7 +111,7 @@ fn new_requirement_applies_at_the_next_authorization_and_keeps_refresh_tokens() 
 }
 
 #[test]
-fn c4_client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
+fn client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
     let flow = FlowFixture::new();
     let steps_up =
         |more: &str| matches!(flow.evaluate(&format!("{WEB_QUERY}&{more}")), AuthorizeDecision::SecondFactor);
@@ -131,7 +131,7 @@ fn c4_client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
 }
 
 #[test]
-fn c6_a_device_is_approved_only_by_a_session_with_the_factor() {
+fn a_device_is_approved_only_by_a_session_with_the_factor() {
     let devices = DeviceFixture::new();
     require_factor_for_client(&devices.flow);
     let authorization = devices.request_codes("web");

@@ -50,7 +50,7 @@ fn each_sector_has_one_consistent_subject_that_is_not_the_user_id() {
 }
 
 #[test]
-fn c10_logout_and_requests_understand_a_pairwise_subject() {
+fn logout_and_requests_understand_a_pairwise_subject() {
     let flow = FlowFixture::new();
     flow.patch_client("web", &ClientPatch { pairwise_sector: Some("rp.example".into()), ..ClientPatch::default() });
     let permit = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit;
