@@ -24,6 +24,11 @@ const ORGANISATIONS: (u16, &str) = (
     200,
     r#"{"organisations":[{"id":"g1","group":"acme","name":"Acme","domains":["a.example"],"identity_manager":"corp"}]}"#,
 );
+const EXCHANGE_POLICIES: (u16, &str) = (
+    200,
+    r#"{"exchange_policies":[{"id":1,"revision":7,"created_ms":1,"description":"d","rule":"PERMIT","from":"a",
+        "to_scope":"s","scopes":[{"rule":"DENY","matching":"REGEXP","scope":"x.*"}]}]}"#,
+);
 
 /// Runs a command line, and returns its exit code and everything that it printed.
 fn run(node: &FakeNode, line: &str) -> (i32, String) {
@@ -52,6 +57,7 @@ fn create_of_an_existing_object_and_update_of_a_missing_one_change_nothing() {
         ("aup create --page https://a.example --yes", vec![EMPTY], "already exists"),
         ("subscription update crm --new-key", vec![SUBSCRIPTIONS], "there is no subscription crm"),
         ("app-role update admin --description d", vec![ROLES], "there is no role admin"),
+        ("exchange update 2 --to-any", vec![EXCHANGE_POLICIES], "there is no exchange policy 2"),
         ("organisation update cms --name C", vec![GROUP, EMPTY], "there is no organisation cms"),
         ("aup update --page https://a.example --yes", vec![NO_AUP], "has no AUP"),
     ] {
@@ -160,6 +166,51 @@ fn exchange_create_sends_the_same_request_as_permit_and_deny() {
 }
 
 #[test]
+fn exchange_update_keeps_the_fields_that_are_not_given() {
+    let scopes = json!([{"rule": "DENY", "matching": "REGEXP", "scope": "x.*"}]);
+    let openid = json!([{"rule": "PERMIT", "matching": "EQ", "scope": "openid"}]);
+    for (options, expected) in [
+        ("--to b", json!({"description": "d", "rule": "PERMIT", "from": "a", "to": "b", "scopes": scopes})),
+        ("--from-any --description=", json!({"description": "", "rule": "PERMIT", "to_scope": "s", "scopes": scopes})),
+        ("--to-any --scope openid", json!({"description": "d", "rule": "PERMIT", "from": "a", "scopes": openid})),
+        ("--rule deny --all-scopes", json!({"description": "d", "rule": "DENY", "from": "a", "to_scope": "s"})),
+    ] {
+        let node = FakeNode::with_responses(&[EXCHANGE_POLICIES, EMPTY]);
+        assert_eq!(run(&node, &format!("exchange update 1 {options}")).0, 0, "{options}");
+        assert_eq!(node.requests()[1], "PUT /v1/realms/vo/exchange-policies/1");
+        assert_eq!(serde_json::from_str::<Value>(&node.bodies()[1]).unwrap(), expected, "{options}");
+    }
+    let node = FakeNode::with_responses(&[EXCHANGE_POLICIES]);
+    let (code, text) = run(&node, "exchange update 1 --rule deny");
+    assert!(code == 2 && text.contains("add --all-scopes") && methods(&node) == "GET", "{text}");
+}
+
+#[test]
+fn list_prints_only_that_part_of_a_user_or_source() {
+    const OBJECT: &str = r#"{"user_name":"other","attributes":[{"name":"shell","value":"zsh"}],
+        "labels":[{"prefix":"hr","name":"status","value":"ok"}],
+        "certificates":[{"subject":"CN=a","issuer":"CN=b","label":"laptop","primary":true}],
+        "ssh_keys":[{"fingerprint":"abc","label":"desk","primary":true}],
+        "linked":[{"kind":"oidc","issuer":"https://idp","subject":"42"}],"keys":[{"id":"1a2b"}]}"#;
+    let object: Value = serde_json::from_str(OBJECT).unwrap();
+    for (noun, field, row) in [
+        ("user attribute", "attributes", "shell zsh"),
+        ("user label", "labels", "hr status ok"),
+        ("user certificate", "certificates", "CN=a CN=b laptop"),
+        ("user ssh-key", "ssh_keys", "abc desk"),
+        ("user link-identity", "linked", "oidc https://idp 42"),
+        ("source key", "keys", "1a2b"),
+    ] {
+        let node = FakeNode::with_responses(&[(200, OBJECT)]);
+        let (code, text) = run(&node, &format!("{noun} list x"));
+        let cells: Vec<&str> = text.lines().skip(1).flat_map(str::split_whitespace).collect();
+        assert!(code == 0 && cells.join(" ").starts_with(row), "{noun}: {text}");
+        let (_, text) = run(&node, &format!("{noun} list x -o json"));
+        assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), json!({ field: object[field] }));
+    }
+}
+
+#[test]
 fn usage_errors_say_what_to_do_and_send_nothing() {
     for (line, expected) in [
         ("webhook create crm --to https://a.example", "woadctl subscription create"),
@@ -168,6 +219,9 @@ fn usage_errors_say_what_to_do_and_send_nothing() {
         ("subscription update hr", "no changes specified"),
         ("app-role update wiki/admin", "no changes specified"),
         ("organisation update acme", "no changes specified"),
+        ("exchange update 1", "no changes specified"),
+        ("exchange update 1 --scope=", "--all-scopes"),
+        ("exchange update 1 --from a --from-any", "cannot be used with"),
     ] {
         let node = FakeNode::with_responses(&[EMPTY]);
         let (code, text) = run(&node, line);

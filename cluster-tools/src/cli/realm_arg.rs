@@ -43,6 +43,8 @@ pub(super) struct RealmSlot {
     is_required: bool,
     /// The names of the other required positional arguments, such as `user`.
     other_positionals: Vec<String>,
+    /// Whether an optional positional argument follows the realm, as the group does in `group tree`.
+    has_optional_positional: bool,
 }
 
 /// The arguments of a command line, after its realm has been put where the parser expects it.
@@ -148,8 +150,12 @@ impl RealmSlot {
         positionals.first().copied().filter(|_| positionals.len() > command.get_positionals().count())
     }
 
-    /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users.
+    /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users,
+    /// or the optional argument that follows the realm.
     fn hint(&self) -> Option<String> {
+        if self.is_positional && self.other_positionals.is_empty() && self.has_optional_positional {
+            return Some("The first argument is read as the realm, unless you specify one with --realm".to_owned());
+        }
         let one = |name: &String| format!("one {name}");
         let others: Vec<String> = self.other_positionals.iter().map(one).collect();
         let takes = others.join(" and ");
@@ -294,6 +300,7 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command
         is_positional: realm.is_positional(),
         is_required: realm.is_required_set(),
         other_positionals: others,
+        has_optional_positional: current.get_positionals().any(|arg| !arg.is_required_set()),
     });
     (start, current, slot)
 }
@@ -402,6 +409,7 @@ mod tests {
         };
         assert!(hint("user suspend alice bob").unwrap().contains("one user"));
         assert!(hint("member add atlas alice bob").unwrap().contains("one group and one user"));
+        assert!(hint("group tree cms").unwrap().contains("--realm"));
         assert_eq!((hint("user list vo"), hint("user show alice --realm vo")), (None, None));
     }
 

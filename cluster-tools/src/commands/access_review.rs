@@ -7,9 +7,9 @@ use woad_admin_api::authorization::{
     ExtendReviewRequest, REPORT, REVIEWS,
 };
 
-use super::OperatorContext;
 use super::report::{self, ReportFormatArgs};
 use super::role::RoleHolderArgs;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -115,10 +115,8 @@ impl ConfirmReviewArgs {
         let ReviewArgs { realm, id } = &self.campaign;
         let is_target = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
         let lookup = ApiCall::new(&REVIEWS, &[realm]);
-        let label = format!("access review {id}");
-        operator
-            .confirm_listed(&self.confirmation, (lookup, "reviews"), is_target, (&label, "review list"), question)
-            .await
+        let not_found = not_found_error(&format!("access review {id}"), "review list");
+        operator.confirm_listed(&self.confirmation, lookup, "reviews", is_target, not_found, question).await
     }
 }
 

@@ -21,8 +21,9 @@ pub(crate) enum AppPolicyCommand {
     Update(SaveAppPolicyArgs),
     /// Show the files of a version, or write them to a directory.
     Show(ShowAppPolicyArgs),
-    /// List the stored versions.
-    Versions(PolicyClientArgs),
+    /// List the stored versions of an application's policies.
+    #[command(visible_alias = "versions")]
+    List(PolicyClientArgs),
     /// Activate the files of an earlier version again, as a new version.
     Rollback(RollbackAppPolicyArgs),
 }
@@ -160,7 +161,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -
                 lines.join("\n") + "\n"
             })
         }
-        AppPolicyCommand::Versions(target) => {
+        AppPolicyCommand::List(target) => {
             let table = |response: &_| {
                 let rows = extract_rows(response, "versions", &["version", "saved_ms", "policies", "tests", "files"]);
                 render_columns(&["VERSION", "SAVED", "POLICIES", "TESTS", "FILES"], &rows)

@@ -164,25 +164,25 @@ impl AppRoleArgs {
         let full_name = self.role.trim();
         let (client, name) = full_name.split_at(full_name.rfind('/').map_or(0, |slash| slash + 1));
         let stored: String = client.chars().chain(name.trim().nfc()).collect();
-        let list = (ApiCall::new(&ROLES, &[&self.realm]), "roles");
-        operator.find_listed(list, |entry| format_cell(entry, "role") == stored).await
+        let list = ApiCall::new(&ROLES, &[&self.realm]);
+        operator.find_listed(list, "roles", |entry| format_cell(entry, "role") == stored).await
     }
 
     async fn fetch(&self, operator: &OperatorContext) -> Result<Value, CliError> {
         self.find(operator).await?.ok_or_else(|| not_found_error(&self.label(), "app-role list"))
     }
 
-    /// Stores the whole definition of the role.
-    async fn save(&self, operator: &OperatorContext, body: &Value) -> Result<(), CliError> {
+    /// Stores the whole definition of the role, and reports it with `verb`.
+    async fn save(&self, operator: &OperatorContext, body: &Value, verb: &str) -> Result<(), CliError> {
         let call = ApiCall::with_body(&DEFINE_ROLE, &[&self.realm], body).query("role", &self.role);
-        operator.call_and_report(call, format!("role {} saved", self.role)).await
+        operator.call_and_report(call, format!("role {} {verb}", self.role)).await
     }
 }
 
-async fn create_or_replace(operator: &OperatorContext, args: CreateAppRoleArgs) -> Result<(), CliError> {
+async fn create_or_replace(operator: &OperatorContext, args: CreateAppRoleArgs, verb: &str) -> Result<(), CliError> {
     let CreateAppRoleArgs { role, description, includes, needs_approval } = args;
     let body = json!({ "description": description, "includes": includes, "needs_approval": needs_approval });
-    role.save(operator, &body).await
+    role.save(operator, &body, verb).await
 }
 
 async fn update(operator: &OperatorContext, args: UpdateAppRoleArgs) -> Result<(), CliError> {
@@ -196,7 +196,7 @@ async fn update(operator: &OperatorContext, args: UpdateAppRoleArgs) -> Result<(
         "includes": updated_list(&includes, &current, "includes"),
         "needs_approval": needs_approval.unwrap_or_else(|| is_true(&current, "needs_approval")),
     });
-    role.save(operator, &body).await
+    role.save(operator, &body, "updated").await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> Result<(), CliError> {
@@ -207,9 +207,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             if args.role.find(operator).await?.is_some() {
                 return Err(already_exists_error(&args.role.label(), "app-role"));
             }
-            create_or_replace(operator, args).await
+            create_or_replace(operator, args, "created").await
         }
-        AppRoleCommand::Set(args) => create_or_replace(operator, args).await,
+        AppRoleCommand::Set(args) => create_or_replace(operator, args, "saved").await,
         AppRoleCommand::Update(args) => update(operator, args).await,
         AppRoleCommand::Show(args) => {
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))

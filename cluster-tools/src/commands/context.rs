@@ -33,18 +33,19 @@ impl OperatorContext {
         confirmation.confirm(question)
     }
 
-    /// Asks for confirmation for an object that can only be found in a list. `is_target` identifies it among the
-    /// entries of `field`. If it is missing, the error names it by `label` and suggests `list_command`.
+    /// Asks for confirmation for an object that the API only returns in lists. `is_target` identifies it among the
+    /// entries of `field`. If there is no such entry, the result is the error `not_found`.
     pub(super) async fn confirm_listed(
         &self,
         confirmation: &ConfirmationArgs,
-        (lookup, field): (ApiCall, &str),
+        list: ApiCall,
+        field: &str,
         is_target: impl Fn(&Value) -> bool,
-        (label, list_command): (&str, &str),
+        not_found: CliError,
         question: &str,
     ) -> Result<(), CliError> {
-        if !confirmation.yes && !array_field(&self.call(lookup).await?, field).iter().any(is_target) {
-            return Err(not_found_error(label, list_command));
+        if !confirmation.yes && self.find_listed(list, field, is_target).await?.is_none() {
+            return Err(not_found);
         }
         confirmation.confirm(question)
     }
@@ -53,7 +54,8 @@ impl OperatorContext {
     /// lists.
     pub(super) async fn find_listed(
         &self,
-        (list, field): (ApiCall, &str),
+        list: ApiCall,
+        field: &str,
         is_target: impl Fn(&Value) -> bool,
     ) -> Result<Option<Value>, CliError> {
         Ok(array_field(&self.call(list).await?, field).iter().find(|entry| is_target(entry)).cloned())

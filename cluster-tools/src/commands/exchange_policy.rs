@@ -1,13 +1,14 @@
 //! `woadctl exchange`: manages token exchange policies.
 
 use clap::{Args, Subcommand, ValueEnum};
+use serde::Deserialize;
 use serde_json::Value;
-use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, ExchangeScopeRule, LIST};
+use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, ExchangeScopeRule, LIST, REPLACE};
 
 use super::client::resolve_client_id;
 use super::idempotency::IdempotencyArgs;
 use super::scope_list::parse_scopes;
-use super::{OperatorContext, not_found_error};
+use super::{OperatorContext, empty_update_error, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -27,6 +28,8 @@ pub(crate) enum ExchangeCommand {
     List(ListExchangePoliciesArgs),
     /// Show an exchange policy.
     Show(ShowExchangePolicyArgs),
+    /// Update the given fields of an exchange policy.
+    Update(UpdateExchangePolicyArgs),
     /// Delete an exchange policy.
     Delete(DeleteExchangePolicyArgs),
 }
@@ -45,13 +48,22 @@ pub(crate) struct ShowExchangePolicyArgs {
     id: u64,
 }
 
-#[derive(Clone, Copy, ValueEnum)]
+#[derive(Clone, Copy, PartialEq, ValueEnum)]
 enum ExchangeRule {
     /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
     /// type.
     Permit,
     /// Deny an exchange that another policy permits.
     Deny,
+}
+
+impl ExchangeRule {
+    const fn api_name(self) -> &'static str {
+        match self {
+            Self::Permit => "PERMIT",
+            Self::Deny => "DENY",
+        }
+    }
 }
 
 #[derive(Args)]
@@ -87,6 +99,80 @@ pub(crate) struct ExchangePolicyArgs {
     description: String,
     #[command(flatten)]
     idempotency: IdempotencyArgs,
+}
+
+#[derive(Args)]
+pub(crate) struct UpdateExchangePolicyArgs {
+    /// Realm ID.
+    realm: String,
+    /// Policy ID.
+    id: u64,
+    #[command(flatten)]
+    changes: ExchangePolicyChanges,
+}
+
+#[derive(Args, Default, PartialEq)]
+struct ExchangePolicyChanges {
+    /// Whether the policy permits or denies the exchange. A policy that denies applies to all scopes.
+    #[arg(long, value_enum, value_name = "RULE")]
+    rule: Option<ExchangeRule>,
+    /// Apply to tokens issued to this client.
+    #[arg(long, value_name = "CLIENT", group = "origin")]
+    from: Option<String>,
+    /// Apply to tokens issued to clients that may have this scope.
+    #[arg(long, value_name = "SCOPE", group = "origin")]
+    from_scope: Option<String>,
+    /// Apply to tokens issued to any client.
+    #[arg(long, group = "origin")]
+    from_any: bool,
+    /// Apply to exchanges requested by this client.
+    #[arg(long, value_name = "CLIENT", group = "destination")]
+    to: Option<String>,
+    /// Apply to exchanges requested by clients that may have this scope.
+    #[arg(long, value_name = "SCOPE", group = "destination")]
+    to_scope: Option<String>,
+    /// Apply to exchanges requested by any client.
+    #[arg(long, group = "destination")]
+    to_any: bool,
+    /// Apply to this scope and the paths below it; can be repeated. Replaces all existing scopes.
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
+    scopes: Vec<String>,
+    /// Apply to all scopes.
+    #[arg(long, conflicts_with = "scopes")]
+    all_scopes: bool,
+    /// Description of the policy; an empty value removes it.
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+}
+
+impl ExchangePolicyChanges {
+    fn apply_to(self, policy: &mut ExchangePolicy) {
+        if let Some(rule) = self.rule {
+            rule.api_name().clone_into(&mut policy.rule);
+        }
+        if self.from.is_some() || self.from_scope.is_some() || self.from_any {
+            policy.from = self.from;
+            policy.from_scope = self.from_scope;
+        }
+        if self.to.is_some() || self.to_scope.is_some() || self.to_any {
+            policy.to = self.to;
+            policy.to_scope = self.to_scope;
+        }
+        if !self.scopes.is_empty() || self.all_scopes {
+            policy.scopes = to_scope_rules(&self.scopes);
+        }
+        if let Some(description) = self.description {
+            policy.description = description;
+        }
+    }
+}
+
+/// The parts of a listed policy that are needed to replace it.
+#[derive(Deserialize)]
+struct StoredExchangePolicy {
+    revision: u64,
+    #[serde(flatten)]
+    policy: ExchangePolicy,
 }
 
 #[derive(Args)]
@@ -129,17 +215,13 @@ fn format_scopes(policy: &Value) -> String {
 
 pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) -> Result<(), CliError> {
     match command {
-        ExchangeCommand::Create(CreateExchangePolicyArgs { rule: ExchangeRule::Permit, policy })
-        | ExchangeCommand::Permit(policy) => create(operator, policy, "PERMIT").await,
-        ExchangeCommand::Create(CreateExchangePolicyArgs { rule: ExchangeRule::Deny, policy })
-        | ExchangeCommand::Deny(policy) => create(operator, policy, "DENY").await,
+        ExchangeCommand::Create(CreateExchangePolicyArgs { rule, policy }) => create(operator, policy, rule).await,
+        ExchangeCommand::Permit(policy) => create(operator, policy, ExchangeRule::Permit).await,
+        ExchangeCommand::Deny(policy) => create(operator, policy, ExchangeRule::Deny).await,
         ExchangeCommand::Show(ShowExchangePolicyArgs { realm, id }) => {
-            let list = (ApiCall::new(&LIST, &[&realm]), "exchange_policies");
-            let matching_policy =
-                operator.find_listed(list, |policy| policy.get("id").and_then(Value::as_u64) == Some(id)).await?;
-            let missing = || not_found_error(&format!("exchange policy {id} in realm {realm}"), "exchange list");
-            operator.output.print(&matching_policy.ok_or_else(missing)?, render_policy)
+            operator.output.print(&fetch(operator, &realm, id).await?, render_policy)
         }
+        ExchangeCommand::Update(args) => update(operator, args).await,
         ExchangeCommand::List(ListExchangePoliciesArgs { realm }) => {
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
             operator.output.print(&response, |response| {
@@ -157,31 +239,70 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) ->
             let question = format!(
                 "Delete exchange policy {id} of realm {realm}? Tokens that were exchanged under it remain valid."
             );
-            let items = (ApiCall::new(&LIST, &[&realm]), "exchange_policies");
-            let label = format!("exchange policy {id} in realm {realm}");
-            let is_target = |policy: &Value| policy.get("id").and_then(Value::as_u64) == Some(id);
-            operator.confirm_listed(&confirmation, items, is_target, (&label, "exchange list"), &question).await?;
+            if !confirmation.yes {
+                fetch(operator, &realm, id).await?;
+            }
+            confirmation.confirm(&question)?;
             operator.delete(ApiCall::new(&DELETE, &[&realm, &id.to_string()]), "exchange policy", id).await
         }
     }
 }
 
-async fn create(operator: &OperatorContext, args: ExchangePolicyArgs, rule: &str) -> Result<(), CliError> {
-    let ExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
-    let scopes = to_scope_rules(&scopes);
-    let mut policy = ExchangePolicy { description, rule: rule.to_owned(), from, from_scope, to, to_scope, scopes };
-    let call = |policy: &ExchangePolicy| {
-        ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key())
-    };
-    let mut response = operator.call(call(&policy)).await;
+async fn fetch(operator: &OperatorContext, realm: &str, id: u64) -> Result<Value, CliError> {
+    let is_target = |policy: &Value| policy.get("id").and_then(Value::as_u64) == Some(id);
+    let policy = operator.find_listed(ApiCall::new(&LIST, &[realm]), "exchange_policies", is_target).await?;
+    policy.ok_or_else(|| not_found_error(&format!("exchange policy {id} in realm {realm}"), "exchange list"))
+}
+
+/// Sends a policy and prints the result. If the node knows no client with the given ID, the clients are looked up by
+/// name and the policy is sent again.
+async fn save(
+    operator: &OperatorContext,
+    realm: &str,
+    mut policy: ExchangePolicy,
+    build_call: impl Fn(&ExchangePolicy) -> ApiCall,
+) -> Result<(), CliError> {
+    let mut response = operator.call(build_call(&policy)).await;
     if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
         for client in [&mut policy.from, &mut policy.to].into_iter().flatten() {
-            *client = resolve_client_id(operator, &realm, client).await?;
+            *client = resolve_client_id(operator, realm, client).await?;
         }
-        response = operator.call(call(&policy)).await;
+        response = operator.call(build_call(&policy)).await;
     }
-    let response = response.map_err(|failure| idempotency.add_retry_hint(failure))?;
-    operator.output.print(&response, render_policy)
+    operator.output.print(&response?, render_policy)
+}
+
+async fn create(operator: &OperatorContext, args: ExchangePolicyArgs, rule: ExchangeRule) -> Result<(), CliError> {
+    let ExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
+    let rule = rule.api_name().to_owned();
+    let scopes = to_scope_rules(&scopes);
+    let policy = ExchangePolicy { description, rule, from, from_scope, to, to_scope, scopes };
+    let build_call = |policy: &ExchangePolicy| {
+        ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key())
+    };
+    save(operator, &realm, policy, build_call).await.map_err(|failure| idempotency.add_retry_hint(failure))
+}
+
+/// Reads the policy, then replaces it, because the API has no partial update. Fails if it was changed in between.
+async fn update(operator: &OperatorContext, args: UpdateExchangePolicyArgs) -> Result<(), CliError> {
+    let UpdateExchangePolicyArgs { realm, id, changes } = args;
+    if changes == ExchangePolicyChanges::default() {
+        return Err(empty_update_error("exchange update"));
+    }
+    // Without scope rules a policy permits all scopes, which an unset shell variable must not cause.
+    if changes.scopes.iter().any(|scopes| scopes.trim().is_empty()) {
+        return Err(CliError::Usage("--scope is empty; to apply to all scopes, pass --all-scopes".to_owned()));
+    }
+    let StoredExchangePolicy { revision, mut policy } =
+        serde_json::from_value(fetch(operator, &realm, id).await?).map_err(|_| CliError::InvalidResponse)?;
+    if changes.rule == Some(ExchangeRule::Deny) && !changes.all_scopes && !policy.scopes.is_empty() {
+        return Err(CliError::Usage("a policy that denies applies to all scopes; add --all-scopes".to_owned()));
+    }
+    changes.apply_to(&mut policy);
+    let build_call = |policy: &ExchangePolicy| {
+        ApiCall::with_body(&REPLACE, &[&realm, &id.to_string()], policy).if_revision(revision)
+    };
+    save(operator, &realm, policy, build_call).await
 }
 
 fn render_policy(policy: &Value) -> String {

@@ -113,9 +113,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) 
             operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await
         }
         InvitationCommand::Show(InvitationArgs { realm, id }) => {
-            let list = (ApiCall::new(&LIST, &[&realm]), "invitations");
-            let invitation =
-                operator.find_listed(list, |entry| format_cell(entry, "id").eq_ignore_ascii_case(&id)).await?;
+            let list = ApiCall::new(&LIST, &[&realm]);
+            let invitation = operator
+                .find_listed(list, "invitations", |entry| format_cell(entry, "id").eq_ignore_ascii_case(&id))
+                .await?;
             let missing = || not_found_error(&format!("invitation {id} in realm {realm}"), "invitation list");
             operator.output.print(&invitation.ok_or_else(missing)?, |entry| render_key_values(entry, &FIELDS))
         }

@@ -9,7 +9,7 @@ use woad_admin_api::realm::{
     ALLOW_EDDSA, IMPORT_KEYS, ImportKeysRequest, KEYS, REVOKE_KEY, ROTATE_KEY, RotateKeyRequest,
 };
 
-use super::OperatorContext;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -123,10 +123,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: KeyCommand) -> Resu
                 "Revoke key {kid} of realm {realm}? Every token that it signed will be rejected: by Woad \
                  immediately, and by services that cache the key set when they fetch it again."
             );
-            let label = format!("signing key {kid} in realm {realm}");
-            let items = (ApiCall::new(&KEYS, &[&realm]), "keys");
+            let not_found = not_found_error(&format!("signing key {kid} in realm {realm}"), "key list");
+            let list = ApiCall::new(&KEYS, &[&realm]);
             let is_target = |key: &Value| key.get("kid").and_then(Value::as_str) == Some(&kid);
-            operator.confirm_listed(&confirmation, items, is_target, (&label, "key list"), &question).await?;
+            operator.confirm_listed(&confirmation, list, "keys", is_target, not_found, &question).await?;
             operator.delete(ApiCall::new(&REVOKE_KEY, &[&realm, &kid]), "signing key", kid).await
         }
     }

@@ -19,7 +19,7 @@ use crate::timestamp::{EpochMillis, parse_end, parse_start};
 pub(crate) enum MemberCommand {
     /// Add a user to a group and to all its parent groups.
     Add(AddMemberArgs),
-    /// Remove a user from a group and from all its subgroups.
+    /// Remove a user from a group and from all its subgroups. Also succeeds if the user is not a member.
     Remove(GroupUserArgs),
     /// List the members of a group.
     List(ListMembersArgs),
@@ -29,7 +29,7 @@ pub(crate) enum MemberCommand {
 pub(crate) enum ManagerCommand {
     /// Let a user manage the description and members of a group and its subgroups.
     Add(GroupUserArgs),
-    /// Remove a user from the managers of a group.
+    /// Remove a user from the managers of a group. Also succeeds if the user is not a manager.
     Remove(GroupUserArgs),
     /// List the managers of a group.
     List(GroupArgs),

@@ -119,8 +119,8 @@ impl OrganisationArgs {
     async fn find(&self, operator: &OperatorContext) -> Result<Option<Value>, CliError> {
         let reference = format_reference(self.group.trim().trim_matches('/'));
         let id = format_cell(&operator.call(ApiCall::new(&group::SHOW, &[&self.realm, &reference])).await?, "id");
-        let list = (ApiCall::new(&ORGANISATIONS, &[&self.realm]), "organisations");
-        operator.find_listed(list, |entry| format_cell(entry, "id") == id).await
+        let list = ApiCall::new(&ORGANISATIONS, &[&self.realm]);
+        operator.find_listed(list, "organisations", |entry| format_cell(entry, "id") == id).await
     }
 
     async fn fetch(&self, operator: &OperatorContext) -> Result<Value, CliError> {

@@ -131,10 +131,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Re
         ScopeCommand::Delete(DeleteScopeArgs { realm, scope, confirmation }) => {
             let id = resolve_id(operator, &realm, &scope).await?;
             let question = format!("Delete scope {id} of realm {realm}? Clients that have it keep it.");
-            let label = format!("scope {id} in realm {realm}");
+            let not_found = not_found_error(&format!("scope {id} in realm {realm}"), "scope list");
             let is_target = |scope: &Value| scope.get("id").and_then(Value::as_u64) == Some(id);
-            let items = (ApiCall::new(&LIST, &[&realm]), "scopes");
-            operator.confirm_listed(&confirmation, items, is_target, (&label, "scope list"), &question).await?;
+            let list = ApiCall::new(&LIST, &[&realm]);
+            operator.confirm_listed(&confirmation, list, "scopes", is_target, not_found, &question).await?;
             operator.delete(ApiCall::new(&DELETE, &[&realm, &id.to_string()]), "scope", id).await
         }
     }

@@ -169,16 +169,23 @@ impl SubscriptionArgs {
     }
 
     async fn find(&self, operator: &OperatorContext) -> Result<Option<Value>, CliError> {
-        let list = (ApiCall::new(&SUBSCRIPTIONS, &[&self.realm]), "receivers");
-        operator.find_listed(list, |entry| format_cell(entry, "id") == self.id).await
+        let list = ApiCall::new(&SUBSCRIPTIONS, &[&self.realm]);
+        operator.find_listed(list, "receivers", |entry| format_cell(entry, "id") == self.id).await
     }
 
     async fn fetch(&self, operator: &OperatorContext) -> Result<Value, CliError> {
         self.find(operator).await?.ok_or_else(|| not_found_error(&self.label(), "subscription list"))
     }
 
-    /// Stores all the settings. The node keeps its secret unless `secret` specifies a new one.
-    async fn save(&self, operator: &OperatorContext, mut body: Value, secret: &SecretArgs) -> Result<(), CliError> {
+    /// Stores all the settings, and reports it with `verb`. The node keeps its secret unless `secret` specifies a new
+    /// one.
+    async fn save(
+        &self,
+        operator: &OperatorContext,
+        mut body: Value,
+        secret: &SecretArgs,
+        verb: &str,
+    ) -> Result<(), CliError> {
         let Self { realm, id } = self;
         let text = secret.secret_file.as_deref().map(input::read_text).transpose()?;
         if let Some(fields) = body.as_object_mut() {
@@ -186,17 +193,21 @@ impl SubscriptionArgs {
             fields.insert("new_key".to_owned(), secret.new_key.into());
         }
         let render = |response: &Value| match response.get("key").and_then(Value::as_str) {
-            Some(key) => format!("subscription {id} saved. Its key is shown only once:\n{key}\n"),
-            None => format!("subscription {id} saved\n"),
+            Some(key) => format!("subscription {id} {verb}. Its key is shown only once:\n{key}\n"),
+            None => format!("subscription {id} {verb}\n"),
         };
         operator.call_and_show(ApiCall::with_body(&SET_SUBSCRIPTION, &[realm, id], &body), render).await
     }
 }
 
-async fn create_or_replace(operator: &OperatorContext, args: CreateSubscriptionArgs) -> Result<(), CliError> {
+async fn create_or_replace(
+    operator: &OperatorContext,
+    args: CreateSubscriptionArgs,
+    verb: &str,
+) -> Result<(), CliError> {
     let CreateSubscriptionArgs { subscription, kind, to, events, application, groups, secret } = args;
     let body = json!({ "kind": kind, "url": to, "events": events, "application": application, "groups": groups });
-    subscription.save(operator, body, &secret).await
+    subscription.save(operator, body, &secret, verb).await
 }
 
 async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Result<(), CliError> {
@@ -213,7 +224,7 @@ async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Res
         "application": updated_text(application.as_deref(), &current, "application"),
         "groups": updated_list(&groups, &current, "groups"),
     });
-    subscription.save(operator, body, &secret).await
+    subscription.save(operator, body, &secret, "updated").await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand) -> Result<(), CliError> {
@@ -222,9 +233,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
             if args.subscription.find(operator).await?.is_some() {
                 return Err(already_exists_error(&args.subscription.label(), "subscription"));
             }
-            create_or_replace(operator, args).await
+            create_or_replace(operator, args, "created").await
         }
-        SubscriptionCommand::Set(args) => create_or_replace(operator, args).await,
+        SubscriptionCommand::Set(args) => create_or_replace(operator, args, "saved").await,
         SubscriptionCommand::Update(args) => update(operator, args).await,
         SubscriptionCommand::Show(args) => {
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))

@@ -59,6 +59,8 @@ endpoints! {
     CREATE: Post "/v1/realms/{realm}/exchange-policies" [Required ExchangePolicy];
     /// List a realm's token exchange policies.
     LIST: Get "/v1/realms/{realm}/exchange-policies" {"stale"};
+    /// Replace a token exchange policy.
+    REPLACE: Put "/v1/realms/{realm}/exchange-policies/{policy}" [Required ExchangePolicy];
     /// Delete a token exchange policy.
     DELETE: Delete "/v1/realms/{realm}/exchange-policies/{policy}";
 }

@@ -16,7 +16,7 @@ use woad_identity::tokens::scope::Scope;
 use woad_identity::tokens::scope_policy::{MatchingPolicy, PolicyRule};
 use woad_identity::transaction_step::TransactionStep;
 
-use crate::call::{AdminCall, bad_request, not_found};
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::path::PolicyPath;
 use crate::responses::CreatedResponse;
 
@@ -27,6 +27,8 @@ pub(crate) struct ExchangePolicyView {
     #[serde(flatten)]
     pub(crate) policy: ExchangePolicy,
     created_ms: u64,
+    /// The revision of the last change, for `If-Match` in a request that replaces the policy.
+    revision: u64,
 }
 
 impl ExchangePolicyView {
@@ -56,6 +58,7 @@ impl ExchangePolicyView {
                 scopes: fields.scopes.into_iter().map(rule).collect(),
             },
             created_ms: stored.row.created_ms,
+            revision: stored.revision.0,
         })
     }
 }
@@ -100,6 +103,20 @@ pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFiel
     })
 }
 
+fn parse_id(path: &PolicyPath) -> Result<ExchangePolicyId, Problem> {
+    path.policy.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())
+}
+
+async fn load_view(call: &ClusterCall, id: ExchangePolicyId) -> Result<ExchangePolicyView, Problem> {
+    let realm = call.realm_id()?;
+    call.read(|view| {
+        let policies = call.authorize_read(view, &realm)?.exchange_policies()?;
+        let policy = policies.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?;
+        Ok(ExchangePolicyView::from_stored(policy)?)
+    })
+    .await
+}
+
 /// Handles `POST /v1/realms/{realm}/exchange-policies`.
 pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedResponse<ExchangePolicyView>, Problem> {
     let realm = call.realm_id()?;
@@ -115,13 +132,7 @@ pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedRes
         CreateOutcome::Created(id) => (id, false),
         CreateOutcome::Replayed(id) => (id.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?, true),
     };
-    let created = call.read(|view| {
-        let policies = call.authorize_read(view, &realm)?.exchange_policies()?;
-        Ok(ExchangePolicyView::from_stored(
-            policies.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?,
-        )?)
-    });
-    Ok(CreatedResponse { location: None, replayed, body: created.await? })
+    Ok(CreatedResponse { location: None, replayed, body: load_view(&call, id).await? })
 }
 
 /// The token exchange policies of a realm.
@@ -141,9 +152,22 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListExchangePoliciesRes
     Ok(Json(ListExchangePoliciesResponse { exchange_policies: policies.await? }))
 }
 
+/// Handles `PUT /v1/realms/{realm}/exchange-policies/{policy}`.
+pub(crate) async fn replace(call: AdminCall<ExchangePolicy, PolicyPath>) -> Result<Json<ExchangePolicyView>, Problem> {
+    let id = parse_id(&call.path)?;
+    let fields = parse_fields(&call.body)?;
+    let if_revision = call.if_match()?;
+    let replaced = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(policy::update(tx, &realm, id, &fields, if_revision, &call.caller).into_result()?)
+    });
+    replaced.await?;
+    load_view(&call, id).await.map(Json)
+}
+
 /// Handles `DELETE /v1/realms/{realm}/exchange-policies/{policy}`.
 pub(crate) async fn delete(call: AdminCall<EmptyBody, PolicyPath>) -> Result<(), Problem> {
-    let id = call.path.policy.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?;
+    let id = parse_id(&call.path)?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(policy::delete(tx, &realm, id, &call.caller).into_result()?)

@@ -24,6 +24,8 @@ mod cluster;
 mod configuration;
 mod email_templates;
 mod exchange_policies;
+#[cfg(test)]
+mod exchange_policies_test;
 mod expiry;
 mod explain_token;
 mod failed_requests;
@@ -212,6 +214,7 @@ fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(scope::DELETE, scopes::delete)
         .with(exchange::CREATE, exchange_policies::create)
         .with(exchange::LIST, exchange_policies::list)
+        .with(exchange::REPLACE, exchange_policies::replace)
         .with(exchange::DELETE, exchange_policies::delete)
         .with(email_template::LIST, email_templates::list)
         .with(email_template::SHOW, email_templates::show)

@@ -17,7 +17,7 @@ use woad_admin_api::cluster::{
 };
 use woad_admin_api::duration::parse_duration;
 
-use super::OperatorContext;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -216,8 +216,8 @@ async fn erase(operator: &OperatorContext, args: EraseAuditArgs) -> Result<(), C
     let lookup =
         args.chain.build_call(&EVENTS, &REALM_EVENTS, &[]).query("from", &number.to_string()).query("count", "1");
     let is_target = |event: &Value| event.get("number").and_then(Value::as_u64) == Some(number);
-    let label = (&*format!("event {number} in this chain"), "audit list");
-    operator.confirm_listed(&args.confirmation, (lookup, "events"), is_target, label, &question).await?;
+    let not_found = not_found_error(&format!("event {number} in this chain"), "audit list");
+    operator.confirm_listed(&args.confirmation, lookup, "events", is_target, not_found, &question).await?;
     operator.call(args.chain.build_call(&ERASE_EVENT, &ERASE_REALM_EVENT, &[&number.to_string()])).await?;
     operator.output.print(&json!({ "erased": number }), |_| format!("event {number} is erased\n"))
 }

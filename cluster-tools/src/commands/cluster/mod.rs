@@ -21,8 +21,8 @@ use woad_admin_api::cluster::{
 use woad_admin_api::{Endpoint, Secret};
 use zeroize::Zeroizing;
 
-use super::OperatorContext;
 use super::duration_parsers::parse_whole_seconds;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
@@ -212,8 +212,8 @@ async fn confirm_member(
     question: &str,
 ) -> Result<(), CliError> {
     let is_target = |member: &Value| member.get("id").and_then(Value::as_u64) == Some(node);
-    let label = (&*format!("node {node} in this cluster"), "cluster status");
-    operator.confirm_listed(confirmation, (ApiCall::new(&STATUS, &[]), "members"), is_target, label, question).await
+    let not_found = not_found_error(&format!("node {node} in this cluster"), "cluster status");
+    operator.confirm_listed(confirmation, ApiCall::new(&STATUS, &[]), "members", is_target, not_found, question).await
 }
 
 /// Removes a member after the operator has confirmed, and saves the new recovery bundle if there is one.

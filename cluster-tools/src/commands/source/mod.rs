@@ -22,7 +22,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
 use crate::output::print_note;
-use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
+use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 use crate::units::pluralise;
 use settings::SourceSettingArgs;
 
@@ -63,6 +63,8 @@ pub(crate) enum SourceCommand {
 pub(crate) enum ScimKeyCommand {
     /// Create a key, which is shown only once. Existing keys remain valid.
     Create(CreateScimKeyArgs),
+    /// List the keys, with their expiry and last use.
+    List(SourceArgs),
     /// Delete a key.
     Delete(DeleteScimKeyArgs),
 }
@@ -172,7 +174,7 @@ pub(crate) struct CreateScimKeyArgs {
 pub(crate) struct DeleteScimKeyArgs {
     #[command(flatten)]
     source: SourceArgs,
-    /// Key ID, as listed by `woadctl source show`.
+    /// Key ID, as listed by `woadctl source key list`.
     key: String,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
@@ -274,6 +276,10 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
                     render_key_values(created, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")])
                 })
                 .await
+        }
+        SourceCommand::Key(ScimKeyCommand::List(source)) => {
+            let response = operator.call(ApiCall::new(&api::SHOW, &source.path_params())).await?;
+            operator.output.print(&json!({ "keys": array_field(&response, "keys") }), view::render_keys)
         }
         SourceCommand::Key(ScimKeyCommand::Delete(DeleteScimKeyArgs { source, key, confirmation })) => {
             let question = format!("Delete SCIM key {key}? Requests that use it will be rejected.");

@@ -59,8 +59,7 @@ pub(super) fn render_source(source: &Value) -> String {
         common_fields.into_iter().chain(SETTINGS.iter().map(|setting| (setting.name, setting.name))).collect();
     let mut out = render_key_values(&view.into(), &names);
     if !array_field(source, "keys").is_empty() {
-        let keys = extract_rows(source, "keys", &["id", "created_ms", "ends_ms", "used_ms"]);
-        let _ = write!(out, "\n{}", render_columns(&["SCIM KEY", "CREATED", "EXPIRES", "LAST USED"], &keys));
+        let _ = write!(out, "\n{}", render_keys(source));
     }
     if let Some(sync) = source.get("sync").filter(|sync| !array_field(sync, "feeds").is_empty()) {
         let feeds = extract_rows(sync, "feeds", &["url", "institutes", "valid_until_ms"]);
@@ -70,6 +69,11 @@ pub(super) fn render_source(source: &Value) -> String {
         let _ = write!(out, "\n{}", render_sync_report(last, is_saml(source)));
     }
     out
+}
+
+pub(super) fn render_keys(source: &Value) -> String {
+    let keys = extract_rows(source, "keys", &["id", "created_ms", "ends_ms", "used_ms"]);
+    render_columns(&["SCIM KEY", "CREATED", "EXPIRES", "LAST USED"], &keys)
 }
 
 pub(super) fn is_saml(source: &Value) -> bool {

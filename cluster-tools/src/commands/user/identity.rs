@@ -1,11 +1,12 @@
-//! `woadctl user certificate|ssh-key|link-identity add|remove REALM USER`: links and unlinks credentials.
+//! `woadctl user certificate|ssh-key|link-identity add|list|remove REALM USER`: links and unlinks credentials.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use woad_admin_api::Endpoint;
 use woad_admin_api::user::{
-    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, LINK_ACCOUNT, LinkedAccount, ProviderProtocol, REMOVE_CERTIFICATE,
-    REMOVE_SSH_KEY, RemoveSshKeyRequest, SshKey, UNLINK_ACCOUNT,
+    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, LinkedAccount, ProviderProtocol, REMOVE_CERTIFICATE, REMOVE_SSH_KEY,
+    RemoveSshKeyRequest, SshKey,
 };
 
 use super::UserArgs;
@@ -17,6 +18,8 @@ use crate::input;
 pub(crate) enum CertificateCommand {
     /// Add a certificate, or update the label and primary flag of one that the user already has.
     Add(AddCertificateArgs),
+    /// List a user's certificates.
+    List(UserArgs),
     /// Remove a certificate.
     Remove(CertificateArgs),
     /// Change the issuer name of all certificates from a certificate authority (CA) that has been renamed.
@@ -89,6 +92,8 @@ impl CertificateArgs {
 pub(crate) enum SshKeyCommand {
     /// Add a public key, or update the label and primary flag of one that the user already has.
     Add(AddSshKeyArgs),
+    /// List a user's public keys.
+    List(UserArgs),
     /// Remove a public key.
     Remove(RemoveSshKeyArgs),
 }
@@ -108,21 +113,21 @@ pub(crate) struct AddSshKeyArgs {
 pub(crate) struct RemoveSshKeyArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Key fingerprint, as printed by user show or `ssh-keygen -l`.
+    /// Key fingerprint, as printed by user ssh-key list or `ssh-keygen -l`.
     fingerprint: String,
 }
 
-impl SshKeyCommand {
+impl AddSshKeyArgs {
     pub(super) fn into_request(self) -> Result<ApiCall, CliError> {
-        Ok(match self {
-            Self::Add(AddSshKeyArgs { user, file, label_and_primary: LabelAndPrimaryArgs { label, primary } }) => {
-                let value = input::read_text(&file)?.trim().to_owned();
-                user.request_with_body(&ADD_SSH_KEY, &[], &SshKey { value, label, primary })
-            }
-            Self::Remove(RemoveSshKeyArgs { user, fingerprint }) => {
-                user.request_with_body(&REMOVE_SSH_KEY, &[], &RemoveSshKeyRequest { fingerprint })
-            }
-        })
+        let Self { user, file, label_and_primary: LabelAndPrimaryArgs { label, primary } } = self;
+        let value = input::read_text(&file)?.trim().to_owned();
+        Ok(user.request_with_body(&ADD_SSH_KEY, &[], &SshKey { value, label, primary }))
+    }
+}
+
+impl RemoveSshKeyArgs {
+    pub(super) fn into_request(self) -> ApiCall {
+        self.user.request_with_body(&REMOVE_SSH_KEY, &[], &RemoveSshKeyRequest { fingerprint: self.fingerprint })
     }
 }
 
@@ -130,6 +135,8 @@ impl SshKeyCommand {
 pub(crate) enum LinkedAccountCommand {
     /// Link a user's account at another identity provider.
     Add(LinkedAccountArgs),
+    /// List a user's linked accounts.
+    List(UserArgs),
     /// Unlink an account.
     Remove(LinkedAccountArgs),
 }
@@ -149,12 +156,9 @@ pub(crate) struct LinkedAccountArgs {
     subject: String,
 }
 
-impl LinkedAccountCommand {
-    pub(super) fn into_request(self) -> ApiCall {
-        let (endpoint, LinkedAccountArgs { user, kind, issuer, subject }) = match self {
-            Self::Add(account) => (LINK_ACCOUNT, account),
-            Self::Remove(account) => (UNLINK_ACCOUNT, account),
-        };
-        user.request_with_body(&endpoint, &[], &LinkedAccount { kind, issuer, subject })
+impl LinkedAccountArgs {
+    pub(super) fn into_request(self, endpoint: &Endpoint<LinkedAccount>) -> ApiCall {
+        let Self { user, kind, issuer, subject } = self;
+        user.request_with_body(endpoint, &[], &LinkedAccount { kind, issuer, subject })
     }
 }

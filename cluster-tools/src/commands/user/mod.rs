@@ -4,6 +4,7 @@ mod administrator;
 mod conflict;
 mod erasure;
 mod factors;
+mod field_lists;
 mod fields;
 mod held_end_dates;
 mod identity;
@@ -19,8 +20,9 @@ use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Endpoint;
 use woad_admin_api::user::{
-    Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE, REVOKE,
-    SET_ATTRIBUTE, SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTimeRequest, SetValueRequest, UPDATE,
+    Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, LINK_ACCOUNT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE,
+    REVOKE, SET_ATTRIBUTE, SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTimeRequest, SetValueRequest, UNLINK_ACCOUNT,
+    UPDATE,
 };
 use woad_admin_api::user_list::UserAuthority;
 
@@ -35,6 +37,7 @@ use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use conflict::RequestedLogins;
 
 pub(crate) use administrator::{AdminCommand, run_admin};
+use identity::{CertificateCommand, LinkedAccountCommand, SshKeyCommand};
 
 #[derive(Subcommand)]
 pub(crate) enum UserCommand {
@@ -81,13 +84,13 @@ pub(crate) enum UserCommand {
     Label(LabelCommand),
     /// Manage the certificates that identify a user.
     #[command(subcommand)]
-    Certificate(identity::CertificateCommand),
+    Certificate(CertificateCommand),
     /// Manage a user's public SSH keys.
     #[command(subcommand)]
-    SshKey(identity::SshKeyCommand),
+    SshKey(SshKeyCommand),
     /// Manage a user's linked accounts at other identity providers.
     #[command(subcommand)]
-    LinkIdentity(identity::LinkedAccountCommand),
+    LinkIdentity(LinkedAccountCommand),
     /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
     SetPassword(password_setup::SetPasswordArgs),
     /// Print a single-use link at which the user can set a password.
@@ -102,6 +105,8 @@ pub(crate) enum UserCommand {
 pub(crate) enum AttributeCommand {
     /// Set one attribute and keep the others.
     Set(SetAttributeArgs),
+    /// List a user's attributes.
+    List(UserArgs),
     /// Remove one attribute.
     Remove(RemoveAttributeArgs),
 }
@@ -110,6 +115,8 @@ pub(crate) enum AttributeCommand {
 pub(crate) enum LabelCommand {
     /// Set one label and keep the others.
     Set(UserLabelArgs),
+    /// List a user's labels.
+    List(UserArgs),
     /// Remove one label, regardless of its value.
     Remove(UserLabelArgs),
 }
@@ -237,6 +244,21 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
         UserCommand::Factors(args) => return factors::run(operator, &args).await,
         UserCommand::Sessions(args) => return sessions::run_sessions(operator, &args).await,
+        UserCommand::Attribute(AttributeCommand::List(user)) => {
+            return field_lists::list(operator, &user, &field_lists::ATTRIBUTES).await;
+        }
+        UserCommand::Label(LabelCommand::List(user)) => {
+            return field_lists::list(operator, &user, &field_lists::LABELS).await;
+        }
+        UserCommand::Certificate(CertificateCommand::List(user)) => {
+            return field_lists::list(operator, &user, &field_lists::CERTIFICATES).await;
+        }
+        UserCommand::SshKey(SshKeyCommand::List(user)) => {
+            return field_lists::list(operator, &user, &field_lists::SSH_KEYS).await;
+        }
+        UserCommand::LinkIdentity(LinkedAccountCommand::List(user)) => {
+            return field_lists::list(operator, &user, &field_lists::LINKED_ACCOUNTS).await;
+        }
         UserCommand::Show(user) => user.request(&SHOW, &[]),
         UserCommand::Suspend(user) => user.request(&SUSPEND, &[]),
         UserCommand::Resume(user) => user.request(&RESTORE, &[]),
@@ -256,15 +278,15 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Label(LabelCommand::Remove(args)) => {
             args.user.request(&REMOVE_LABEL, &[&qualified_name(&args.label)])
         }
-        UserCommand::Certificate(identity::CertificateCommand::MoveIssuer(args)) => {
+        UserCommand::Certificate(CertificateCommand::MoveIssuer(args)) => {
             return move_issuer::run(operator, args).await;
         }
-        UserCommand::Certificate(identity::CertificateCommand::Add(certificate)) => certificate.into_request()?,
-        UserCommand::Certificate(identity::CertificateCommand::Remove(certificate)) => {
-            certificate.into_remove_request()?
-        }
-        UserCommand::SshKey(command) => command.into_request()?,
-        UserCommand::LinkIdentity(command) => command.into_request(),
+        UserCommand::Certificate(CertificateCommand::Add(certificate)) => certificate.into_request()?,
+        UserCommand::Certificate(CertificateCommand::Remove(certificate)) => certificate.into_remove_request()?,
+        UserCommand::SshKey(SshKeyCommand::Add(key)) => key.into_request()?,
+        UserCommand::SshKey(SshKeyCommand::Remove(key)) => key.into_request(),
+        UserCommand::LinkIdentity(LinkedAccountCommand::Add(account)) => account.into_request(&LINK_ACCOUNT),
+        UserCommand::LinkIdentity(LinkedAccountCommand::Remove(account)) => account.into_request(&UNLINK_ACCOUNT),
     };
     operator.call_and_show(call, view::render_user).await
 }

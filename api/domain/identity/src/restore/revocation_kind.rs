@@ -177,6 +177,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("group.add_member", Listed),
     ("exchange_policy.create", Listed),
     ("exchange_policy.delete", Listed),
+    ("exchange_policy.update", Listed),
     ("group.create", Harmless),
     ("group.delete", Listed),
     ("group.expire_app_role", Harmless),

@@ -57,6 +57,7 @@ POST /scope-policies {"rule":"DENY","group":"banned","scopes":["email"]}
 POST /scope-policies {"rule":"PERMIT","user":"ann","scopes":["storage.read:/"]}
 POST /scope-policies {"rule":"PERMIT","user":"bob","scopes":["compute.read"]}
 POST /exchange-policies {"rule":"PERMIT","from":"job","description":"from-job"}
+POST /exchange-policies {"rule":"PERMIT","to":"job","description":"to-job"}
 POST /scopes {"scope":"tape"}
 POST /scopes {"scope":"disk"}
 POST /invitations {"email":"wrong@example.org","groups":["staff"]}
@@ -115,6 +116,7 @@ scope_policy.create | POST /scope-policies {"rule":"DENY","scopes":["profile"]} 
 scope_policy.update | PUT /scope-policies/3 {"rule":"PERMIT","user":"ann","scopes":["openid"]} | /scope-policies storage.read | scope policy 3: changed
 scope_policy.delete | DELETE /scope-policies/4 | /scope-policies compute.read | scope policy 4:
 exchange_policy.create | POST /exchange-policies {"rule":"DENY","to":"wiki","description":"to-wiki"} | /exchange-policies !to-wiki | exchange policy
+exchange_policy.update | PUT /exchange-policies/2 {"rule":"DENY","to":"job","description":"denied"} | /exchange-policies to-job | exchange policy 2: changed
 exchange_policy.delete | DELETE /exchange-policies/1 | /exchange-policies from-job | exchange policy 1:
 scope.create | POST /scopes {"scope":"vault","restricted":true} | /scopes !vault | vault
 scope.update | PUT /scopes/~tape {"scope":"tape","description":"closed","restricted":true} | /scopes !closed | scope tape: changed

@@ -121,6 +121,7 @@ pub(super) const EVENT_MESSAGES: &[(&str, &str, &[MessageArg])] = &[
     ("scope_policy.update", "audit-scope-policy-update", &[]),
     ("scope_policy.delete", "audit-scope-policy-delete", &[]),
     ("exchange_policy.create", "audit-exchange-policy-create", &[]),
+    ("exchange_policy.update", "audit-exchange-policy-update", &[]),
     ("exchange_policy.delete", "audit-exchange-policy-delete", &[]),
     // The acceptable use policy.
     ("rules.create", "audit-aup-create", &[]),

@@ -111,6 +111,7 @@ audit-scope-policy-create = Eine Zugriffsregel wurde hinzugefügt
 audit-scope-policy-update = Eine Zugriffsregel wurde geändert
 audit-scope-policy-delete = Eine Zugriffsregel wurde gelöscht
 audit-exchange-policy-create = Eine Regel zum Tausch von Token wurde hinzugefügt
+audit-exchange-policy-update = Eine Regel zum Tausch von Token wurde geändert
 audit-exchange-policy-delete = Eine Regel zum Tausch von Token wurde gelöscht
 
 # Acceptable use policy (AUP) events.

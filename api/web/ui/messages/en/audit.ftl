@@ -111,6 +111,7 @@ audit-scope-policy-create = An access rule was added
 audit-scope-policy-update = An access rule was changed
 audit-scope-policy-delete = An access rule was deleted
 audit-exchange-policy-create = A rule for exchanging tokens was added
+audit-exchange-policy-update = A rule for exchanging tokens was changed
 audit-exchange-policy-delete = A rule for exchanging tokens was deleted
 
 # Acceptable use policy (AUP) events.

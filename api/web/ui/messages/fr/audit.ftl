@@ -111,6 +111,7 @@ audit-scope-policy-create = Une règle d’accès a été ajoutée
 audit-scope-policy-update = Une règle d’accès a été modifiée
 audit-scope-policy-delete = Une règle d’accès a été supprimée
 audit-exchange-policy-create = Une règle d’échange de jetons a été ajoutée
+audit-exchange-policy-update = Une règle d’échange de jetons a été modifiée
 audit-exchange-policy-delete = Une règle d’échange de jetons a été supprimée
 
 # Acceptable use policy (AUP) events.

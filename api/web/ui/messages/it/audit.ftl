@@ -111,6 +111,7 @@ audit-scope-policy-create = È stata aggiunta una regola di accesso
 audit-scope-policy-update = È stata modificata una regola di accesso
 audit-scope-policy-delete = È stata eliminata una regola di accesso
 audit-exchange-policy-create = È stata aggiunta una regola per lo scambio di token
+audit-exchange-policy-update = È stata modificata una regola per lo scambio di token
 audit-exchange-policy-delete = È stata eliminata una regola per lo scambio di token
 
 # Acceptable use policy (AUP) events.

@@ -241,6 +241,7 @@ types! {
     "scope_policy.update" "ScopePolicyUpdatedEvent" SCOPE_POLICY Policy "Scope policy updated",
     "scope_policy.delete" "ScopePolicyDeletedEvent" SCOPE_POLICY Policy "Scope policy deleted",
     "exchange_policy.create" "ExchangePolicyCreatedEvent" SCOPE_POLICY None "Exchange policy created",
+    "exchange_policy.update" "ExchangePolicyUpdatedEvent" SCOPE_POLICY None "Exchange policy updated",
     "exchange_policy.delete" "ExchangePolicyDeletedEvent" SCOPE_POLICY None "Exchange policy deleted",
 
     "rules.create" "AupCreatedEvent" AUP None "AUP created",

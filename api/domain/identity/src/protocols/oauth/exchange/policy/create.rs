@@ -1,6 +1,6 @@
 //! Creates an exchange policy.
 
-use raft_store_core::{Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::fields::{ClientSelector, ExchangePolicyFields, InvalidExchangePolicyError, ScopeRule};
@@ -53,32 +53,46 @@ pub fn create(
     caller: &Caller,
 ) -> TxResult<(ExchangePolicyId, ExchangePolicy), CreateExchangePolicyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let fields = match fields.validate() {
-        Ok(fields) => fields,
-        Err(error) => return reject(error.into()),
-    };
-    for selector in [&fields.origin, &fields.destination] {
-        if let ClientSelector::ById(id) = selector
-            && client::get(tx, realm, id)?.is_none()
-        {
-            return reject(CreateExchangePolicyError::ClientNotFound(id.clone()));
-        }
-    }
     let others = super::list(tx, realm)?;
-    if others.len() >= MAX_EXCHANGE_POLICIES {
-        return reject(CreateExchangePolicyError::TooMany);
-    }
-    for other in &others {
-        if other.row.to_fields()?.is_equivalent_to(&fields) {
-            return reject(CreateExchangePolicyError::Duplicate(other.key.1));
-        }
-    }
+    let fields = match validate(tx, realm, fields, &others)? {
+        Ok(fields) => fields,
+        Err(error) => return reject(error),
+    };
     let id = ExchangePolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
     let row = fields.to_row(tx.now().0);
     // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>((realm.clone(), id), row.clone())?;
     allowed.record_event(tx, "exchange_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
+}
+
+/// Checks that a policy can be stored beside the realm's `others`, and returns its fields in normalised form.
+pub(super) fn validate(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    fields: &ExchangePolicyFields,
+    others: &[StoredRecord<ExchangePolicies>],
+) -> Result<Result<ExchangePolicyFields, CreateExchangePolicyError>, AbortError> {
+    let fields = match fields.validate() {
+        Ok(fields) => fields,
+        Err(error) => return Ok(Err(error.into())),
+    };
+    for selector in [&fields.origin, &fields.destination] {
+        if let ClientSelector::ById(id) = selector
+            && client::get(tx, realm, id)?.is_none()
+        {
+            return Ok(Err(CreateExchangePolicyError::ClientNotFound(id.clone())));
+        }
+    }
+    if others.len() >= MAX_EXCHANGE_POLICIES {
+        return Ok(Err(CreateExchangePolicyError::TooMany));
+    }
+    for other in others {
+        if other.row.to_fields()?.is_equivalent_to(&fields) {
+            return Ok(Err(CreateExchangePolicyError::Duplicate(other.key.1)));
+        }
+    }
+    Ok(Ok(fields))
 }
 
 /// Formats a policy for the audit event.

@@ -8,12 +8,14 @@ mod delete;
 mod evaluate;
 mod fields;
 mod record;
+mod update;
 
 pub use create::{CreateExchangePolicyError, MAX_EXCHANGE_POLICIES, create};
 pub use delete::{ExchangePolicyNotFoundError, delete};
 pub(crate) use evaluate::{ScopeRules, find_deciding_policy};
 pub use fields::{ClientSelector, ExchangePolicyFields, InvalidExchangePolicyError, MAX_SCOPE_RULES, ScopeRule};
 pub use record::{ExchangePolicies, ExchangePoliciesOfRealm, ExchangePolicy, ExchangePolicyId};
+pub use update::{UpdateExchangePolicyError, update};
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
