@@ -15,7 +15,7 @@ use crate::prometheus::{Prometheus, RuleTiming, TIMEOUT, deploy_file};
 use crate::slow_alerts;
 
 /// The title of the panel whose series exists only after its event has occurred.
-const RARE_PANEL: &str = "Refused";
+const RARE_PANEL: &str = "Rejected requests";
 /// The alerts that this test triggers. The others need more time or more resources ([`slow_alerts`]).
 const TRIGGERED_ALERTS: [&str; 6] =
     ["WoadBackupFails", "WoadBackupNotProven", "WoadErrors", "WoadNoBackup", "WoadNoQuorum", "WoadSilent"];
