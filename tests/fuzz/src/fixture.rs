@@ -16,7 +16,7 @@ const RS256: (&[u8], &str) = (include_bytes!("../fixtures/rs256.p8"), include_st
 /// Valid tokens, signed with these keys.
 pub(crate) const VALID_TOKENS: &str = include_str!("../fixtures/tokens.txt");
 /// JWTs that are signed with these keys, but must be rejected because of their claims.
-pub(crate) const REJECTED_TOKENS: &str = include_str!("../fixtures/refused.txt");
+pub(crate) const REJECTED_TOKENS: &str = include_str!("../fixtures/rejected.txt");
 
 pub(crate) struct Fixture {
     pub(crate) store: Arc<MemoryStore>,

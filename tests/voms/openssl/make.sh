@@ -44,21 +44,21 @@ sign() {
 
 openssl req -x509 -newkey rsa:2048 -nodes -keyout sha1-ca.key -out sha1-ca.pem -subj "/CN=Old CA" -sha1 -days 7300 \
     -extensions authority 2>/dev/null
-request sha1-person 2048 "/CN=Alice"
-sign sha1-person 1 sha1 sha1-ca user
-request sha256-person 2048 "/CN=Alice"
-sign sha256-person 2 sha256 sha1-ca user
-request revoked-person 2048 "/CN=Bob"
-sign revoked-person 3 sha256 sha1-ca user
-request small-person 1024 "/CN=Alice"
-sign small-person 4 sha256 sha1-ca user
+request sha1-user 2048 "/CN=Alice"
+sign sha1-user 1 sha1 sha1-ca user
+request sha256-user 2048 "/CN=Alice"
+sign sha256-user 2 sha256 sha1-ca user
+request revoked-user 2048 "/CN=Bob"
+sign revoked-user 3 sha256 sha1-ca user
+request small-user 1024 "/CN=Alice"
+sign small-user 4 sha256 sha1-ca user
 request small-proxy 1024 "/CN=Alice/CN=1"
-sign small-proxy 5 sha256 sha256-person proxy
+sign small-proxy 5 sha256 sha256-user proxy
 
 : > index
 echo 01 > number
-openssl ca -config config -revoke revoked-person.pem -keyfile sha1-ca.key -cert sha1-ca.pem 2>/dev/null
+openssl ca -config config -revoke revoked-user.pem -keyfile sha1-ca.key -cert sha1-ca.pem 2>/dev/null
 openssl ca -config config -gencrl -keyfile sha1-ca.key -cert sha1-ca.pem -out sha1-ca.crl 2>/dev/null
 
-cat small-proxy.key sha256-person.pem >> small-proxy.pem
-cp sha1-ca.pem sha1-ca.crl sha1-person.pem sha256-person.pem revoked-person.pem small-person.pem small-proxy.pem "$to"
+cat small-proxy.key sha256-user.pem >> small-proxy.pem
+cp sha1-ca.pem sha1-ca.crl sha1-user.pem sha256-user.pem revoked-user.pem small-user.pem small-proxy.pem "$to"

@@ -7,7 +7,7 @@ use crate::testing::{TestNode, TestResponse};
 
 const USERS: &str = "/v1/realms/vo/users";
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
-const PEM: &str = include_str!("../../../domain/identity/testdata/person.pem");
+const PEM: &str = include_str!("../../../domain/identity/testdata/user.pem");
 
 async fn setup_with_users(names: &[&str]) -> TestNode {
     let node = TestNode::with_realm().await;

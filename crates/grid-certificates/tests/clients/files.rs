@@ -126,11 +126,11 @@ fn sha1_is_accepted_for_a_root_but_not_for_a_user() {
         ca_dir.load().validate_client(&chain, NOW).map(drop).map_err(|error| error.to_string())
     };
     assert_eq!(ca_dir.findings(), [""; 0]);
-    assert_eq!(check("sha256-person.pem"), Ok(()));
+    assert_eq!(check("sha256-user.pem"), Ok(()));
     let weak = "the certificate was signed by /CN=Old CA with an algorithm that is too weak or not supported: the minimum is SHA-256";
-    assert_eq!(check("sha1-person.pem"), Err(weak.to_owned()));
-    assert_eq!(check("revoked-person.pem"), Err("the certificate was revoked by /CN=Old CA".to_owned()));
-    assert_eq!(check("small-person.pem"), Err("the certificate cannot be used: key too small: 1024 bits".to_owned()));
+    assert_eq!(check("sha1-user.pem"), Err(weak.to_owned()));
+    assert_eq!(check("revoked-user.pem"), Err("the certificate was revoked by /CN=Old CA".to_owned()));
+    assert_eq!(check("small-user.pem"), Err("the certificate cannot be used: key too small: 1024 bits".to_owned()));
     assert_eq!(
         check("small-proxy.pem"),
         Err("the proxy certificate cannot be used: key too small: 1024 bits".to_owned())

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     run: target,
     seeds: || {
         vec![
-            include_bytes!("../../fixtures/person.pem").to_vec(),
+            include_bytes!("../../fixtures/user.pem").to_vec(),
             include_bytes!("../../fixtures/node.der").to_vec(),
             sample_certificate_der(),
         ]
@@ -21,7 +21,7 @@ pub const TARGET: Target = Target {
 };
 
 fn sample_certificate_der() -> Vec<u8> {
-    let pem = include_str!("../../fixtures/person.pem");
+    let pem = include_str!("../../fixtures/user.pem");
     let body: String = pem.lines().filter(|line| !line.starts_with("--")).collect();
     base64::prelude::BASE64_STANDARD.decode(body).unwrap_or_default()
 }

@@ -11,7 +11,7 @@ use crate::users::user::{
     self, CertificateIdentity, NewCertificate, Provenance, UnlinkIdentityError, UnlinkOwnIdentityError,
 };
 
-const PEM: &str = include_str!("../../../testdata/person.pem");
+const PEM: &str = include_str!("../../../testdata/user.pem");
 
 fn certificate() -> CertificateIdentity {
     let der = x509_parser::pem::parse_x509_pem(PEM.as_bytes()).unwrap().1.contents;

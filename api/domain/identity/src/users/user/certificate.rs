@@ -137,7 +137,7 @@ fn parse_not_after(pem: &str) -> Option<u64> {
 mod tests {
     use super::*;
 
-    const PEM: &str = include_str!("../../../testdata/person.pem");
+    const PEM: &str = include_str!("../../../testdata/user.pem");
 
     #[test]
     fn certificate_yields_its_subject_and_issuer() {

@@ -11,7 +11,7 @@ use crate::tokens::token::testing::{TokenFixture, gid, scope_list, uid};
 use crate::users::access_blocker::AccessBlocker;
 use crate::users::user::{self, CertificateIdentity, NewCertificate, Provenance};
 
-const PEM: &str = include_str!("../../../../testdata/person.pem");
+const PEM: &str = include_str!("../../../../testdata/user.pem");
 const SCOPES: &str = "openid profile offline_access storage.read:/";
 
 fn add_client(fixture: &TestRealm, id: &str, grants: &[&str]) {
