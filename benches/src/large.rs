@@ -69,7 +69,7 @@ mod tests {
     fn sizes_must_be_positive_numbers() {
         let sizes = DatasetSizes::parse(&["--tokens", "5", "--users", "7"]).unwrap();
         assert_eq!((sizes.users, sizes.families, sizes.tokens), (7, 1_000_000, 5));
-        for wrong in [&["--users"][..], &["--users", "0"], &["--people", "1"]] {
+        for wrong in [&["--users"][..], &["--users", "0"], &["--unknown", "1"]] {
             assert!(DatasetSizes::parse(wrong).is_err(), "{wrong:?}");
         }
     }

@@ -1,4 +1,4 @@
-"""Writes one user to people.xlsx and people.ods in the given directory. The end time is a date, not a string."""
+"""Writes one user to users.xlsx and users.ods in the given directory. The end time is a date, not a string."""
 
 import datetime
 import sys
@@ -18,7 +18,7 @@ def xlsx(path: Path) -> None:
     """With a title, an empty first column and a second sheet."""
     book = Workbook()
     sheet = book.worksheets[0]
-    sheet.title = "People"
+    sheet.title = "Users"
     for row in (["Our users"], [], HEAD, [*ZOE, ENDS]):
         sheet.append([None, *row])
     book.create_sheet("Notes").append(["Ask Zoë"])
@@ -27,7 +27,7 @@ def xlsx(path: Path) -> None:
 
 def ods(path: Path) -> None:
     """With empty cells to the end of each row, as LibreOffice writes them."""
-    book, table = OpenDocumentSpreadsheet(), Table(name="People")
+    book, table = OpenDocumentSpreadsheet(), Table(name="Users")
     for texts in (HEAD, ZOE):
         row = TableRow()
         for text in texts:
@@ -43,5 +43,5 @@ def ods(path: Path) -> None:
 
 
 if __name__ == "__main__":
-    xlsx(Path(sys.argv[1]) / "people.xlsx")
-    ods(Path(sys.argv[1]) / "people.ods")
+    xlsx(Path(sys.argv[1]) / "users.xlsx")
+    ods(Path(sys.argv[1]) / "users.ods")

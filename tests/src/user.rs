@@ -28,7 +28,7 @@ impl TestUser {
     pub async fn create(admin: &AdminClient, realm: &Realm, user_name: &str) -> Result<Self> {
         let body = json!({
             "user_name": user_name,
-            "name": {"given": "Test", "family": "Person"},
+            "name": {"given": "Test", "family": "User"},
             "emails": [{"value": format!("{user_name}@example.org"), "primary": true}],
             "active": true,
             "password": PASSWORD,

@@ -133,7 +133,7 @@ ensure((await visited(6)).error === 'login_required', `after logout: ${JSON.stri
 
 // A user whose password was set by an administrator.
 await page.goto(authorize());
-await login(asked.newcomer, asked.temporary);
+await login(asked.new_user, asked.temporary);
 ensure(at('/login/password'), `no page for another password: ${await here()}`);
 await look('choose-password');
 for (const field of await page.locator('input[type=password]').all()) await field.fill(asked.password);

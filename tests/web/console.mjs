@@ -179,7 +179,7 @@ async function decide() {
   await says('Noa Lind has an account.');
   await tick(/^Choose Ole Lind/);
   await unfold('Refuse');
-  await type('Reason', 'Nobody here knows you.');
+  await type('Reason', 'We do not know you.');
   await tick('Tell them by mail');
   await push('Refuse');
   await says('Ole Lind is refused.');
@@ -227,7 +227,7 @@ async function manageApplication() {
 
 /** One user's consent to a client, all of a client's access, and the client itself. */
 async function endAccess() {
-  await open('Test Person mira');
+  await open('Test User mira');
   await confirm('Withdraw access of Data portal', 'Withdraw');
   await confirm('Sign out everywhere');
   await says('All sessions and tokens are ended.');

@@ -79,14 +79,14 @@ for (const [name, address] of Object.entries({
   await look(guest, name);
 }
 
-const newcomer = await openWindow();
-await newcomer.goto(at('/login'));
-await signIn(newcomer, asked.password, asked.newcomer);
-await look(newcomer, 'choose-password');
-await newcomer.fill('#password', asked.password);
-await newcomer.fill('#again', asked.password);
-await pressed(newcomer, 'main form button[type=submit]');
-await look(newcomer, 'choose-password-rejected');
+const newUser = await openWindow();
+await newUser.goto(at('/login'));
+await signIn(newUser, asked.password, asked.new_user);
+await look(newUser, 'choose-password');
+await newUser.fill('#password', asked.password);
+await newUser.fill('#again', asked.password);
+await pressed(newUser, 'main form button[type=submit]');
+await look(newUser, 'choose-password-rejected');
 
 // ---- a user with every feature --------------------------------------------------------------------------------------
 

@@ -51,14 +51,14 @@ await press('button', 'Show');
 await says('lab/atlas');
 await look('directory');
 
-await connect('Keycloak', 'institute');
+await connect('Keycloak', 'campus');
 for (const fold of await main.locator('summary').all()) await fold.click();
-await page.locator('#name').fill('Institute of Physics');
+await page.locator('#name').fill('Example University');
 await fill({ ...asked.provider, client_id: 'woad' });
 await page.locator('#form_post').check();
 await look('provider-form');
 await press('button', 'Test and save');
-await says('/login/with/institute/back');
+await says('/login/with/campus/back');
 await page.goto(at('/identity-managers'));
 await look('list');
 
@@ -78,7 +78,7 @@ async function visit(name, prove) {
 
 await visit('mira', async () => {
   await look('sign-in');
-  await press('link', 'Sign in with Institute of Physics');
+  await press('link', 'Sign in with Example University');
   ensure(new URL(page.url()).hostname === '127.0.0.1', `not at the provider: ${page.url()}`);
   await signIn('mira', asked.password);
   await consent();

@@ -15,7 +15,7 @@ pub(crate) async fn create_users_with_passwords(
     realm: &Realm,
     count: usize,
 ) -> anyhow::Result<Vec<TestUser>> {
-    let create = async |number: usize| TestUser::create(admin, realm, &format!("person{number:05}")).await;
+    let create = async |number: usize| TestUser::create(admin, realm, &format!("member{number:05}")).await;
     stream::iter(0..count).map(create).buffered(CONCURRENT_CREATES).try_collect().await
 }
 

@@ -72,7 +72,7 @@ impl TestCa {
     /// Issues a user certificate, and returns it in PEM with a client that uses it.
     fn issue_user_certificate(&self) -> anyhow::Result<(String, VomsClient)> {
         let key = KeyPair::generate()?;
-        let mut params = certificate_params("Somebody")?;
+        let mut params = certificate_params("Test User")?;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         let certificate = params.signed_by(&key, &self.issuer)?;

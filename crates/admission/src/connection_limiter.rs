@@ -328,12 +328,12 @@ mod tests {
         let limiter = new_limiter(4, 4, 4);
         let flood: Vec<ConnectionSlot> = (0..3).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
         let slow = limiter.acquire(test_ip(2)).unwrap();
-        let newcomer = limiter.acquire(test_ip(3)).unwrap();
+        let latest = limiter.acquire(test_ip(3)).unwrap();
         assert!(
             is_evicted(&flood[0]).await && !is_evicted(&slow).await,
             "the oldest connection of the source with the most connections is evicted"
         );
-        let requests: Vec<_> = [&flood[1], &flood[2], &slow, &newcomer].map(ConnectionSlot::begin_request).into();
+        let requests: Vec<_> = [&flood[1], &flood[2], &slow, &latest].map(ConnectionSlot::begin_request).into();
         assert_eq!(
             limiter.acquire(test_ip(4)).err(),
             Some(AdmissionError::ListenerFull),

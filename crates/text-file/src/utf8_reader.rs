@@ -128,12 +128,12 @@ mod tests {
     }
 
     fn read_all(bytes: &[u8]) -> io::Result<Vec<u8>> {
-        let mut at_once = Vec::new();
+        let mut in_one_read = Vec::new();
         let mut slowly = Vec::new();
-        let read = Utf8Reader::new(bytes).read_to_end(&mut at_once);
+        let read = Utf8Reader::new(bytes).read_to_end(&mut in_one_read);
         assert_eq!(read.is_ok(), Utf8Reader::new(ByteAtATimeReader(bytes)).read_to_end(&mut slowly).is_ok());
-        read.map(|_| assert_eq!(at_once, slowly))?;
-        Ok(at_once)
+        read.map(|_| assert_eq!(in_one_read, slowly))?;
+        Ok(in_one_read)
     }
 
     fn utf16(text: &str, bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {

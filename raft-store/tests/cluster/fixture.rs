@@ -78,7 +78,7 @@ impl Table for Items {
 }
 
 pub(crate) fn new_item(id: u64) -> Item {
-    Item { name: format!("thing-{id}"), owner: "nobody".to_owned(), count: 0, expires_ms: 0 }
+    Item { name: format!("thing-{id}"), owner: "system".to_owned(), count: 0, expires_ms: 0 }
 }
 
 /// Returns a port that no other test gets, even while its member is stopped.

@@ -152,7 +152,7 @@ async fn assert_sample_routes_protected(fixture: &Fixture, mira: &TestUser) -> R
         .expect_status(403)?;
     eventually("the application listens", TIMEOUT, async || tokio::net::TcpStream::connect(address).await.ok()).await?;
     let client = reqwest::Client::builder().no_proxy().build()?;
-    for (command, expected) in [("grant", [200, 200, 200]), ("withdraw", [200, 403, 403])] {
+    for (command, expected) in [("grant", [200, 200, 200]), ("revoke", [200, 403, 403])] {
         fixture.woadctl(&format!("app-role {command} main todo/editor --user mira"))?;
         for ((method, path), expected) in
             [(Method::GET, ""), (Method::POST, ""), (Method::DELETE, "/1")].into_iter().zip(expected)

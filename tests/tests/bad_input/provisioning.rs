@@ -92,7 +92,7 @@ pub(crate) async fn invalid_user_bodies_are_rejected_with_a_scim_error_type(fixt
     let scim = fixture.scim_client().await?;
     let existing = scim.create_user("alice").await?;
     let with = |path: &str, value: Value| {
-        let mut body = ScimClient::user_body("newcomer");
+        let mut body = ScimClient::user_body("new-user");
         body[path] = value;
         body
     };

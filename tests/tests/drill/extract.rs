@@ -64,7 +64,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
 
     // Ben, who was deleted, is restored when requested explicitly, but is suspended.
     let path = fixture.dir.path().join("ben.jsonl").display().to_string();
-    parse_output(&fixture.woadctl_on_backups(&["backup", "extract", "--person", "ben", "--to", &path], &until).await?)?;
+    parse_output(&fixture.woadctl_on_backups(&["backup", "extract", "--user", "ben", "--to", &path], &until).await?)?;
     // His ID becomes available once all his records have been removed.
     let try_import = async || fixture.woadctl_json(&["import", "--realm", "main", "--file", &path]).await.ok();
     eventually("his deletion is through", DELETION_TIMEOUT, try_import).await?;
@@ -74,7 +74,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
 
     // Carl was erased, so neither the backup nor an older export restores him.
     let path = fixture.dir.path().join("carl.jsonl").display().to_string();
-    let output = fixture.woadctl_on_backups(&["backup", "extract", "--person", "carl", "--to", &path], &until).await?;
+    let output = fixture.woadctl_on_backups(&["backup", "extract", "--user", "carl", "--to", &path], &until).await?;
     let report = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.code() == Some(1) && report.contains("An erased user cannot be recovered from any backup"),

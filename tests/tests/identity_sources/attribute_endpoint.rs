@@ -18,29 +18,29 @@ fn endpoint_response(group: &str) -> Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn endpoint_decides_the_groups_and_is_queried_again_before_a_token_is_issued() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({})).await?;
-    let settings = json!({ "endpoint": format!("{}/people", provider.origin), "endpoint_user": "u", "endpoint_password": "p", "max_age": "0" });
+    let settings = json!({ "endpoint": format!("{}/lookup", provider.origin), "endpoint_user": "u", "endpoint_password": "p", "max_age": "0" });
     fixture.update_source("op", &settings).await?;
-    provider.set_response("/people?1001", 200, endpoint_response("atlas"));
+    provider.set_response("/lookup?1001", 200, endpoint_response("atlas"));
     let tokens = provider.sign_in(&fixture, "op", &merge(&mira_claims(), &json!({ "groups": ["claimed"] }))).await?;
     ensure!(
-        token_groups(&tokens)? == "/op /op/atlas" && provider.requests_to("/people")[0].authorization == "Basic dTpw"
+        token_groups(&tokens)? == "/op /op/atlas" && provider.requests_to("/lookup")[0].authorization == "Basic dTpw"
     );
     ensure!(fixture.get_user("mira").await?["attributes"][0]["value"] == "cern,desy");
-    provider.set_response("/people?1001", 200, endpoint_response("cms"));
+    provider.set_response("/lookup?1001", 200, endpoint_response("cms"));
     let tokens = fixture.refresh(&tokens).await?;
-    provider.set_response("/people?1001", 500, json!({}));
+    provider.set_response("/lookup?1001", 500, json!({}));
     let tokens = fixture.refresh(&tokens).await?;
     ensure!(token_groups(&tokens)? == "/op /op/cms");
-    let before = provider.requests_to("/people").len();
+    let before = provider.requests_to("/lookup").len();
     let tokens = fixture.refresh(&tokens).await?;
-    ensure!(provider.requests_to("/people").len() == before, "no back-off after an error");
+    ensure!(provider.requests_to("/lookup").len() == before, "no back-off after an error");
 
-    provider.set_response("/people?1001", 200, endpoint_response("cms"));
+    provider.set_response("/lookup?1001", 200, endpoint_response("cms"));
     fixture.update_source("op", &json!({ "max_age": "5m" })).await?;
-    let before = provider.requests_to("/people").len();
+    let before = provider.requests_to("/lookup").len();
     futures::future::try_join_all((0..8).map(|_| fixture.portal.refresh(fixture.endpoint(), &tokens.refresh_token)))
         .await?;
-    ensure!(provider.requests_to("/people").len() == before + 1, "many requests must cause only one lookup");
+    ensure!(provider.requests_to("/lookup").len() == before + 1, "many requests must cause only one lookup");
     fixture.cluster.finish().await
 }
 
@@ -48,10 +48,10 @@ async fn endpoint_decides_the_groups_and_is_queried_again_before_a_token_is_issu
 async fn endpoint_verifies_the_passwords_of_a_legacy_user_table() -> Result<()> {
     let fixture = Fixture::new(1).await?;
     let service = MockProvider::start(&fixture).await?;
-    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem() });
+    let settings = json!({ "endpoint": format!("{}/lookup", service.origin), "certificate": fixture.ca.pem() });
     fixture.create_source("old", "endpoint", &settings).await?;
     service.set_response(
-        &format!("/people?{PASSWORD}"),
+        &format!("/lookup?{PASSWORD}"),
         200,
         merge(&endpoint_response("atlas"), &json!({ "id": 17, "userid": "ben" })),
     );
@@ -95,11 +95,11 @@ const SAML_METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:
 async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({ "local_passwords": "true" })).await?;
     let other = MockProvider::start_as_source(&fixture, "other", "keycloak", &json!({})).await?;
-    fixture.update_source("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
+    fixture.update_source("op", &json!({ "endpoint": format!("{}/lookup", provider.origin), "max_age": "0" })).await?;
     let client = json!({ "client_name": "wiki", "scope": "openid", "approved_for_everybody": true, "saml_metadata": SAML_METADATA });
     fixture.call("POST", "/clients", &json!({ "client_id": "wiki", "client": client })).await?.expect_status(201)?;
     let set_listed = |is_listed| {
-        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
+        provider.set_response("/lookup?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
     };
     set_listed(true);
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
@@ -132,12 +132,12 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
     let fixture = Fixture::new(1).await?;
     let service = MockProvider::start(&fixture).await?;
     let settings =
-        json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem(), "max_age": "0" });
+        json!({ "endpoint": format!("{}/lookup", service.origin), "certificate": fixture.ca.pem(), "max_age": "0" });
     fixture.create_source("old", "endpoint", &settings).await?;
     let respond = |status, id| {
         for query in [PASSWORD, "ben"] {
             service.set_response(
-                &format!("/people?{query}"),
+                &format!("/lookup?{query}"),
                 status,
                 merge(&endpoint_response("atlas"), &json!({ "id": id, "userid": "ben" })),
             );
@@ -210,10 +210,10 @@ async fn user_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Result<()> {
     let service = MockProvider::start(&fixture).await?;
     TestUser::create(fixture.admin(), &fixture.realm, "ben").await?;
     let tokens = fixture.sign_in("ben").await?;
-    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem() });
+    let settings = json!({ "endpoint": format!("{}/lookup", service.origin), "certificate": fixture.ca.pem() });
     fixture.create_source("old", "endpoint", &settings).await?;
     fixture.woadctl("source move --user ben --to old --yes")?;
-    service.set_response("/people?ben", 200, merge(&endpoint_response("atlas"), &json!({ "id": 17 })));
+    service.set_response("/lookup?ben", 200, merge(&endpoint_response("atlas"), &json!({ "id": 17 })));
     ensure!(token_groups(&fixture.refresh(&tokens).await?)? == "/old /old/atlas");
     fixture.cluster.finish().await
 }
@@ -221,9 +221,9 @@ async fn user_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn session_is_valid_again_when_its_user_returns_unless_they_signed_out() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({})).await?;
-    fixture.update_source("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
+    fixture.update_source("op", &json!({ "endpoint": format!("{}/lookup", provider.origin), "max_age": "0" })).await?;
     let set_listed = |is_listed| {
-        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
+        provider.set_response("/lookup?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
     };
     set_listed(true);
     let (mut browser, _) = provider.log_in(&fixture, "op", &mira_claims()).await?;
@@ -232,10 +232,10 @@ async fn session_is_valid_again_when_its_user_returns_unless_they_signed_out() -
         ensure!(browser.open("/account").await?.has_input("username") != is_listed);
     }
     let cookie = browser.cookie("__Host-woad").to_owned();
-    let lookups = provider.requests_to("/people").len();
+    let lookups = provider.requests_to("/lookup").len();
     let logout = browser.open("/logout").await?.form("csrf")?;
     browser.submit(&logout).await?;
-    ensure!(provider.requests_to("/people").len() == lookups, "the logout waits for the endpoint");
+    ensure!(provider.requests_to("/lookup").len() == lookups, "the logout waits for the endpoint");
     set_listed(true);
     browser.set_cookie("__Host-woad", &cookie);
     ensure!(browser.open("/account").await?.has_input("username"), "the session was not terminated");

@@ -75,12 +75,12 @@ async fn user_disabled_in_active_directory_is_suspended_regardless_of_other_flag
 async fn start_upstream_woad(fixture: &Fixture) -> Result<(Cluster, String, String)> {
     let cluster = Cluster::start_secondary().await?;
     let node = cluster.node(0)?;
-    let realm = Realm::create(&node.admin, "institute", &[node.https_address.to_string()], json!({})).await?;
+    let realm = Realm::create(&node.admin, "campus", &[node.https_address.to_string()], json!({})).await?;
     TestUser::create(&node.admin, &realm, "mira").await?;
-    node.admin.post("/v1/realms/institute/groups", &json!({ "full_name": "lhcb" })).await?.expect_status(201)?;
-    let member = "/v1/realms/institute/groups/name:lhcb/members/name:mira";
+    node.admin.post("/v1/realms/campus/groups", &json!({ "full_name": "lhcb" })).await?.expect_status(201)?;
+    let member = "/v1/realms/campus/groups/name:lhcb/members/name:mira";
     ensure!(node.admin.send("PUT", member, "application/json", "{}".into()).await?.status < 300);
-    let redirect_uri = format!("{}/login/with/institute/back", fixture.realm.issuer);
+    let redirect_uri = format!("{}/login/with/campus/back", fixture.realm.issuer);
     let client = realm
         .create_client_from(
             &node.admin,
@@ -122,7 +122,7 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
         .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
-        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("identity-managers")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
+        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("identity-sources")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
         "authorize": notebook.authorization_url(SCOPE, &[]), "directory": slapd.source_settings(), "domain_password": samba::PASSWORD,
         "provider": { "issuer": issuer, "client_secret": secret, "certificate": other.ca.pem() },
     });
@@ -139,7 +139,7 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
     let mira = redeem("mira").await?;
     let groups_by_user = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
     ensure!(
-        groups_by_user == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"],
+        groups_by_user == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/campus /campus/lhcb"],
         "{groups_by_user:?}"
     );
 

@@ -173,7 +173,7 @@ async fn previously_linked_identities_sign_in_at_the_indigo_callback_url() -> Re
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_start_while_a_provider_is_down_and_its_button_reports_the_outage() -> Result<()> {
-    let (mut fixture, provider) = start_with_provider(&json!({ "name": "Institute" })).await?;
+    let (mut fixture, provider) = start_with_provider(&json!({ "name": "University" })).await?;
     TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
     fixture.cluster.node_mut(0)?.terminate().await?;
     provider.state().is_down = true;
@@ -181,7 +181,7 @@ async fn nodes_start_while_a_provider_is_down_and_its_button_reports_the_outage(
     fixture.cluster.node_mut(0)?.wait_until_ready().await?;
     fixture.sign_in("alice").await?;
     let warns = async || {
-        page_contains(&fixture.browser().open("/login").await.ok()?, "Institute can't be reached").then_some(())
+        page_contains(&fixture.browser().open("/login").await.ok()?, "University can't be reached").then_some(())
     };
     eventually("the button says it", TIMEOUT, warns).await?;
     ensure!(start_login(&fixture, &mut fixture.browser(), "op").await?.has_input("password"));

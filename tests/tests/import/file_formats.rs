@@ -91,10 +91,10 @@ async fn workbooks_import_the_same_data_as_csv() -> Result<()> {
     let fixture = start_with_zoe().await?;
     let script = repository_root().join("tests/python/workbooks.py");
     tools::run(&python.to_string_lossy(), &[script.as_os_str(), fixture.dir.path().as_os_str()])?;
-    assert_matches_clean_list(&fixture, "people.ods").await?;
-    assert_matches_clean_list(&fixture, "people.xlsx --sheet people").await?;
-    fixture.import("file people.xlsx").await?.assert_aborted("People, Notes")?;
-    fixture.write_file("cut.xlsx", &std::fs::read(fixture.dir.path().join("people.xlsx"))?[..900])?;
+    assert_matches_clean_list(&fixture, "users.ods").await?;
+    assert_matches_clean_list(&fixture, "users.xlsx --sheet users").await?;
+    fixture.import("file users.xlsx").await?.assert_aborted("Users, Notes")?;
+    fixture.write_file("cut.xlsx", &std::fs::read(fixture.dir.path().join("users.xlsx"))?[..900])?;
     fixture.import("file cut.xlsx").await?.assert_aborted("damaged")?;
     fixture.cluster.finish().await
 }

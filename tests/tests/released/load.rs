@@ -221,6 +221,6 @@ impl LoadGenerator {
         let users = results.users.len();
         let revoked = results.revoked.len();
         ensure!(users > 50 && revoked > 50 && results.refreshed > 20, "there was no load: {users}, {revoked}");
-        Ok(json!({ "people": users, "revoked": revoked, "refreshed": results.refreshed }))
+        Ok(json!({ "users": users, "revoked": revoked, "refreshed": results.refreshed }))
     }
 }

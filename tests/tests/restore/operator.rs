@@ -48,7 +48,7 @@ pub(crate) async fn woadctl_ok(node: &Node, arguments: &[&str]) -> Result<Value>
 
 /// Imports `count` users, named `p0` and so on. The CSV file is left in `dir`.
 pub(crate) async fn import_users(node: &Node, realm: &Realm, dir: &Path, count: usize) -> Result<()> {
-    let csv_file = dir.join("people.csv");
+    let csv_file = dir.join("users.csv");
     let mut out = BufWriter::new(File::create(&csv_file)?);
     writeln!(out, "user_name,given,family,email")?;
     for number in 0..count {

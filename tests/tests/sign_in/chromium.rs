@@ -14,7 +14,7 @@ const BINARY_PATHS: [&str; 3] = ["/usr/bin/chromium", "/usr/bin/chromium-browser
 /// The time limit for ten pages, each inspected three times, which takes about half a minute.
 const TIMEOUT: Duration = Duration::from_secs(110);
 const PASSWORD: &str = "first light over the river 9";
-const TEMPORARY_PASSWORD: &str = "replace this at once";
+const TEMPORARY_PASSWORD: &str = "replace this immediately";
 
 /// The logo of the demo's realm.
 const LOGO: &[u8] = include_bytes!("../../../cluster-tools/src/demo/logo.png");
@@ -67,7 +67,7 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
     fixture.cluster.register_secret(TEMPORARY_PASSWORD);
 
     let input = json!({
-        "newcomer": fixture.user.user_name,
+        "new_user": fixture.user.user_name,
         "temporary": TEMPORARY_PASSWORD,
         "chromium": chromium,
         "issuer": fixture.realm.issuer,

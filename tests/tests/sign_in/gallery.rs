@@ -115,9 +115,9 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
     let alice = TestUser::create(admin, &realm, "alice").await?;
     cluster.register_secret(&alice.password);
     populate_account(&cluster, &realm, &alice).await?;
-    let newcomer = TestUser::create(admin, &realm, "newcomer").await?;
-    let temporary = json!({"password": newcomer.password, "temporary": true});
-    call_admin(admin, "PUT", &format!("{path}/users/{}/password", newcomer.id), &temporary).await?;
+    let new_user = TestUser::create(admin, &realm, "new-user").await?;
+    let temporary = json!({"password": new_user.password, "temporary": true});
+    call_admin(admin, "PUT", &format!("{path}/users/{}/password", new_user.id), &temporary).await?;
     let client_details = json!({
         "client_name": "Data portal",
         "client_uri": "https://portal.example/",
@@ -149,7 +149,7 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
         "challenge": CHALLENGE,
         "user": alice.user_name,
         "password": alice.password,
-        "newcomer": newcomer.user_name,
+        "new_user": new_user.user_name,
         "reader": register_client(&cluster, &realm, "reader", read_scope, client_details).await?,
         "worker": register_client(&cluster, &realm, "worker", write_scope, name("Job runner")).await?,
         "native": register_client(&cluster, &realm, "native", "openid profile", native).await?,

@@ -40,18 +40,18 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
 
     let suspended = (vec!["user.suspend".to_owned()], None);
     for args in [
-        &["--event", "user.suspend", "--person", "alice"][..],
-        &["--event", "user.suspend", "--person", &user.id, "--actor", &client.id],
+        &["--event", "user.suspend", "--user", "alice"][..],
+        &["--event", "user.suspend", "--user", &user.id, "--actor", &client.id],
         &["--event", "user.suspend", "--address", "127.0.0.0/8", "--since", "10m"],
     ] {
         ensure!(list_events(other, args)? == suspended, "{args:?}: {:?}", list_events(other, args));
     }
-    for args in [["--person", "alice", "--until", "1h"], ["--address", "192.0.2.1", "--event", "user."]] {
+    for args in [["--user", "alice", "--until", "1h"], ["--address", "192.0.2.1", "--event", "user."]] {
         ensure!(list_events(other, &args)?.0.is_empty(), "{args:?}");
     }
-    let (newest, next) = list_events(other, &["--person", "alice", "--limit", "1"])?;
+    let (newest, next) = list_events(other, &["--user", "alice", "--limit", "1"])?;
     let before = next.context("no next page")?.to_string();
-    let (older, _) = list_events(other, &["--person", "alice", "--limit", "1", "--before", &before])?;
+    let (older, _) = list_events(other, &["--user", "alice", "--limit", "1", "--before", &before])?;
     ensure!((newest, older) == (suspended.0, vec!["user.create".to_owned()]));
 
     let logged = async || {

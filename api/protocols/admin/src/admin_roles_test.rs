@@ -50,11 +50,11 @@ async fn roles_are_granted_listed_and_revoked() {
     let bob_roles = ["auditor - bob team", "manager team bob team/leads", "people-administrator - bob -"];
     assert_eq!(list_roles(&node, "?user=bob").await, bob_roles);
     assert_eq!(list_roles(&node, "?group=team").await, ["auditor - - team"]);
-    let withdraw = async |query: &str| node.call("DELETE", &format!("{ROLES}{query}"), &[], "").await;
-    assert_eq!(withdraw("?role=auditor&user=bob").await.problem(), (409, "held-by-group".to_owned()));
-    assert_eq!(withdraw("?role=auditor&group=team").await.status, 204);
-    assert_eq!(withdraw("?role=auditor&group=team").await.problem(), (404, "no-such-role".to_owned()));
-    assert_eq!(withdraw("?role=administrator&user=alice").await.problem(), (409, "last-administrator".to_owned()));
+    let revoke = async |query: &str| node.call("DELETE", &format!("{ROLES}{query}"), &[], "").await;
+    assert_eq!(revoke("?role=auditor&user=bob").await.problem(), (409, "held-by-group".to_owned()));
+    assert_eq!(revoke("?role=auditor&group=team").await.status, 204);
+    assert_eq!(revoke("?role=auditor&group=team").await.problem(), (404, "no-such-role".to_owned()));
+    assert_eq!(revoke("?role=administrator&user=alice").await.problem(), (409, "last-administrator".to_owned()));
     assert_eq!(list_roles(&node, "?user=bob").await, bob_roles[1..]);
 }
 

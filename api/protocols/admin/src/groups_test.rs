@@ -246,7 +246,7 @@ async fn policies_are_created_replaced_and_deleted() {
         (json!({"rule": "DENY", "scopes": []}), 400, "invalid-policy"),
         (json!({"rule": "DENY", "user": "alice", "group": "a"}), 400, "invalid-policy"),
         (json!({"rule": "DENY", "user": "unknown"}), 404, "no-such-user"),
-        (json!({"rule": "DENY", "group": "nobody"}), 404, "no-such-group"),
+        (json!({"rule": "DENY", "group": "unknown"}), 404, "no-such-group"),
         (json!({"scopes": ["x"]}), 400, "about:blank"),
     ] {
         let response = node.post(path, &body.to_string()).await;

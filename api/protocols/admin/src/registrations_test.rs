@@ -72,7 +72,7 @@ async fn invalid_decisions_are_rejected() {
     submit_registration(&node, 1, "lena");
     let post = async |path: &str, body: &str| node.post(&format!("{REGISTRATIONS}/{path}"), body).await.problem();
     assert_eq!(post("unknown/approve", "").await, (404, "no-such-registration".to_owned()));
-    assert_eq!(post("lena/offer", r#"{"user":"nobody"}"#).await, (404, "no-such-user".to_owned()));
+    assert_eq!(post("lena/offer", r#"{"user":"unknown"}"#).await, (404, "no-such-user".to_owned()));
     assert_eq!(node.post(&format!("{REGISTRATIONS}/lena/refuse"), "").await.status, 200);
     assert_eq!(post("lena/approve", "").await, (409, "already-decided".to_owned()));
     assert_eq!(node.get(&format!("{REGISTRATIONS}?status=maybe")).await.status, 400);

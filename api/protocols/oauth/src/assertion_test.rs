@@ -91,7 +91,7 @@ async fn assertion_is_single_use_across_endpoints() {
         }
     }
     // The assertion is consumed even if the request itself is rejected.
-    let used = service.assertion_params("signer", "refused");
+    let used = service.assertion_params("signer", "rejected");
     let rejected = post(&fixture, "/token", &format!("grant_type=refresh_token&refresh_token=x{used}")).await;
     assert_eq!(rejected.error(), (400, "invalid_grant".to_owned()));
     assert_eq!(post(&fixture, "/token", &format!("{GRANT}{used}")).await.status, 401);

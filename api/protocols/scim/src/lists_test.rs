@@ -136,7 +136,7 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
         assert_eq!(fixture.create_group(group, json!({})).await.status, 201);
     }
     let created = fixture.get("/Users?sortBy=userName").await.json()["Resources"][1]["meta"]["created"].clone();
-    let at_once = |op: &str| format!("meta.created {op} {created}");
+    let created_filter = |op: &str| format!("meta.created {op} {created}");
     let filters = [
         "",
         "userName sw \"ann\"",
@@ -165,9 +165,9 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
         "userName co \"s\" and title pr",
         "meta.lastModified gt \"2000-01-01T00:00:00Z\"",
         "meta.created lt \"2020-01-01T00:00:00.0001Z\"",
-        &at_once("eq"),
-        &at_once("ge"),
-        &at_once("gt"),
+        &created_filter("eq"),
+        &created_filter("ge"),
+        &created_filter("gt"),
         "userName sw \"a\" and active eq true",
     ];
     let orders = [

@@ -216,12 +216,12 @@ async fn access_without_remembered_consent_is_also_revoked() {
         let token = fixture.redeem(client, redirect_uri, &response);
         assert!(fixture.is_valid_refresh_token(&token));
 
-        let withdraw = |csrf| [("csrf", csrf), ("client", client.to_owned())];
-        let foreign = withdraw(stranger.get("/account").await.field_value("csrf"));
+        let revoke_form = |csrf| [("csrf", csrf), ("client", client.to_owned())];
+        let foreign = revoke_form(stranger.get("/account").await.field_value("csrf"));
         let fields: Vec<(&str, &str)> = foreign.iter().map(|(name, value)| (*name, value.as_str())).collect();
         stranger.post("/account/approvals/remove", &fields).await;
         assert!(fixture.is_valid_refresh_token(&token), "a user cannot revoke another user's token");
-        let own = withdraw(browser.get("/account").await.field_value("csrf"));
+        let own = revoke_form(browser.get("/account").await.field_value("csrf"));
         let fields: Vec<(&str, &str)> = own.iter().map(|(name, value)| (*name, value.as_str())).collect();
         let gone = browser.post("/account/approvals/remove", &fields).await;
         assert_eq!(gone.location(), "/account?done=approval");

@@ -85,7 +85,7 @@ async fn password_chosen_before_email_verification_does_not_work() {
 #[tokio::test]
 async fn response_is_the_same_for_unknown_usernames() {
     let fixture = fixture_with_email();
-    for name in ["nobody", "nobody@example.org", "<b>", "bob"] {
+    for name in ["unknown", "unknown@example.org", "<b>", "bob"] {
         let sent = fixture.browser().open_and_submit("/forgotten", &[("username", name)]).await;
         assert_eq!((sent.status, sent.location()), (303, "/forgotten?done=sent"), "{name}");
     }

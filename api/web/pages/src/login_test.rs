@@ -57,7 +57,7 @@ async fn every_rejection_has_the_same_message_and_keeps_the_username() {
     fixture.create_user("carol", 3);
     fixture.set_user_active(UserId([3; 16]), false);
     let mut pages = Vec::new();
-    for name in ["alice", "carol", "nobody"] {
+    for name in ["alice", "carol", "no-such-user"] {
         let password = if name == "alice" { "wrong horse battery" } else { PASSWORD };
         let response = fixture.browser().sign_in("/login", name, password).await;
         assert_eq!(response.status, 403, "{name}");
@@ -218,7 +218,7 @@ async fn login_page_leads_only_to_registered_redirect_uris() {
         ("rp", CALLBACK, true),
         ("rp", "https://evil.example/cb", false),
         ("rp", "https://rp.example/cb/", false),
-        ("nobody", CALLBACK, false),
+        ("no-such-client", CALLBACK, false),
     ] {
         let text = fixture.continuation(client, &[("redirect_uri", redirect_uri)]);
         let page = fixture.browser().get(&format!("/login?continue={text}")).await;

@@ -135,7 +135,7 @@ fn pruned_chain_continues_from_its_base() {
     let (events, head) = replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, 9)?, view.audit_head(REALM)?)));
     let prune = |replica: &mut Replica, attempt: u64, from: u64, through: u64| {
         replica.commit(attempt, 2_000, |tx| {
-            tx.prune_audit(&chain, from, through, b"vouched".to_vec());
+            tx.prune_audit(&chain, from, through, b"checkpoint".to_vec());
             Ok(())
         });
         replica.with_view(0, |view| Ok((view.audit_base(REALM)?, view.audit_events(REALM, 1, 9)?)))
@@ -150,7 +150,7 @@ fn pruned_chain_continues_from_its_base() {
     }
     let (base, left) = prune(&mut replica, 23, 1, 4);
     assert_eq!(base.head, ChainHead { count: 4, digest: events[3].head });
-    assert_eq!(base.checkpoint, b"vouched");
+    assert_eq!(base.checkpoint, b"checkpoint");
     assert_eq!(left, events[4..]);
     assert_eq!(verify_chain(base.head, &left), Ok(head));
     let (recomputed, _) = prune(&mut replica, 24, 1, 4);

@@ -230,11 +230,11 @@ async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
     for (case, expected, output) in &cases {
         let text = String::from_utf8_lossy(&output.stderr);
         if output.status.success() || !text.contains(expected.as_str()) {
-            ctx.violations.push(Violation::new("refusal", format!("{case}: {}: {text}", output.status)));
+            ctx.violations.push(Violation::new("missing-rejection", format!("{case}: {}: {text}", output.status)));
         }
     }
     if read_dir_contents(&scratch)? != before {
-        ctx.violations.push(Violation::new("refusal", "a rejected restore changed the data directory"));
+        ctx.violations.push(Violation::new("missing-rejection", "a rejected restore changed the data directory"));
     }
     ctx.add_note(format!("{} corrupted or wrongly keyed backups rejected", cases.len()));
     Ok(())

@@ -161,13 +161,13 @@ impl ScenarioRun {
         let status = exit
             .map_err(anyhow::Error::from)
             .and_then(|exit| exit)
-            .or_violation("refusal", "a node keeps running on corrupted data")?;
+            .or_violation("missing-rejection", "a node keeps running on corrupted data")?;
         let log = self.node(index)?.log();
         let output = log.rsplit("---- start").next().unwrap_or_default();
         if status.success() || !expected_messages.iter().any(|expected| output.contains(expected)) {
             let message =
                 format!("node {} exited with {status} without logging any of {expected_messages:?}", index + 1);
-            self.violations.push(Violation::new("refusal", message));
+            self.violations.push(Violation::new("missing-rejection", message));
         }
         self.record_activations(1);
         Ok(())
@@ -254,7 +254,7 @@ async fn corrupted_table_files(ctx: &mut ScenarioRun) -> Result<()> {
             break "the node left service".to_owned();
         }
         if start.elapsed() > DETECTION_TIMEOUT * 2 {
-            ctx.violations.push(Violation::new("refusal", "a node with corrupted table files is in service"));
+            ctx.violations.push(Violation::new("missing-rejection", "a node with corrupted table files is in service"));
             break "the node is in service".to_owned();
         }
         ctx.run_for(Duration::from_millis(100)).await;
@@ -268,7 +268,7 @@ async fn corrupted_table_files(ctx: &mut ScenarioRun) -> Result<()> {
 
 fn record_missing_rejection(ctx: &mut ScenarioRun, is_violated: bool, message: &str) {
     if is_violated {
-        ctx.violations.push(Violation::new("refusal", message));
+        ctx.violations.push(Violation::new("missing-rejection", message));
     }
 }
 
@@ -423,7 +423,8 @@ impl ScenarioRun {
             }
             let ready = self.node(index)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
             if ready {
-                self.violations.push(Violation::new("refusal", "a node that lost acknowledged entries is ready"));
+                self.violations
+                    .push(Violation::new("missing-rejection", "a node that lost acknowledged entries is ready"));
                 break;
             }
             self.run_for(Duration::from_millis(50)).await;

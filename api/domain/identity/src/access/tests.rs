@@ -58,8 +58,8 @@ const PERMISSIONS: [(&str, Permission); 39] = [
     ("ReadGroups", Permission::ReadGroups),
     ("ReadScopes", Permission::ReadScopes),
     ("SearchUsers", Permission::SearchUsers),
-    ("ReadPerson Alice", Permission::ReadUser(ALICE)),
-    ("ReadPerson Ben", Permission::ReadUser(BEN)),
+    ("ReadUser Alice", Permission::ReadUser(ALICE)),
+    ("ReadUser Ben", Permission::ReadUser(BEN)),
     ("ReadAccount Alice", Permission::ReadAccount(ALICE)),
     ("ReadAccount Ben", Permission::ReadAccount(BEN)),
     ("ReadGroupsOf Alice", Permission::ReadUserGroups(ALICE)),
@@ -102,8 +102,8 @@ const SESSION_MATRIX: &str = "
     ReadGroups          +             +          +       +       +      +       +
     ReadScopes          +             +          +       +       +      +       +
     SearchUsers         +             +          -       +       +      +       -
-    ReadPerson Alice    +             +          -       +       +      +       -
-    ReadPerson Ben      +             +          -       +       +      +       +
+    ReadUser Alice      +             +          -       +       +      +       -
+    ReadUser Ben        +             +          -       +       +      +       +
     ReadAccount Alice   +             +          -       +       +      +       -
     ReadAccount Ben     +             +          -       +       +      +       +
     ReadGroupsOf Alice  +             +          -       +       +      +       -
@@ -146,8 +146,8 @@ const USER_TOKEN_MATRIX: &str = "
     ReadGroups          +             +          +          +       +       +      +       +          +
     ReadScopes          +             +          +          +       +       +      +       +          +
     SearchUsers         +             -          -          -       +       +      -       -          -
-    ReadPerson Alice    +             -          +          -       +       +      +       +          -
-    ReadPerson Ben      +             -          +          -       +       +      -       -          +
+    ReadUser Alice      +             -          +          -       +       +      +       +          -
+    ReadUser Ben        +             -          +          -       +       +      -       -          +
     ReadAccount Alice   +             -          -          -       +       +      +       -          -
     ReadAccount Ben     +             -          -          -       +       +      -       -          +
     ReadGroupsOf Alice  +             -          -          -       +       +      +       -          -
@@ -192,8 +192,8 @@ const SERVICE_MATRIX: &str = "
     ReadGroups          +        +   -          +     -    +           +       -       -       -      -
     ReadScopes          +        +   -          -     -    +           +       -       -       -      -
     SearchUsers         +        +   -          -     -    +           +       -       -       -      -
-    ReadPerson Alice    +        +   -          +     -    +           +       -       -       -      -
-    ReadPerson Ben      +        +   -          +     -    +           +       -       -       -      -
+    ReadUser Alice      +        +   -          +     -    +           +       -       -       -      -
+    ReadUser Ben        +        +   -          +     -    +           +       -       -       -      -
     ReadAccount Alice   +        +   -          -     -    +           +       -       -       -      -
     ReadAccount Ben     +        +   -          -     -    +           +       -       -       -      -
     ReadGroupsOf Alice  +        +   -          -     -    +           +       -       -       -      -
@@ -407,8 +407,9 @@ fn losing_a_permission_conflicts_with_using_it() {
         let by = user::Provenance::Administrator;
         crate::users::group::add_member(tx, &vo(), BEN, gid(2), None, by, &alice)
     };
-    let withdraw = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());
-    assert!(fixture.has_conflict(withdraw, suspend(ada)), "revoking the caller's authority conflicts");
+    let revoke_authority =
+        |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), ADA, Authority::Administrator, false, &root());
+    assert!(fixture.has_conflict(revoke_authority, suspend(ada)), "revoking the caller's authority conflicts");
     let disable = |tx: &mut Tx<'_>| client::set_active(tx, &vo(), &id("ops"), false, &root());
     assert!(fixture.has_conflict(disable, suspend(ops)), "a client");
     let dismiss = |tx: &mut Tx<'_>| crate::users::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());

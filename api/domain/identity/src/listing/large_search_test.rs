@@ -17,7 +17,7 @@ use crate::users::user::{Authority, Email, Label, NameParts, User, UserStatus, U
 const GIVEN: [&str; 6] = ["Anna", "Anna Maria", "Zoë", "", "Ben", "Mirabella"];
 const FAMILY: [&str; 7] = ["Miller", "Müller", "", "Annan", "Li", "de la Cruz", "Straße"];
 const TEXTS: [&str; 14] =
-    ["", "a", "an", "ann", "anna m", "a m", "MILLER", "ria li", "user1", "99@x", "strasse", "zq", "7", "nobody"];
+    ["", "a", "an", "ann", "anna m", "a m", "MILLER", "ria li", "user1", "99@x", "strasse", "zq", "7", "absent"];
 const SITES: [&str; 3] = ["CNAF", "RAL", ""];
 
 type UserMap = BTreeMap<ResourceId, User>;

@@ -157,11 +157,11 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
         })
         .unwrap();
     }
-    let mut withdrawals = find_revocations(&past, &last);
-    withdrawals.without_author("sync").unwrap();
+    let mut revocations = find_revocations(&past, &last);
+    revocations.without_author("sync").unwrap();
 
     let listed: Vec<String> =
-        plan_restore(&past, &last, withdrawals.clone()).reverted.into_iter().map(|item| item.change).collect();
+        plan_restore(&past, &last, revocations.clone()).reverted.into_iter().map(|item| item.change).collect();
     assert_eq!(
         listed,
         [
@@ -169,7 +169,7 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
             "client robot: a left-out author may have set its credentials, so they are removed"
         ]
     );
-    let new = restore(&past, &last, withdrawals);
+    let new = restore(&past, &last, revocations);
     assert!(!["leaked", "fresh", "planted"].iter().any(|password| has_password(&new, ANNA, password)));
     for secret in [SECRET, secrets[0].reveal(), secrets[1].reveal()] {
         assert!(new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic).is_err());
@@ -198,9 +198,9 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     // The recreated client has the secret `SECRET`.
     last.add_client("robot", "openid", ClientPatch::default());
 
-    let mut withdrawals = find_revocations(&past, &last);
-    withdrawals.without_author("sync").unwrap();
-    let new = restore(&past, &last, withdrawals);
+    let mut revocations = find_revocations(&past, &last);
+    revocations.without_author("sync").unwrap();
+    let new = restore(&past, &last, revocations);
     assert!(!has_password(&new, ANNA, "planted"));
     assert!(new.authenticate_client("robot", Some(SECRET), AuthMethod::ClientSecretBasic).is_err());
 }
@@ -217,8 +217,8 @@ fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() 
         .unwrap();
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("planted"), &root())).unwrap();
 
-    let mut withdrawals = find_revocations(&past, &last);
-    assert!(has_password(&restore(&past, &last, withdrawals.clone()), ANNA, "planted"));
-    withdrawals.without_author("sync").unwrap();
-    assert!(!has_password(&restore(&past, &last, withdrawals), ANNA, "planted"));
+    let mut revocations = find_revocations(&past, &last);
+    assert!(has_password(&restore(&past, &last, revocations.clone()), ANNA, "planted"));
+    revocations.without_author("sync").unwrap();
+    assert!(!has_password(&restore(&past, &last, revocations), ANNA, "planted"));
 }

@@ -116,7 +116,7 @@ fn revoked_application_role_stays_revoked() {
         last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
     result.unwrap().unwrap();
     let past = fork_restore_point(&last);
-    let withdrawn = last.store.run(|tx| {
+    let revoked = last.store.run(|tx| {
         let changes = serde_json::json!({ "role": "staff" });
         crate::unchecked::record_event(
             tx,
@@ -127,7 +127,7 @@ fn revoked_application_role_stays_revoked() {
         )?;
         tx.delete::<RoleAssignments>(&at).map(TxDecision::Commit)
     });
-    assert!(withdrawn.unwrap());
+    assert!(revoked.unwrap());
     let new = begin_restore(&past, 1);
     assert!(has(&new));
     repeat_all(&new, &last, &find_revocations(&past, &last));

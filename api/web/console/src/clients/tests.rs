@@ -262,8 +262,10 @@ async fn owners_are_added_by_username_or_email() {
         assert_eq!(owners(), [], "undone");
     }
     let page = ada.get(SKY).await;
-    let unknown = ada.submit_form_to(SKY, &page, &at, &[("person", "nobody")]).await;
-    assert!(ada.get(unknown.location()).await.contains_text("Nobody has the user name or e-mail address “nobody”."));
+    let unknown = ada.submit_form_to(SKY, &page, &at, &[("person", "no-such-user")]).await;
+    assert!(
+        ada.get(unknown.location()).await.contains_text("Nobody has the user name or e-mail address “no-such-user”.")
+    );
 }
 
 #[tokio::test]

@@ -160,11 +160,11 @@ async fn revoking_access_requires_confirmation_of_its_effects() {
     fixture.grant_profile_consent(MIRA, &id);
     let page = mira.get(PATH).await;
     assert!(page.contains_text("1 application can use your account") && page.contains_text("Withdraw access of Maps"));
-    let withdraw = "/account/applications/withdraw";
-    let question = mira.submit_form_to(PATH, &page, withdraw, &[]).await;
+    let revoke_path = "/account/applications/withdraw";
+    let question = mira.submit_form_to(PATH, &page, revoke_path, &[]).await;
     assert!(question.contains_text("has to ask you first"));
     for _ in 0..2 {
-        let result = mira.submit_form_to(withdraw, &question, withdraw, &[]).await;
+        let result = mira.submit_form_to(revoke_path, &question, revoke_path, &[]).await;
         assert!(mira.get(result.location()).await.contains_text("has no access to your account any more."));
     }
     assert!(mira.get(PATH).await.contains_text("No application can use your account"));

@@ -31,7 +31,7 @@ async fn administrator_finds_all_kinds_with_counts() {
     let status = elements.iter().find(|element| element.get("id") == Some("list-status")).unwrap();
     assert_eq!(status.get("role"), Some("status"));
     assert!(elements.iter().any(|element| element.get("data-live") == Some("list")));
-    assert!(ada.get("/search?search=nobody").await.contains_text("Nothing that you may see"));
+    assert!(ada.get("/search?search=zzz").await.contains_text("Nothing that you may see"));
     assert_eq!(ada.get("/search").await.status, 200);
 }
 

@@ -81,8 +81,8 @@ async fn invalid_value_is_reported_at_its_field() {
     let new = NewGroup { id: GroupId([7; 16]), name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     let browser = fixture.browser("ada");
-    for (sheet, field, wrong, message, permission) in [
-        ("help", "support_mail", "nobody", "Please write an e-mail address.", "a@example.org"),
+    for (sheet, field, wrong, message, valid) in [
+        ("help", "support_mail", "not-an-address", "Please write an e-mail address.", "a@example.org"),
         ("help", "support_url", "javascript:alert(1)", "it begins with https://", "https://help.example/"),
         ("leaving", "unused_account_days", "7", "a whole number of days", "400"),
         ("leaving", "membership_days", "a year", "a whole number of days", "365"),
@@ -93,7 +93,7 @@ async fn invalid_value_is_reported_at_its_field() {
         let page = browser.open_and_submit(&path, &[(field, wrong)]).await;
         assert_eq!(page.status, 400, "{field}: {}", page.text);
         assert!(page.contains_text(message) && page.field_value(field) == wrong, "{field}: {}", page.text);
-        assert_eq!(browser.open_and_submit(&path, &[(field, permission)]).await.status, 303, "{field}");
+        assert_eq!(browser.open_and_submit(&path, &[(field, valid)]).await.status, 303, "{field}");
     }
     assert_eq!(browser.get("/settings/issuer").await.status, 404);
 }
@@ -189,7 +189,8 @@ async fn email_template_is_previewed_saved_and_reset() {
         .open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}"), ("act", "preview")])
         .await;
     assert!(tried.contains_text("Bye Mira Vogt"), "{}", tried.text);
-    let wrong = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ nobody }}")]).await;
+    let wrong =
+        browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ no_such_variable }}")]).await;
     assert!(wrong.status == 400 && wrong.contains_text("Line 3: "), "{}", wrong.text);
     let saved = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}")]).await;
     let (to, page) = follow_redirect(&browser, &saved).await;

@@ -31,11 +31,11 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
     ];
     let pair = KeyPair::generate().unwrap();
     let der = params.self_signed(&pair).unwrap().der().to_vec();
-    let vouched = ClientCertificate::from_ca_issued(&der).unwrap();
+    let ca_issued = ClientCertificate::from_ca_issued(&der).unwrap();
     let fixture = TestRealm::with_keys(&json!({}));
     fixture.enable_certificates();
     assert_eq!(
-        fixture.authenticate_with_certificate(&vouched),
+        fixture.authenticate_with_certificate(&ca_issued),
         Err(ClientAuthError::WrongCertificate),
         "no name is registered"
     );
@@ -47,7 +47,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
         ("tls_client_auth_san_email", "Fts@EXAMPLE.org", "fts@example.org"),
     ] {
         fixture.update_robot(json!({"token_endpoint_auth_method": "tls_client_auth", field: correct})).unwrap();
-        assert_eq!(fixture.authenticate_with_certificate(&vouched), Ok(AuthMethod::TlsClientAuth), "{field}");
+        assert_eq!(fixture.authenticate_with_certificate(&ca_issued), Ok(AuthMethod::TlsClientAuth), "{field}");
         let self_signed = ClientCertificate::from_self_signed(&der).unwrap();
         assert_eq!(
             fixture.authenticate_with_certificate(&self_signed),
@@ -55,7 +55,11 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
             "no CA signed the certificate"
         );
         fixture.update_robot(json!({field: wrong})).unwrap();
-        assert_eq!(fixture.authenticate_with_certificate(&vouched), Err(ClientAuthError::WrongCertificate), "{field}");
+        assert_eq!(
+            fixture.authenticate_with_certificate(&ca_issued),
+            Err(ClientAuthError::WrongCertificate),
+            "{field}"
+        );
     }
     assert!(fixture.authenticate_client("robot", None, AuthMethod::None).is_err());
 
@@ -68,7 +72,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
     assert_eq!(by_key(key_set_json()), Err(ClientAuthError::WrongKey));
     let pem = der_to_pem(&der);
     assert_eq!(by_key(pem), Ok(AuthMethod::SelfSignedTlsClientAuth));
-    assert!(fixture.authenticate_with_certificate(&vouched).is_err());
+    assert!(fixture.authenticate_with_certificate(&ca_issued).is_err());
 }
 
 fn der_to_pem(der: &[u8]) -> String {

@@ -66,18 +66,18 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
     fixture.add_client("robot", "openid", ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() });
     let before = fixture.issue_token("robot");
     let old = Kid::parse(&token_kid(&before)).unwrap();
-    let withdrawn = || fixture.transact(|tx| revoke(tx, &vo(), &old, &root()));
-    assert_eq!(withdrawn(), Err(RevokeKeyError::StillActive));
+    let revoke_old_key = || fixture.transact(|tx| revoke(tx, &vo(), &old, &root()));
+    assert_eq!(revoke_old_key(), Err(RevokeKeyError::StillActive));
     let key = generate_keys(0).remove(0);
     fixture.transact(|tx| rotate(tx, &vo(), &key, true, &root())).unwrap();
     assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
     assert_eq!(fixture.introspect("robot", &before)["active"], true);
-    withdrawn().unwrap();
+    revoke_old_key().unwrap();
     assert_eq!(fixture.introspect("robot", &before)["active"], false);
     assert!(!published_kids(&fixture).contains(&old.to_string()));
     let left = fixture.store.with_view(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
     assert!(left.private_key.is_empty(), "the key can no longer sign");
-    assert_eq!(withdrawn(), Err(RevokeKeyError::NotFound));
+    assert_eq!(revoke_old_key(), Err(RevokeKeyError::NotFound));
 }
 
 #[test]

@@ -110,8 +110,8 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
     let here = "https://page.example/cb";
     let elsewhere = "https://elsewhere.example/cb";
     assert_eq!(update_client(&fixture, "jobs", &page(here, ""), &alice), Ok(()));
-    let vouch = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
-    fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
+    let preapprove = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
+    fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &preapprove, &root())).unwrap();
     let approved = |redirect_uri: &str, description: &str| {
         assert_eq!(update_client(&fixture, "jobs", &page(redirect_uri, description), &alice), Ok(()));
         let stored =

@@ -236,10 +236,10 @@ fn concurrent_redemptions_conflict() {
     };
     let use_it = |tx: &mut Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
     let suspend = |tx: &mut Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
-    let take_back = |tx: &mut Tx<'_>| {
+    let revoke_consent = |tx: &mut Tx<'_>| {
         tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id("web")));
         Ok(TxDecision::Commit(()))
     };
     assert!(flow.fixture.has_conflict(use_it, use_it));
-    assert!(flow.fixture.has_conflict(suspend, use_it) && flow.fixture.has_conflict(take_back, use_it));
+    assert!(flow.fixture.has_conflict(suspend, use_it) && flow.fixture.has_conflict(revoke_consent, use_it));
 }

@@ -250,9 +250,9 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     };
     let tokens = [exchange(1), exchange(2)];
     assert_eq!(observed(), ["fts: offline_access storage.read:/"]);
-    let take_back =
+    let revoke_consent =
         |client| fixture.transact(|tx| crate::tokens::consent::revoke(tx, &vo(), uid(1), &id(client), &root()));
-    assert_eq!(take_back("fts"), Ok(()));
+    assert_eq!(revoke_consent("fts"), Ok(()));
     assert_eq!(observed(), Vec::<String>::new());
     for token in tokens {
         let rejection = fixture.refresh(token.reveal()).unwrap_err();
@@ -261,7 +261,7 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     // Without a refresh token nothing is recorded, but revocation still works.
     let short = fixture.sign(&fixture.exchange(&subject, "storage.read:/a").unwrap().permit);
     assert!(fixture.is_active(&short));
-    assert_eq!(take_back("fts"), Err(crate::tokens::consent::AccessNotFoundError));
+    assert_eq!(revoke_consent("fts"), Err(crate::tokens::consent::AccessNotFoundError));
     assert!(!fixture.is_active(&short));
 }
 
