@@ -18,8 +18,8 @@ def reader(request: Request) -> Token:
         token = verifier.check(
             header("authorization", ""), dpop=header("dpop"), method=request.method, url=ADDRESS + path
         )
-    except RefusedError as refused:
-        raise HTTPException(503 if refused.reason == "stale" else 401) from None
+    except RefusedError as error:
+        raise HTTPException(503 if error.reason == "stale" else 401) from None
     if not token.allows("storage.read", path):
         raise HTTPException(403)
     return token

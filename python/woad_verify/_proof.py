@@ -7,7 +7,7 @@ import threading
 
 from ._jws import LEEWAY, MALFORMED, Claims, hashed, header, public_key, signed
 
-# Proofs that are remembered. Beyond so many in two minutes they are refused.
+# Proofs that are remembered. Beyond so many in two minutes they are rejected.
 MOST_PROOFS = 1_000_000
 MAX_BYTES = 8192
 # What a key's thumbprint is made of (RFC 7638).

@@ -29,7 +29,7 @@ class Token:
 
     @property
     def subject(self) -> str:
-        """The id of its person, or of its client."""
+        """The ID of its user, or of its client."""
         return str(self.claims["sub"])
 
     def _scopes(self) -> list[str]:

@@ -33,8 +33,8 @@ def concerns(claims: Claims) -> tuple[int, list[str]]:
         raise ValueError("no access token")
     # An exchanged token may be about another client.
     clients = [f"client {client}", f"client {subject}"]
-    people = [f"subject {subject}", f"consent {subject} {client}"]
-    return int(revision, 16), ["realm", f"token {claims['jti']}", f"grant {grant}", *clients, *people]
+    subjects = [f"subject {subject}", f"consent {subject} {client}"]
+    return int(revision, 16), ["realm", f"token {claims['jti']}", f"grant {grant}", *clients, *subjects]
 
 
 class Verifier:
@@ -91,7 +91,7 @@ class Verifier:
         certificate: bytes | None = None,
         now: float | None = None,
     ) -> Token:
-        """The token in a header Authorization, if it counts. Asks nobody. Raises RefusedError.
+        """The token in a header Authorization, if it is valid. Sends no request. Raises RefusedError.
 
         Bound tokens need the header DPoP with the request's method and address, or the client certificate in DER.
         Take the address's scheme and host from your configuration, never from the request.
@@ -112,7 +112,7 @@ class Verifier:
             raise RefusedError("invalid") from None
         if now >= ends or begins > now + LEEWAY:
             raise RefusedError("expired")
-        # The list names people as its client's sector knows them, so it says nothing of those in another's tokens.
+        # The list names users as its client's sector knows them, so it says nothing of those in another's tokens.
         is_of_other_sector = claims.get("sector", "") != known.sector and claims["sub"] != claims["client_id"]
         if is_of_other_sector or self._audiences.isdisjoint(texts(claims, "aud")):
             raise RefusedError("audience")

@@ -294,7 +294,7 @@ pub fn save(
         login_validity_ms: if new.is_on(identity_source::SCIM) {
             0
         } else {
-            new.duration_ms(identity_source::VOUCHES_FOR)
+            new.duration_ms(identity_source::REAUTH_INTERVAL)
         },
         accepts_scim: new.is_on(identity_source::SCIM) && new.is_on(identity_source::ENABLED),
     };

@@ -62,7 +62,7 @@ fn equivalent_values_are_normalised_to_one_form() {
         (identity_source::ENABLED, "YES", "true"),
         (identity_source::MAX_AGE, "0", "0s"),
         (identity_source::MAX_AGE, "", "5m"),
-        (identity_source::NEWCOMERS, "Create", "create"),
+        (identity_source::JIT, "Create", "create"),
         (identity_source::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
         (identity_source::BIND_PASSWORD, " pass word \r\n", " pass word "),
     ] {

@@ -358,7 +358,7 @@ pub fn record_sign_in(
     let now = tx.now().0;
     // Skip the write until a hundredth of the validity period has passed.
     let validity_setting =
-        if source.kind.is_provider() { identity_source::VOUCHES_FOR } else { identity_source::KEEP_FOR };
+        if source.kind.is_provider() { identity_source::REAUTH_INTERVAL } else { identity_source::KEEP_FOR };
     let is_due = |managed: &&SourceLink| {
         source.duration_ms(validity_setting) != 0
             && managed.vouched_ms + source.duration_ms(validity_setting) / 100 <= now

@@ -132,7 +132,7 @@ settings! {
     /// Whether the sign-in page shows a button for this source.
     BUTTON "button" PROVIDER Switch, "true";
     /// Just-in-time provisioning of unknown users: create an account, start a registration request, or reject them.
-    NEWCOMERS "newcomers" PROVIDER Choice(&["create", "register", "refuse"]), "register";
+    JIT "newcomers" PROVIDER Choice(&["create", "register", "refuse"]), "register";
     /// Whether the source's users may set a first local password, which signs them in without this provider's checks.
     LOCAL_PASSWORDS "local_passwords" PROVIDER Switch, "false";
     /// The acr or amr values, or SAML context classes, accepted as proof of a second factor; if empty, none is.
@@ -140,7 +140,7 @@ settings! {
     /// Whether introspection of this provider's tokens is forwarded to the provider.
     INTROSPECTION "introspection" OPENID Switch, "false";
     /// How long a sign-in at the provider is trusted before users must repeat it; 0 means forever. Not used with SCIM.
-    VOUCHES_FOR "vouches_for" PROVIDER Duration, "30d";
+    REAUTH_INTERVAL "vouches_for" PROVIDER Duration, "30d";
     /// Whether the source provisions users and groups through SCIM, which is then the only authority for them.
     SCIM "scim" PROVISIONING Switch, "false";
 

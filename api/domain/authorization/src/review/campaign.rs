@@ -75,12 +75,12 @@ pub fn create(
     }
     let review_id = others.last().map_or(1, |last| last.key.1 + 1);
     let ends_ms = new.ends_ms;
-    let withdraws_unanswered = new.withdraw_unanswered;
+    let revokes_unanswered = new.withdraw_unanswered;
     let row = AccessReview {
         name,
         application,
         group,
-        revokes_unanswered: withdraws_unanswered,
+        revokes_unanswered,
         created_ms: now,
         ends_ms,
         retained_until_ms: ends_ms + RETENTION_MS,
@@ -88,7 +88,7 @@ pub fn create(
     };
     // A concurrent transaction that takes the same ID conflicts with this one, which is then evaluated again.
     let _ = tx.insert::<AccessReviews>((realm.clone(), review_id), row)?;
-    let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": withdraws_unanswered });
+    let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": revokes_unanswered });
     unchecked::record_event(tx, &write_access, "review.create", &review_id.to_string(), changes)?;
     Ok(review_id)
 }

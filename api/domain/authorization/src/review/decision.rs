@@ -14,7 +14,7 @@ use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::role;
 
 const KEPT: &str = "kept";
-pub(super) const WITHDRAWN: &str = "withdrawn";
+pub(super) const REVOKED: &str = "withdrawn";
 
 /// Revokes an access as the caller would manually. Succeeds if the access no longer exists.
 pub(super) fn revoke_access(
@@ -80,8 +80,8 @@ pub fn submit_decision(
         .get::<ReviewItems>(&(realm.clone(), review_id, holder, role.to_owned()))?
         .ok_or(AuthorizationError::ReviewNotFound)?;
     match (keep, item.row.decision.as_str()) {
-        (true, KEPT) | (false, WITHDRAWN) => Ok(()),
-        (true, WITHDRAWN) => {
+        (true, KEPT) | (false, REVOKED) => Ok(()),
+        (true, REVOKED) => {
             AuthorizationError::invalid_field("keep", "this access was already revoked: grant it again instead")
                 .into_result()
         }
@@ -89,7 +89,7 @@ pub fn submit_decision(
         (true, _) => record_decision(tx, item, KEPT, caller),
         (false, _) => {
             revoke_access(tx, &review, &item, caller)?;
-            record_decision(tx, item, WITHDRAWN, caller)
+            record_decision(tx, item, REVOKED, caller)
         }
     }
 }

@@ -10,7 +10,7 @@ use woad_identity::users::app_role::{CatalogueCache, RoleAssignments, RoleName};
 use woad_identity::{Caller, RealmId, unchecked};
 
 use super::campaign::{RETENTION_MS, reviewed_group};
-use super::decision::{WITHDRAWN, record_decision, revoke_access};
+use super::decision::{REVOKED, record_decision, revoke_access};
 use super::unanswered::UnansweredCount;
 
 /// The number of records that one step examines.
@@ -242,7 +242,7 @@ fn close(
         // Revoke one item per step: leaving a group can mean leaving hundreds of subgroups.
         if let Some(item) = page.iter().find(|item| item.row.decision.is_empty()) {
             let result = revoke_access(tx, &review.row, item, caller)
-                .and_then(|()| record_decision(tx, item.clone(), WITHDRAWN, caller));
+                .and_then(|()| record_decision(tx, item.clone(), REVOKED, caller));
             return match result {
                 // A membership that an identity source manages cannot be revoked here, and stays unanswered.
                 Ok(()) | Err(OperationError::Rejected(_)) => Ok(Some(ReviewPhase::Revoke(Some(item_cursor(item))))),

@@ -43,7 +43,7 @@ pub fn decide_login(
 ) -> Result<LoginDecision, AbortError> {
     let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
     let can_create =
-        source.text(identity_source::NEWCOMERS) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
+        source.text(identity_source::JIT) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
     Ok(match match_account(read, source, user, Some(account))? {
         Ok(AccountMatch::Linked(_)) => LoginDecision::LinkedAccount,
         Ok(AccountMatch::Managed(_) | AccountMatch::Movable(_)) => LoginDecision::Upsert,

@@ -41,7 +41,7 @@ impl UnlinkedIdentity {
     pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
         let LinkedIdentity { kind, issuer, subject, .. } = identity.account.clone();
         let (name, email) = user.name_and_email();
-        let may_apply = source.text(identity_source::NEWCOMERS) != "refuse" && !source.is_on(identity_source::SCIM);
+        let may_apply = source.text(identity_source::JIT) != "refuse" && !source.is_on(identity_source::SCIM);
         Self {
             provider: source.display_name().to_owned(),
             issuer,

@@ -56,7 +56,7 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
         ActionButton::new(lang.text(key), action, &item.role)
             .with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)])
     };
-    let buttons = [("app-roles-approve", "approve"), ("app-roles-turn-down", "turn-down")]
+    let buttons = [("app-roles-approve", "approve"), ("app-roles-reject", "turn-down")]
         .into_iter()
         .filter(|_| can_manage)
         .map(button);

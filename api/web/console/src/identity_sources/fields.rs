@@ -137,7 +137,7 @@ pub(super) fn section_key(item: &SourceSetting) -> &'static str {
     let is_user_setting = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == item);
     if item.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&item) {
         "source-its-groups"
-    } else if is_user_setting || [setting::NEWCOMERS, setting::LOCAL_PASSWORDS].contains(&item) {
+    } else if is_user_setting || [setting::JIT, setting::LOCAL_PASSWORDS].contains(&item) {
         "source-its-users"
     } else {
         "source-connection"

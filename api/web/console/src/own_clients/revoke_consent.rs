@@ -40,7 +40,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let later = if access.client.row.approved_for_everybody {
             let name = ("name", name);
             let organisation = ("organisation", organisation.as_str());
-            message_with_two_texts(lang, "own-applications-revoke-vouched", name, organisation)
+            message_with_two_texts(lang, "own-applications-revoke-preapproved", name, organisation)
         } else {
             message_with_text(lang, "own-applications-revoke-later", "name", name)
         };

@@ -47,7 +47,7 @@ struct AuthorizedClientRow {
     /// A note on how the client obtained access, if that is unusual.
     note: Option<String>,
     /// The label of the revoke button, including the client's name.
-    withdraw: String,
+    revoke_label: String,
 }
 
 /// A client that the user owns.
@@ -69,7 +69,7 @@ impl AuthorizedClientRow {
     ) -> Result<Self, AbortError> {
         let name = client_summary::display_name(&access.client).to_owned();
         let note = if access.client.row.approved_for_everybody {
-            Some("own-applications-vouched")
+            Some("own-applications-preapproved")
         } else {
             (!access.remembered).then_some("own-applications-once")
         };
@@ -86,7 +86,7 @@ impl AuthorizedClientRow {
             since: time_format::format_date(lang, access.granted_ms),
             until: access.expires_ms.map(|until| time_format::format_date_time(lang, until)),
             note: note.map(|key| lang.text(key)),
-            withdraw: lang.with("own-applications-revoke-name", "name", name.as_str()),
+            revoke_label: lang.with("own-applications-revoke-name", "name", name.as_str()),
             name,
         })
     }

@@ -63,7 +63,7 @@ fn list_panel(visitor: &AuthenticatedRequest, reviews: &[AccessReviewView], can_
             optional_input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
             optional_input(lang, "group", ["panel-group", ""], ""),
             required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
-            checkbox_input(lang, "withdraw", ["reviews-withdraws", ""], false),
+            checkbox_input(lang, "withdraw", ["reviews-revoke-unanswered", ""], false),
         ];
         parts.extend([
             PanelPart::Heading(lang.text("reviews-new")),
@@ -147,7 +147,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         let will_revoke = campaign.withdraw_unanswered && matches!(campaign.state, "collecting" | "open");
         let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
             .into_iter()
-            .chain(will_revoke.then(|| lang.text("reviews-withdraws")))
+            .chain(will_revoke.then(|| lang.text("reviews-revoke-unanswered")))
             .collect();
         Panel {
             title: campaign.name.clone(),

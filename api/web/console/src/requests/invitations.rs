@@ -142,7 +142,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         "again" => Some("invite-done-again"),
         "withdrawn" => Some("invite-done-revoked"),
         "allowed" => Some("invite-done-allowed"),
-        "turned-down" => Some("invite-done-turned-down"),
+        "turned-down" => Some("invite-done-rejected"),
         _ => None,
     };
     render(

@@ -142,7 +142,7 @@ impl ProfileInput {
 }
 
 /// Returns the user's email addresses with the primary one replaced. The new address counts as verified, because the
-/// administrator vouches for it.
+/// administrator is trusted to have checked it.
 fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
     let first = user.primary_email().map(|email| email.value.clone());
     let mut emails: Vec<Email> = user.emails.clone();

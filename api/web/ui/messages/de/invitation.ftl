@@ -32,7 +32,7 @@ invite-revoke = Zurücknehmen
 invite-claims = Warten auf Genehmigung
 invite-claim = möchte die Einladung nutzen, die an { $address } ging. Darf diese Person beitreten?
 invite-allow = Ja, aufnehmen
-invite-turn-down = Nein
+invite-reject = Nein
 invite-no-group = Es gibt keine Gruppe namens { $name }.
 invite-too-many = Eine Einladung ist für höchstens { $count } Gruppen.
 invite-gone = Diese Einladung oder eine ihrer Gruppen gibt es nicht mehr.
@@ -41,7 +41,7 @@ invite-done = Die Einladung ist unterwegs.
 invite-done-again = Die Einladung wird noch einmal gesendet. Der frühere Link funktioniert nicht mehr.
 invite-done-revoked = Die Einladung ist zurückgenommen.
 invite-done-allowed = Die Person ist aufgenommen und bekommt eine Mail darüber.
-invite-done-turned-down = Die Person wird nicht aufgenommen. Wer eingeladen war, kann den Link weiter nutzen.
+invite-done-rejected = Die Person wird nicht aufgenommen. Wer eingeladen war, kann den Link weiter nutzen.
 
 # Email delivery status.
 email-failed = Die Mail kam nicht an: { $answer }

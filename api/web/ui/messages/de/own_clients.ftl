@@ -11,14 +11,14 @@ own-applications-text = Jede behält den Zugriff, während Sie weg sind, oder me
 own-applications-since = Erlaubt
 own-applications-until = Bis
 own-applications-once = Sie behält den Zugriff, den Sie ihr einmal gegeben haben. Beim nächsten Mal fragt sie wieder.
-own-applications-vouched = Ihre Organisation bürgt für sie, deshalb musste sie nicht fragen.
+own-applications-preapproved = Ihre Organisation bürgt für sie, deshalb musste sie nicht fragen.
 own-applications-more = Es gibt noch mehr. Sie erscheinen hier, wenn Sie diesen den Zugriff entziehen.
 own-applications-revoke = Zugriff entziehen
 own-applications-revoke-name = Zugriff entziehen: { $name }
 own-applications-revoke-title = { $name } den Zugriff entziehen?
 own-applications-revoke-now = { $name } kann in Ihrem Namen nichts mehr sehen oder tun.
 own-applications-revoke-later = Wenn Sie sich dort wieder anmelden, muss { $name } Sie zuerst fragen.
-own-applications-revoke-vouched = Wenn Sie sich dort wieder anmelden, bekommt { $name } den Zugriff ohne zu fragen, weil { $organisation } für die Anwendung bürgt.
+own-applications-revoke-preapproved = Wenn Sie sich dort wieder anmelden, bekommt { $name } den Zugriff ohne zu fragen, weil { $organisation } für die Anwendung bürgt.
 own-applications-revoked = { $name } hat keinen Zugriff mehr auf Ihr Konto.
 own-applications-revoked-all = Diese Anwendung hat keinen Zugriff mehr auf Ihr Konto.
 

@@ -32,7 +32,7 @@ invite-revoke = Withdraw
 invite-claims = Waiting for approval
 invite-claim = would like to use the invitation that was sent to { $address }. May they join?
 invite-allow = Yes, let them join
-invite-turn-down = No
+invite-reject = No
 invite-no-group = There is no group called { $name }.
 invite-too-many = An invitation is for at most { $count } groups.
 invite-gone = This invitation, or one of its groups, is gone.
@@ -41,7 +41,7 @@ invite-done = The invitation is on its way.
 invite-done-again = The invitation is sent again. The earlier link works no more.
 invite-done-revoked = The invitation is withdrawn.
 invite-done-allowed = They have joined, and get a mail about it.
-invite-done-turned-down = They do not join. The invited person can still use the link.
+invite-done-rejected = They do not join. The invited person can still use the link.
 
 # Email delivery status.
 email-failed = The mail did not arrive: { $answer }

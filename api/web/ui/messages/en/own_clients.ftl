@@ -11,14 +11,14 @@ own-applications-text = Each keeps access while you are away, or signs you in wi
 own-applications-since = Allowed
 own-applications-until = Until
 own-applications-once = It keeps the access that you gave it once. It asks again the next time.
-own-applications-vouched = Your organisation vouches for it, so it did not have to ask.
+own-applications-preapproved = Your organisation vouches for it, so it did not have to ask.
 own-applications-more = There are more. They appear here as you withdraw the access of these.
 own-applications-revoke = Withdraw access
 own-applications-revoke-name = Withdraw access of { $name }
 own-applications-revoke-title = Withdraw the access of { $name }?
 own-applications-revoke-now = { $name } can no longer see or do anything in your name.
 own-applications-revoke-later = If you sign in there again, { $name } has to ask you first.
-own-applications-revoke-vouched = If you sign in there again, { $name } gets access without asking, because { $organisation } vouches for it.
+own-applications-revoke-preapproved = If you sign in there again, { $name } gets access without asking, because { $organisation } vouches for it.
 own-applications-revoked = { $name } has no access to your account any more.
 own-applications-revoked-all = This application has no access to your account any more.
 

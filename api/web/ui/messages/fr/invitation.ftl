@@ -32,7 +32,7 @@ invite-revoke = Retirer
 invite-claims = En attente d’approbation
 invite-claim = voudrait utiliser l’invitation envoyée à { $address }. Faut-il l’accepter ?
 invite-allow = Oui, accepter
-invite-turn-down = Non
+invite-reject = Non
 invite-no-group = Aucun groupe ne s’appelle { $name }.
 invite-too-many = Une invitation vaut pour { $count } groupes au plus.
 invite-gone = Cette invitation, ou l’un de ses groupes, n’existe plus.
@@ -41,7 +41,7 @@ invite-done = L’invitation est partie.
 invite-done-again = L’invitation est renvoyée. Le lien précédent ne fonctionne plus.
 invite-done-revoked = L’invitation est retirée.
 invite-done-allowed = Cette personne est maintenant membre. Un message la prévient.
-invite-done-turned-down = Cette personne n’entre pas. L’invitation reste valable pour son destinataire.
+invite-done-rejected = Cette personne n’entre pas. L’invitation reste valable pour son destinataire.
 
 # Email delivery status.
 email-failed = Le message n’est pas arrivé : { $answer }

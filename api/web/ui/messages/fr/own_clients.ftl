@@ -11,14 +11,14 @@ own-applications-text = Chacune garde son accès en votre absence, ou vous conne
 own-applications-since = Autorisée le
 own-applications-until = Jusqu’au
 own-applications-once = Elle garde l’accès que vous lui avez accordé une fois. Elle vous redemandera la prochaine fois.
-own-applications-vouched = Votre organisation répond d’elle ; elle n’a donc pas eu à vous demander.
+own-applications-preapproved = Votre organisation répond d’elle ; elle n’a donc pas eu à vous demander.
 own-applications-more = Il y en a d’autres. Elles apparaîtront ici à mesure que vous retirez l’accès à celles-ci.
 own-applications-revoke = Retirer l’accès
 own-applications-revoke-name = Retirer l’accès à { $name }
 own-applications-revoke-title = Retirer l’accès à { $name } ?
 own-applications-revoke-now = { $name } ne pourra plus rien voir ni faire en votre nom.
 own-applications-revoke-later = Si vous vous y connectez de nouveau, { $name } devra d’abord vous demander.
-own-applications-revoke-vouched = Si vous vous y connectez de nouveau, { $name } aura accès sans vous demander, car { $organisation } répond de l’application.
+own-applications-revoke-preapproved = Si vous vous y connectez de nouveau, { $name } aura accès sans vous demander, car { $organisation } répond de l’application.
 own-applications-revoked = { $name } n’a plus accès à votre compte.
 own-applications-revoked-all = Cette application n’a plus accès à votre compte.
 

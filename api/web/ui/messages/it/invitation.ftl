@@ -32,7 +32,7 @@ invite-revoke = Ritira
 invite-claims = In attesa di approvazione
 invite-claim = vorrebbe usare l’invito inviato a { $address }. Può entrare?
 invite-allow = Sì, può entrare
-invite-turn-down = No
+invite-reject = No
 invite-no-group = Nessun gruppo si chiama { $name }.
 invite-too-many = Un invito vale al massimo per { $count } gruppi.
 invite-gone = Questo invito, o uno dei suoi gruppi, non esiste più.
@@ -41,7 +41,7 @@ invite-done = L’invito è partito.
 invite-done-again = L’invito è stato inviato di nuovo. Il link precedente non funziona più.
 invite-done-revoked = L’invito è stato ritirato.
 invite-done-allowed = Ora questa persona è membro e riceverà un’e-mail.
-invite-done-turned-down = Questa persona non entra. L’invito resta valido per il suo destinatario.
+invite-done-rejected = Questa persona non entra. L’invito resta valido per il suo destinatario.
 
 # Email delivery status.
 email-failed = L’e-mail non è arrivata: { $answer }

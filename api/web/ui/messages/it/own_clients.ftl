@@ -11,14 +11,14 @@ own-applications-text = Ciascuna mantiene l’accesso in Sua assenza, oppure La 
 own-applications-since = Data del consenso
 own-applications-until = Scadenza
 own-applications-once = Mantiene l’accesso che ha consentito una volta. La prossima volta lo chiederà di nuovo.
-own-applications-vouched = La Sua organizzazione ne risponde, quindi non ha dovuto chiedere.
+own-applications-preapproved = La Sua organizzazione ne risponde, quindi non ha dovuto chiedere.
 own-applications-more = Ce ne sono altre. Compariranno qui man mano che revoca l’accesso a queste.
 own-applications-revoke = Revoca l’accesso
 own-applications-revoke-name = Revoca l’accesso a { $name }
 own-applications-revoke-title = Revocare l’accesso a { $name }?
 own-applications-revoke-now = { $name } non potrà più vedere né fare nulla a Suo nome.
 own-applications-revoke-later = Se vi accede di nuovo, { $name } dovrà prima chiederLe il consenso.
-own-applications-revoke-vouched = Se vi accede di nuovo, { $name } avrà l’accesso senza chiedere, perché { $organisation } ne risponde.
+own-applications-revoke-preapproved = Se vi accede di nuovo, { $name } avrà l’accesso senza chiedere, perché { $organisation } ne risponde.
 own-applications-revoked = { $name } non ha più accesso al Suo account.
 own-applications-revoked-all = Questa applicazione non ha più accesso al Suo account.
 

@@ -43,7 +43,7 @@ impl UserCode {
         };
         let letters = input.chars().map(to_ascii).filter(|c| c.is_alphanumeric()).map(|c| c.to_ascii_uppercase());
         let letters: Option<Vec<u8>> =
-            letters.map(|c| u8::try_from(c).ok().filter(|template| ALPHABET.contains(template))).collect();
+            letters.map(|c| u8::try_from(c).ok().filter(|byte| ALPHABET.contains(byte))).collect();
         letters?.try_into().ok().map(Self)
     }
 
