@@ -82,7 +82,7 @@ impl DemoUsers {
                 2 => Some(&administrator),
                 _ => None,
             };
-            let name = login_user.map_or_else(|| format!("person{number:04}"), |demo_user| demo_user.name.clone());
+            let name = login_user.map_or_else(|| format!("user{number:04}"), |demo_user| demo_user.name.clone());
             let mut user = into_object(json!({
                 "user_name": name, "name": { "given": given, "family": family },
                 "emails": [{ "value": format!("{name}@example.org"), "primary": true, "verified": true }],

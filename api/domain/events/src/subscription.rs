@@ -221,7 +221,7 @@ pub fn set(
     let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
     match &old {
         None if tx.all::<SubscriptionsOfRealm>(realm)?.len() >= MAX_SUBSCRIPTIONS => {
-            return AuthorizationError::LimitExceeded(MAX_SUBSCRIPTIONS, "receivers").into_result();
+            return AuthorizationError::LimitExceeded(MAX_SUBSCRIPTIONS, "event subscriptions").into_result();
         }
         // The IDs that one SCIM service assigned would identify different users at another.
         Some(old) if old.kind != row.kind || (fields.kind == SubscriptionKind::Scim && old.url != row.url) => {
@@ -388,7 +388,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
     let mut subscriptions = Vec::new();
     for StoredRecord { key, row, .. } in view.all::<SubscriptionsOfRealm>(realm)? {
         let StoredRecord { row: cursor, revision, .. } =
-            view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("bookmark"))?;
+            view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("cursor of a subscription"))?;
         let state = match cursor.failures {
             _ if cursor.disabled => "off",
             _ if unchecked::is_pre_restore(view, revision)? => "restored",

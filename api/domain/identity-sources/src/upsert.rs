@@ -305,7 +305,7 @@ fn sync_user(
         }
         None => groups::MembershipSyncResult::default(),
     };
-    let now = domain_user::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("person"))?;
+    let now = domain_user::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("user"))?;
     let changed = memberships.changed || now.row != user.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
         managed.read_ms = update.fetched_at_ms;

@@ -114,7 +114,7 @@ fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys
     for row in unexpired {
         let client = database.clients.find_first(row.text("client_id")).map_or("", |client| client.text("client_id"));
         let location = row.location("id");
-        let label = format!("{}: {client}", holders.user_name(row).unwrap_or("nobody"));
+        let label = format!("{}: {client}", holders.user_name(row).unwrap_or("unknown user"));
         let mut is_within = |name: String, limit: usize| {
             let count = counts.entry(name).or_default();
             *count += 1;
