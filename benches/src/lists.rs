@@ -17,7 +17,7 @@ use crate::bottleneck::{CpuMeter, WaitCause};
 use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
 use crate::load::{self, LoadTarget, RepeatWorkload, RequestSpec, RunSeries};
 use crate::machine::{cpu_time, memory_mib};
-use crate::measure::{RUN_DURATIONS, RUNS};
+use crate::measure::{RUN_DURATIONS, RUNS, RunDurations};
 use crate::report::{Report, ResultRow, print_progress};
 use crate::runner;
 use crate::scim::{Provisioner, USERS_PATH};
@@ -101,7 +101,7 @@ impl PopulatedNode {
 async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report) -> anyhow::Result<()> {
     let users = many.provisioner.created();
     for (small, large) in few.scenarios().await?.iter().zip(&many.scenarios().await?) {
-        let (warm_up, run) = RUN_DURATIONS;
+        let RunDurations { warm_up, run } = RUN_DURATIONS;
         let bytes =
             large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
         load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, warm_up, small.needle)).await?;

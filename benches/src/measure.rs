@@ -14,9 +14,19 @@ use crate::report::CpuShare;
 /// changes within seconds.
 pub(crate) const RUNS: usize = 9;
 /// The duration of the warm-up and of each run, for workloads that do not end by themselves.
-pub(crate) const RUN_DURATIONS: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(800));
+pub(crate) const RUN_DURATIONS: RunDurations =
+    RunDurations { warm_up: Duration::from_millis(300), run: Duration::from_millis(800) };
 /// The number of reading clients, each with one request in flight.
 pub(crate) const READERS: usize = 32;
+
+/// The durations of a series of runs.
+#[derive(Clone, Copy)]
+pub(crate) struct RunDurations {
+    /// The duration of the warm-up run, which is not counted.
+    pub(crate) warm_up: Duration,
+    /// The duration of each counted run.
+    pub(crate) run: Duration,
+}
 
 /// A node's metrics and CPU time, sampled before or after a run.
 struct NodeSample {
@@ -150,12 +160,12 @@ pub(crate) async fn run_series<W: Workload>(
     target: &LoadTarget,
     in_flight: usize,
     workload: impl Fn(Duration) -> W,
-    (warm_up, run): (Duration, Duration),
+    durations: RunDurations,
 ) -> anyhow::Result<ClusterRuns> {
-    load::run(target, in_flight, &workload(warm_up)).await?;
+    load::run(target, in_flight, &workload(durations.warm_up)).await?;
     let mut runs = ClusterRuns::default();
     for _ in 0..RUNS {
-        runs.add(run_once(cluster, target, in_flight, &workload(run)).await?);
+        runs.add(run_once(cluster, target, in_flight, &workload(durations.run)).await?);
     }
     Ok(runs)
 }

@@ -31,11 +31,10 @@ pub(crate) async fn measure<W: Workload>(
     server: u32,
     workload: impl Fn(Duration) -> W,
 ) -> anyhow::Result<PinnedRun> {
-    let (warm_up, run_duration) = RUN_DURATIONS;
-    load::run(target, READERS, &workload(warm_up)).await?;
+    load::run(target, READERS, &workload(RUN_DURATIONS.warm_up)).await?;
     let server_before = cpu_time(server);
     let generator_before = cpu_time(std::process::id());
-    let rate = load::run(target, READERS, &workload(run_duration)).await?;
+    let rate = load::run(target, READERS, &workload(RUN_DURATIONS.run)).await?;
     let share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
     let server = share(cpu_time(server), server_before);
     let load = share(cpu_time(std::process::id()), generator_before);

@@ -119,8 +119,8 @@ async fn run_three_nodes(
     }
     if suites.contains(Suite::Scim) {
         let provisioner = Provisioner::register(&cluster).await?;
-        for plan in CREATES {
-            scim::measure_creates(&cluster, &provisioner, plan, flush, report).await?;
+        for (in_flight, count) in CREATES {
+            scim::measure_creates(&cluster, &provisioner, in_flight, count, flush, report).await?;
         }
         scim::measure_reads(&cluster, &provisioner, report).await?;
     }

@@ -62,7 +62,8 @@ impl Workload for RefreshWorkload<'_> {
 
     fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
         let Some(family) = self.current_family(worker) else { return false };
-        let (mut tokens, mut positions) = (self.families.tokens.borrow_mut(), self.positions.borrow_mut());
+        let mut tokens = self.families.tokens.borrow_mut();
+        let mut positions = self.positions.borrow_mut();
         let (Some(current), Some(returned)) = (tokens.get_mut(family), parse_refresh_token(response.body())) else {
             return false;
         };

@@ -102,7 +102,8 @@ pub(crate) fn list_path(query: &str) -> String {
 pub(crate) async fn measure_creates(
     cluster: &BenchCluster,
     provisioner: &Provisioner,
-    (in_flight, count): (usize, usize),
+    in_flight: usize,
+    count: usize,
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {

@@ -15,7 +15,7 @@ use woad_tests::{Node, TestUser};
 use crate::bottleneck::WaitCause;
 use crate::harness::{BenchCluster, encode_form, fill_login_form, open_browser};
 use crate::load::{RequestSpec, Workload, median};
-use crate::measure;
+use crate::measure::{self, RunDurations};
 use crate::report::{Report, ResultRow, format_duration};
 
 /// The node's argon2id parameters: 19 MiB, two passes, one lane.
@@ -27,7 +27,8 @@ const HASH_SAMPLES: usize = 15;
 /// The default number of threads in the pool.
 const POOL_THREADS: usize = 2;
 /// The duration of the warm-up and of each run.
-const RUN_DURATIONS: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(1200));
+const RUN_DURATIONS: RunDurations =
+    RunDurations { warm_up: Duration::from_millis(300), run: Duration::from_millis(1200) };
 
 /// Signs all users in repeatedly.
 struct SignInWorkload<'a> {

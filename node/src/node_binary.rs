@@ -249,8 +249,9 @@ mod tests {
         let second = [first.clone(), vec![("restore --help", "")]].concat();
         for (responses, supported_level) in [(script_for("3").to_vec(), 3), (first, 1), (second, 2)] {
             let (program, _folder) = node_with_replaced_binary(&responses);
-            let error = |level| json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
-            let (error, none) = (error(supported_level + 1), error(supported_level));
+            let error_at = |level| json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
+            let error = error_at(supported_level + 1);
+            let none = error_at(supported_level);
             assert!(
                 error.contains(&format!("supports cluster levels up to {supported_level},")) && none == "null",
                 "{error}"

@@ -62,7 +62,7 @@ impl ScimDriver {
     }
 
     async fn run(&self, operation: UserOperation) -> anyhow::Result<load::RunStats> {
-        let (_, duration) = RUN_DURATIONS;
+        let duration = RUN_DURATIONS.run;
         match operation {
             UserOperation::Create => {
                 load::run(&self.target, IN_FLIGHT, &self.provisioner.create_workload(USER_COUNT)).await

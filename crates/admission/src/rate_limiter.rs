@@ -83,12 +83,20 @@ impl KeyUsage {
 #[derive(Default)]
 pub struct RateLimiter(Mutex<HashMap<RateKey, KeyUsage>>);
 
-/// Returns the wall-clock minute and the milliseconds since it began. If the clocks of two nodes differ by a second, so
-/// do their counting windows.
-fn current_minute() -> (u64, u64) {
+/// A wall-clock time, split into its counting window and the offset within it.
+#[derive(Clone, Copy)]
+struct WindowTime {
+    /// Minutes since the Unix epoch.
+    minute: u64,
+    /// Milliseconds since the minute began.
+    ms: u64,
+}
+
+/// Returns the wall-clock time. If the clocks of two nodes differ by a second, so do their counting windows.
+fn current_time() -> WindowTime {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let ms = u64::try_from(now.as_millis()).unwrap_or(u64::MAX);
-    (ms / MINUTE_MS, ms % MINUTE_MS)
+    WindowTime { minute: ms / MINUTE_MS, ms: ms % MINUTE_MS }
 }
 
 impl RateLimiter {
@@ -101,30 +109,30 @@ impl RateLimiter {
     /// Returns how long the caller must wait before its next request, or `None` if it is within its limit.
     #[must_use]
     pub fn retry_after(&self, key: RateKey) -> Option<Duration> {
-        self.retry_after_at(key, current_minute())
+        self.retry_after_at(key, current_time())
     }
 
-    fn retry_after_at(&self, key: RateKey, (minute, ms): (u64, u64)) -> Option<Duration> {
-        self.0.lock().get(&key)?.retry_after(minute, ms)
+    fn retry_after_at(&self, key: RateKey, time: WindowTime) -> Option<Duration> {
+        self.0.lock().get(&key)?.retry_after(time.minute, time.ms)
     }
 
     /// Records a request. `limit` is the maximum number of requests per minute; 0 means unlimited, and nothing is
     /// counted.
     pub fn record(&self, key: RateKey, limit: u32) {
-        self.record_at(key, limit, current_minute());
+        self.record_at(key, limit, current_time());
     }
 
-    fn record_at(&self, key: RateKey, limit: u32, (minute, _): (u64, u64)) {
+    fn record_at(&self, key: RateKey, limit: u32, time: WindowTime) {
         let mut usages = self.0.lock();
         if limit == 0 {
             // Discard any counts recorded under an earlier limit.
             usages.remove(&key);
             return;
         }
-        make_room(&mut usages, key, minute);
+        make_room(&mut usages, key, time.minute);
         let usage = usages.entry(key).or_default();
         usage.limit = limit;
-        usage.local = usage.local.advance_to(minute);
+        usage.local = usage.local.advance_to(time.minute);
         usage.local.current = usage.local.current.saturating_add(1);
     }
 
@@ -132,7 +140,8 @@ impl RateLimiter {
     /// fetch the other nodes' counts.
     #[must_use]
     pub fn has_recent_requests(&self) -> bool {
-        let (mut usages, (minute, _)) = (self.0.lock(), current_minute());
+        let mut usages = self.0.lock();
+        let minute = current_time().minute;
         usages.retain(|_, usage| usage.totals(minute) != (0, 0));
         !usages.is_empty()
     }
@@ -140,12 +149,13 @@ impl RateLimiter {
     /// Returns this node's counts, one line per key, to be sent to the other nodes.
     #[must_use]
     pub fn export_counts(&self) -> String {
-        self.export_counts_at(current_minute())
+        self.export_counts_at(current_time())
     }
 
-    fn export_counts_at(&self, (minute, _): (u64, u64)) -> String {
+    fn export_counts_at(&self, time: WindowTime) -> String {
         let usages = self.0.lock();
-        let mut counted: Vec<_> = usages.iter().map(|(key, usage)| (*key, usage.local.advance_to(minute))).collect();
+        let mut counted: Vec<_> =
+            usages.iter().map(|(key, usage)| (*key, usage.local.advance_to(time.minute))).collect();
         counted.retain(|(_, counts)| (counts.current, counts.previous) != (0, 0));
         counted.sort_unstable_by_key(|(key, counts)| (std::cmp::Reverse(counts.current.max(counts.previous)), *key));
         counted.truncate(MAX_SHARED_KEYS);
@@ -195,8 +205,8 @@ mod tests {
 
     const KEY: RateKey = RateKey(7);
 
-    const fn at(ms: u64) -> (u64, u64) {
-        (ms / MINUTE_MS, ms % MINUTE_MS)
+    const fn at(ms: u64) -> WindowTime {
+        WindowTime { minute: ms / MINUTE_MS, ms: ms % MINUTE_MS }
     }
 
     /// Sends ten times the limit for five minutes, through three nodes that exchange counts every half second.

@@ -76,10 +76,10 @@ impl SingleLogout<'_> {
 
     /// Builds the URL that asks the peer to terminate a session. Returns `None` if the peer has no logout endpoint.
     #[must_use]
-    pub fn build_request_url(&self, session: (&NameId, &str), id: &str, now: u64) -> Option<String> {
+    pub fn build_request_url(&self, name: &NameId, session_index: &str, id: &str, now: u64) -> Option<String> {
         let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
-        let request =
-            message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now).children(session_elements(session));
+        let request = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now)
+            .children(session_elements(name, session_index));
         Some(binding::build_redirect_url(endpoint, REQUEST, &request, "", self.keys))
     }
 
@@ -90,12 +90,17 @@ impl SingleLogout<'_> {
     pub fn build_soap_request(
         &self,
         endpoint: &str,
-        session: (&NameId, &str),
+        name: &NameId,
+        session_index: &str,
         id: &str,
         now: u64,
     ) -> Result<String, SamlError> {
         let head = message::begin("samlp:LogoutRequest", id, self.local.0, endpoint, now);
-        let body = ElementBuilder::new("soap:Body").child(sign_element(head, session_elements(session), self.keys)?);
+        let body = ElementBuilder::new("soap:Body").child(sign_element(
+            head,
+            session_elements(name, session_index),
+            self.keys,
+        )?);
         Ok(ElementBuilder::new("soap:Envelope")
             .attribute("xmlns:soap", "http://schemas.xmlsoap.org/soap/envelope/")
             .child(body)
@@ -103,7 +108,7 @@ impl SingleLogout<'_> {
     }
 }
 
-fn session_elements((name, index): (&NameId, &str)) -> Vec<ElementBuilder> {
+fn session_elements(name: &NameId, index: &str) -> Vec<ElementBuilder> {
     [name.to_xml()]
         .into_iter()
         .chain((!index.is_empty()).then(|| ElementBuilder::new("samlp:SessionIndex").text(index)))

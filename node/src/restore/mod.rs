@@ -197,7 +197,8 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
         scrub::write_preview(&states.at_restore_point.view(summarise_scrub)?, password.is_some(), &mut out)
             .map_err(stdout())?;
     } else {
-        preview::write_plan(&changes.plan, changes.point, args, &mut out).map_err(stdout())?;
+        let (index, time) = changes.point;
+        preview::write_plan(&changes.plan, index, time, args, &mut out).map_err(stdout())?;
     }
     preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout())?;
     preview::write_level(states.at_restore_point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;

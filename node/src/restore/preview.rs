@@ -89,7 +89,8 @@ fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) 
 /// Describes the new cluster.
 pub(super) fn write_plan(
     plan: &RestorePlan,
-    (index, time): (Revision, Timestamp),
+    index: Revision,
+    time: Timestamp,
     args: &RestoreArgs,
     out: &mut impl Write,
 ) -> io::Result<()> {

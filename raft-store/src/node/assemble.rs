@@ -296,7 +296,8 @@ impl NodeBuilder {
         }
         let machine = StateMachine::open(Arc::clone(&database), self.env.clone(), Arc::clone(&sealer) as _)?;
         let shared = Arc::clone(&machine.0);
-        let (found, supported) = (shared.progress.lock().position.level.0, ClusterLevel::SUPPORTED.0);
+        let found = shared.progress.lock().position.level.0;
+        let supported = ClusterLevel::SUPPORTED.0;
         if found > supported {
             return Err(StartError::UnsupportedLevel { found, supported });
         }

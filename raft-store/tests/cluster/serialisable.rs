@@ -92,7 +92,8 @@ async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observati
         }
         Op::Transfer { from, amount } => {
             let result = store.transact(&request, |tx| {
-                let (from, to) = (ACCOUNTS[*from], ACCOUNTS[1 - *from]);
+                let to = ACCOUNTS[1 - *from];
+                let from = ACCOUNTS[*from];
                 let (Some(mut source), Some(mut target)) = (tx.get::<Items>(&from)?, tx.get::<Items>(&to)?) else {
                     return Ok(TxDecision::NoWrite(()));
                 };
@@ -216,7 +217,8 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         running.extend(spawn_clients(store, &stop, &observations, member as u64));
     }
     let progress = |more: u64| {
-        let (observations, from) = (Arc::clone(&observations), observations.lock().succeeded);
+        let from = observations.lock().succeeded;
+        let observations = Arc::clone(&observations);
         async move { wait_until("writes go on", || observations.lock().succeeded >= from + more).await }
     };
 

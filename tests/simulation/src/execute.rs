@@ -105,7 +105,7 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
             if members.len() >= MAX_GROUP_MEMBERS {
                 TxDecision::NoWrite(members.len() as u64)
             } else {
-                put::<Members>(tx, group, id, row(0, 0), members.len() as u64 + 1)?
+                put::<Members>(tx, (group, id), row(0, 0), members.len() as u64 + 1)?
             }
         }
         WriteOperation::Leave { group } => match tx.all::<MembersByGroup>(&group)?.first().map(|record| record.key) {

@@ -50,7 +50,7 @@ pub fn signature_template(id: &str) -> String {
 ///
 /// # Errors
 /// When `xmlsec1` fails.
-pub fn encrypt_element(element: &str, certificate: &str, (cipher, transport): (&str, &str)) -> Result<String> {
+pub fn encrypt_element(element: &str, certificate: &str, cipher: &str, transport: &str) -> Result<String> {
     let family = if cipher.ends_with("gcm") { "2009/xmlenc11" } else { "2001/04/xmlenc" };
     let template = format!(
         r#"<EncryptedData xmlns="http://www.w3.org/2001/04/xmlenc#" Type="http://www.w3.org/2001/04/xmlenc#Element">

@@ -21,7 +21,9 @@ impl Fixture {
         for node in &self.cluster.nodes {
             let node_number = node.index + 1;
             for id in &acknowledged.clients {
-                let (admin, id, path) = (node.admin.clone(), id.clone(), self.realm.client_path(id));
+                let admin = node.admin.clone();
+                let path = self.realm.client_path(id);
+                let id = id.clone();
                 let permits = Arc::clone(&permits);
                 reads.spawn(async move {
                     let _turn = permits.acquire().await?;

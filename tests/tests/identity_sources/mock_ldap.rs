@@ -39,7 +39,8 @@ fn search_entries(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
     let dn = |number: usize| format!("uid=p{number},dc=lab");
     let from = request.split_once("member;range=").and_then(|(_, rest)| rest.split_once('-')?.0.parse().ok());
     if from.is_some() || request.contains("groupOfNames") {
-        let (from, to) = (from.unwrap_or(0), (from.unwrap_or(0) + range).min(count));
+        let from = from.unwrap_or(0);
+        let to = (from + range).min(count);
         let name = format!("member;range={from}-{}", if to == count { "*".to_owned() } else { (to - 1).to_string() });
         let attributes =
             [("cn", vec!["atlas".to_owned()]), ("member", Vec::new()), (&name, (from..to).map(dn).collect())];
@@ -53,7 +54,8 @@ fn search_entries(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
 
 async fn serve(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
-    size: (usize, usize),
+    count: usize,
+    range: usize,
     malformed: &AtomicBool,
 ) -> Result<()> {
     let success = [0x0a, 1, 0, 4, 0, 4, 0];
@@ -71,7 +73,7 @@ async fn serve(
             0x60 => vec![encode_ber(0x61, &success)],
             0x63 if malformed.load(Ordering::Relaxed) => vec![encode_ber(0x65, &[4, 0])],
             0x63 => {
-                [search_entries(&String::from_utf8_lossy(operation), size.0, size.1), vec![encode_ber(0x65, &success)]]
+                [search_entries(&String::from_utf8_lossy(operation), count, range), vec![encode_ber(0x65, &success)]]
                     .concat()
             }
             _ => return Ok(()),
@@ -98,7 +100,7 @@ impl MockDirectory {
             while let Ok((stream, _)) = listener.accept().await {
                 let tls = tls.clone();
                 let malformed = Arc::clone(&malformed);
-                tokio::spawn(async move { serve(tls.accept(stream).await?, (count, range), &malformed).await });
+                tokio::spawn(async move { serve(tls.accept(stream).await?, count, range, &malformed).await });
             }
         });
         Ok(mock)

@@ -71,7 +71,8 @@ pub(crate) async fn start_login(fixture: &Fixture, idp: usize) -> Result<(Browse
 /// Makes the round trip to the IdP and back; the IdP asserts the given attributes.
 pub(crate) async fn log_in_at_idp(
     fixture: &Fixture,
-    (idp, key): (usize, &SamlKey),
+    idp: usize,
+    key: &SamlKey,
     attributes: &[(&str, &str)],
 ) -> Result<(Browser, BrowserPage)> {
     let (mut browser, content) = start_login(fixture, idp).await?;
@@ -83,9 +84,10 @@ pub(crate) async fn log_in_at_idp(
 /// Makes the round trip to the IdP and returns the portal's tokens.
 pub(crate) async fn sign_in(
     fixture: &Fixture,
-    idp: (usize, &SamlKey),
+    idp: usize,
+    key: &SamlKey,
     attributes: &[(&str, &str)],
 ) -> Result<TokenSet> {
-    let (mut browser, page) = log_in_at_idp(fixture, idp, attributes).await?;
+    let (mut browser, page) = log_in_at_idp(fixture, idp, key, attributes).await?;
     fixture.finish_sign_in(&mut browser, page).await
 }

@@ -217,7 +217,7 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     );
 
     // The same identifier from another IdP is a different user, who does not get her user name either.
-    let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access_token)?["sub"].clone();
+    let other = decode_claims(&sign_in(fixture, 3, &federation.key, &mira).await?.access_token)?["sub"].clone();
     ensure!(other != own_sub && fixture.get_user("mira@u9.example").await?["id"] == own_sub);
     let (mut browser, content) = start_login(fixture, 3).await?;
     let from_another = build_signed_form(
@@ -271,7 +271,7 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     federation.fixture.cluster.node_mut(leader)?.start(None)?;
     federation.fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
     federation.fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    sign_in(&federation.fixture, (5, &federation.key), &[(EPPN, "mira@u5.example")]).await?;
+    sign_in(&federation.fixture, 5, &federation.key, &[(EPPN, "mira@u5.example")]).await?;
     let expires_soon = async || {
         publish(&federation, 5, 3).ok()?;
         (federation.fixture.sync("fed").await.ok()?["fault"] == "").then_some(())

@@ -88,7 +88,6 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
         return skip_test("this needs xmlsec1");
     }
     let (fixture, key) = start_with_idp(1, &json!({})).await?;
-    let uni = (0, &key);
     let persistent = (SUBJECT_ID, "4711@u0.example");
     // Link the identity as an import from INDIGO IAM, or an administrator of release 0.1, would have.
     let mira = TestUser::create(fixture.admin(), &fixture.realm, "mira").await?;
@@ -98,19 +97,19 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
         MIRA.1
     ))?;
     for sent in [&[MIRA][..], &[persistent, MIRA], &[persistent]] {
-        ensure!(sub_claim(&sign_in(&fixture, uni, sent).await?)? == mira.id.as_str(), "{sent:?}");
+        ensure!(sub_claim(&sign_in(&fixture, 0, &key, sent).await?)? == mira.id.as_str(), "{sent:?}");
     }
     let jo = (EPPN, "jo@u0.example");
-    ensure!(sub_claim(&sign_in(&fixture, uni, &[jo]).await?)? == fixture.get_user("jo@u0.example").await?["id"]);
+    ensure!(sub_claim(&sign_in(&fixture, 0, &key, &[jo]).await?)? == fixture.get_user("jo@u0.example").await?["id"]);
     // Identifiers that belong to two accounts; then Mira's principal name after it was reassigned to a new user.
     for sent in [[persistent, jo], [(SUBJECT_ID, "new@u0.example"), MIRA]] {
-        ensure!(page_contains(&log_in_at_idp(&fixture, uni, &sent).await?.1, "more than one person"), "{sent:?}");
+        ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &sent).await?.1, "more than one person"), "{sent:?}");
     }
     let node = fixture.cluster.node(0)?;
     let logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
     eventually("both denials are in the log", TIMEOUT, logged).await?;
     ensure!(
-        page_contains(&log_in_at_idp(&fixture, uni, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
+        page_contains(&log_in_at_idp(&fixture, 0, &key, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
         "a transient NameID was accepted"
     );
 
@@ -121,13 +120,13 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     let confirmation = browser.submit(&remove).await?.form("subject")?;
     browser.submit(&confirmation).await?;
     fixture.update_source("uni", &json!({ "newcomers": "refuse" })).await?;
-    let (mut stranger, page) = log_in_at_idp(&fixture, uni, &[persistent, MIRA]).await?;
+    let (mut stranger, page) = log_in_at_idp(&fixture, 0, &key, &[persistent, MIRA]).await?;
     ensure!(page_contains(&page, "No account is linked yet"), "{page:?}");
     // She links it again by signing in as before.
     let page = stranger.open("/account/logins/link").await?;
     let page = stranger.log_in(page, "mira", PASSWORD).await?;
     stranger.submit(&page.form("sure")?).await?;
-    ensure!(sub_claim(&sign_in(&fixture, uni, &[persistent]).await?)? == mira.id.as_str());
+    ensure!(sub_claim(&sign_in(&fixture, 0, &key, &[persistent]).await?)? == mira.id.as_str());
     fixture.cluster.finish().await
 }
 
@@ -160,7 +159,7 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
         ..content.with_attributes(&attributes)
     };
     let sealed =
-        encrypt_element(&key.sign(&content.render_assertion(true))?, &certificate, ("aes128-gcm", "rsa-oaep-mgf1p"))?;
+        encrypt_element(&key.sign(&content.render_assertion(true))?, &certificate, "aes128-gcm", "rsa-oaep-mgf1p")?;
     let response = content.render_response(&format!("<a:EncryptedAssertion>{sealed}</a:EncryptedAssertion>"), false);
     let page = post_cross_site(&fixture, &mut browser, &build_form("/saml/SSO", "SAMLResponse", &response)).await?;
     let tokens = fixture.finish_sign_in(&mut browser, page).await?;
@@ -183,7 +182,7 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
         ensure!(page_contains(&page, "could not be accepted") != is_enough, "{page:?}");
     }
     fixture.update_source("uni", &json!({ "authn_contexts": "https://refeds.org/profile/mfa" })).await?;
-    ensure!(page_contains(&log_in_at_idp(&fixture, (0, &key), &attributes).await?.1, "could not be accepted"));
+    ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &attributes).await?.1, "could not be accepted"));
     let (mut browser, content) = start_login(&fixture, 0).await?;
     let error_form = build_form(
         "/saml/SSO",

@@ -220,26 +220,28 @@ impl Fixture {
     }
 
     /// Completes the authorization and returns the probe client's tokens. Fails if the browser is not signed in.
-    pub(crate) async fn finish_sign_in(&self, (mut browser, page): (Browser, BrowserPage)) -> Result<TokenSet> {
+    pub(crate) async fn finish_sign_in(&self, mut browser: Browser, page: BrowserPage) -> Result<TokenSet> {
         let code = self.probe_client.extract_code(&browser.approve_consent(page).await?)?;
         TokenSet::from_response(self.probe_client.redeem_code(self.endpoint(), &code).await?)
     }
 
     /// Returns whether a user name and password are enough for the probe client to get tokens.
     pub(crate) async fn can_sign_in(&self, name: &str, password: &str) -> Result<bool> {
-        Ok(self.finish_sign_in(self.log_in(name, password).await?).await.is_ok())
+        let (browser, page) = self.log_in(name, password).await?;
+        Ok(self.finish_sign_in(browser, page).await.is_ok())
     }
 
     /// Signs in with the default password and a TOTP code generated from this base32 seed.
     pub(crate) async fn sign_in_with_totp(&self, name: &str, seed: &str) -> Result<TokenSet> {
         let (mut browser, page) = self.log_in(name, PASSWORD).await?;
         let page = browser.submit(&page.form("code")?.with("code", &AuthenticatorApp::new(seed).code_in(0))).await?;
-        self.finish_sign_in((browser, page)).await
+        self.finish_sign_in(browser, page).await
     }
 
     /// Signs a user in with the default password and returns the `sub` from the userinfo endpoint.
     pub(crate) async fn fetch_subject(&self, name: &str) -> Result<String> {
-        let tokens = self.finish_sign_in(self.log_in(name, PASSWORD).await?).await?;
+        let (browser, page) = self.log_in(name, PASSWORD).await?;
+        let tokens = self.finish_sign_in(browser, page).await?;
         Ok(
             as_text(
                 &self

@@ -146,7 +146,7 @@ async fn keycloak_totp_secrets_in_both_encodings_and_passkeys_keep_working() -> 
         .context("no form for a passkey")?;
     let form = key.respond_to_page(html).iter().fold(form, |form, (name, value)| form.with(name, value));
     let page = browser.submit(&form).await?;
-    fixture.finish_sign_in((browser, page)).await?;
+    fixture.finish_sign_in(browser, page).await?;
     fixture.cluster.finish().await
 }
 

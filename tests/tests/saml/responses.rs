@@ -171,10 +171,16 @@ fn weak_algorithms_and_other_transforms_are_rejected() -> Result<()> {
     })
 }
 
-fn encrypted_response(fixture: &Fixture, assertion: &str, algorithms: (&str, &str), is_signed: bool) -> Result<String> {
+fn encrypted_response(
+    fixture: &Fixture,
+    assertion: &str,
+    cipher: &str,
+    transport: &str,
+    is_signed: bool,
+) -> Result<String> {
     let content = format!(
         "<a:EncryptedAssertion>{}</a:EncryptedAssertion>",
-        encrypt_element(assertion, &fixture.sp_key.certificate, algorithms)?
+        encrypt_element(assertion, &fixture.sp_key.certificate, cipher, transport)?
     );
     let response = response_about("mira").render_response(&content, is_signed);
     if is_signed { fixture.idp_key.sign(&response) } else { Ok(response) }
@@ -188,17 +194,17 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
         for bits in [128, 256] {
             let gcm = format!("aes{bits}-gcm");
             let cbc = format!("aes{bits}-cbc");
-            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, (&gcm, OAEP), false)?)? == "mira");
-            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &plain, (&cbc, OAEP), true)?)? == "mira");
+            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, &gcm, OAEP, false)?)? == "mira");
+            ensure!(fixture.assert_accepted(&encrypted_response(fixture, &plain, &cbc, OAEP, true)?)? == "mira");
             fixture.assert_rejected(
-                encrypted_response(fixture, &signed, (&cbc, OAEP), false)?,
+                encrypted_response(fixture, &signed, &cbc, OAEP, false)?,
                 "AES-CBC is accepted only in a signed response",
             )?;
         }
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
-        fixture.assert_rejected(encrypted_response(fixture, &plain, ("aes128-gcm", OAEP), false)?, "not signed")?;
-        fixture.assert_rejected(encrypted_response(fixture, &signed, ("aes128-gcm", "rsa-1_5"), true)?, "rsa-1_5")?;
-        let response = encrypted_response(fixture, &signed, ("aes128-gcm", OAEP), false)?;
+        fixture.assert_rejected(encrypted_response(fixture, &plain, "aes128-gcm", OAEP, false)?, "not signed")?;
+        fixture.assert_rejected(encrypted_response(fixture, &signed, "aes128-gcm", "rsa-1_5", true)?, "rsa-1_5")?;
+        let response = encrypted_response(fixture, &signed, "aes128-gcm", OAEP, false)?;
         let next = SamlKey::new()?.combined_pem();
         fixture.decryption_keys = SamlKeyPairs::parse(&next)?;
         fixture.assert_rejected(&response, "one of our keys")?;

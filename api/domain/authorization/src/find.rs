@@ -72,11 +72,12 @@ pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationRes
 pub fn resolve_holder(
     read: &impl Read,
     realm: &RealmId,
-    holder_ref: (Option<&str>, Option<&str>),
+    user_ref: Option<&str>,
+    group_ref: Option<&str>,
     caller: &Caller,
 ) -> AuthorizationResult<RoleHolder> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
-    match holder_ref {
+    match (user_ref, group_ref) {
         (Some(text), None) => Ok(RoleHolder::User(user(read, realm, text)?.key.1)),
         (None, Some(text)) => Ok(RoleHolder::Group(group(read, realm, text)?)),
         _ => AuthorizationError::invalid_field("user", "specify either a user or a group").into_result(),

@@ -107,14 +107,14 @@ fn send_reset_link(
         return Ok(false);
     }
     let kind = LinkKind::ForgottenPassword;
-    let token_and_lifetime = (randomness.token.hash(), LINK_LIFETIME);
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
     let created = one_time_link::create(
         tx,
         &realm.key,
         user.key.1,
         kind,
-        token_and_lifetime,
+        randomness.token.hash(),
+        LINK_LIFETIME,
         &unchecked::elevated_caller(caller),
     )?
     .into_inner();

@@ -142,7 +142,8 @@ fn is_valid_attribute(attribute: &Attribute) -> bool {
 
 fn parse_attribute_mapping(
     source: &SourceConfig,
-    (name, rest): (&str, &str),
+    name: &str,
+    rest: &str,
 ) -> Result<AttributeMapping, InvalidSettingError> {
     let invalid_setting = |reason: String| InvalidSettingError::new(identity_source::ATTRIBUTES, reason);
     if !is_valid_attribute(&Attribute { name: name.to_owned(), ..Attribute::default() }) {
@@ -203,7 +204,7 @@ impl UserMapping {
         }
         let attributes = parse_pairs(source, identity_source::ATTRIBUTES)?
             .into_iter()
-            .map(|pair| parse_attribute_mapping(source, pair));
+            .map(|(name, rest)| parse_attribute_mapping(source, name, rest));
         Ok(Self {
             profile: parse_pairs(source, identity_source::PROFILE)?.into_iter().map(field).collect::<Result<_, _>>()?,
             attributes: attributes.collect::<Result<_, _>>()?,

@@ -71,8 +71,10 @@ pub(crate) fn list(read: &impl Read, source: &SourceConfig) -> Result<Vec<Stored
 /// Inner error: see [`ScimKeyError`]; nothing is written in that case.
 pub fn add(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &SourceId),
-    (key, lifetime_ms): (&OpaqueToken, u64),
+    realm: &RealmId,
+    id: &SourceId,
+    key: &OpaqueToken,
+    lifetime_ms: u64,
     caller: &Caller,
 ) -> TxResult<(), ScimKeyError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
@@ -135,7 +137,8 @@ pub fn remove(
 /// When storage fails.
 pub fn authenticate(
     read: &impl Read,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     key: &TokenHash,
 ) -> Result<Option<bool>, AbortError> {
     Ok(identity_source::find_valid_key(read, realm, id, key)?
@@ -148,7 +151,8 @@ pub fn authenticate(
 /// When storage fails.
 pub fn record_use(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     key: &TokenHash,
 ) -> Result<TxDecision<()>, AbortError> {
     let Some(stored_key) = identity_source::find_valid_key(tx, realm, id, key)? else {

@@ -121,7 +121,8 @@ impl ClassifiedError for SourceChangeError {
 /// Inner error: see [`SourceChangeError`]. Outer error: when the caller lacks permission, or storage fails.
 pub fn build_draft(
     view: &View<'_>,
-    (realm, id): (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
     caller: &Caller,
 ) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {

@@ -139,8 +139,10 @@ impl ClassifiedError for SyncRequestError {
 /// Inner error: see [`SyncRequestError`]; nothing is written in that case.
 pub fn request_sync(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &SourceId),
-    (dry_run, approved_suspensions): (bool, u64),
+    realm: &RealmId,
+    id: &SourceId,
+    dry_run: bool,
+    approved_suspensions: u64,
     caller: &Caller,
 ) -> TxResult<u64, SyncRequestError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
@@ -188,8 +190,10 @@ pub fn add_note(report: &mut SyncReport, message: &str) {
 pub fn finish(
     tx: &mut Tx<'_>,
     source: &SourceConfig,
-    (plan, report): (&SyncPlan, &SyncReport),
-    (server, certificate_ends_ms): (&str, u64),
+    plan: &SyncPlan,
+    report: &SyncReport,
+    server: &str,
+    certificate_ends_ms: u64,
     caller: &Caller,
 ) -> Result<TxDecision<()>, AbortError> {
     // If the settings have changed, the run is due again.

@@ -117,12 +117,12 @@ pub fn upsert_user(
         user
     };
     let id = user.key.1;
-    let managed = user.row.managed.as_deref().cloned().unwrap_or_default();
-    if update.fetched_at_ms < managed.read_ms {
+    let managed = user.row.managed.as_deref();
+    if managed.is_some_and(|managed| update.fetched_at_ms < managed.read_ms) {
         return Ok(UpsertOutcome::new(outcome, Some(id)));
     }
     if !update.user.active {
-        let outcome = match (managed.suspended, update.allow_suspend) {
+        let outcome = match (managed.is_some_and(|managed| managed.suspended), update.allow_suspend) {
             (true, _) => AccountChange::Unchanged,
             (false, false) => AccountChange::SuspensionDue,
             (false, true) => suspend_user(tx, source, id, update.fetched_at_ms, &mut notes, caller)?,
@@ -134,7 +134,7 @@ pub fn upsert_user(
     {
         notes.push(error.to_string());
     }
-    let (changed, has_more) = sync_user(tx, realm, source, (&user, managed), update, &mut notes, &actor)?;
+    let (changed, has_more) = sync_user(tx, realm, source, &user, update, &mut notes, &actor)?;
     let outcome = if changed && outcome == AccountChange::Unchanged { AccountChange::Changed } else { outcome };
     Ok(UpsertOutcome { change: outcome, user: Some(id), notes, has_more })
 }
@@ -162,8 +162,15 @@ fn create_user(
         return Ok(Err(NoAccountReason::NameTaken));
     };
     let mut managed = SourceLink { vouched_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
-    let mut fields =
-        build_patch(tx, realm, source, (id, &User::default()), update.user, &mut managed, &mut Vec::new())?;
+    let mut fields = build_patch(
+        tx,
+        realm,
+        source,
+        PatchTarget { id, row: &User::default() },
+        update.user,
+        &mut managed,
+        &mut Vec::new(),
+    )?;
     fields.user_name = Some(name);
     let created =
         match user::create(tx, realm, &NewUser { id, fields, provenance: UPSTREAM }, None, actor)?.into_inner() {
@@ -196,6 +203,14 @@ fn is_email_taken(
     Ok(holders.iter().any(|holder| holder.key.1 != user_id))
 }
 
+/// The user to whom a patch applies.
+#[derive(Clone, Copy)]
+struct PatchTarget<'a> {
+    id: UserId,
+    /// The current record, which is empty for a new user.
+    row: &'a User,
+}
+
 /// Builds the patch that applies the source's values to a record, and records in `managed` which fields the source then
 /// manages. Users may fill in a field for which the source has no value; it is cleared only if its value came from the
 /// source.
@@ -203,11 +218,12 @@ fn build_patch(
     tx: &Tx<'_>,
     realm: &StoredRecord<Realms>,
     source: &SourceConfig,
-    (id, row): (UserId, &User),
+    target: PatchTarget<'_>,
     user: &MappedUser,
     managed: &mut SourceLink,
     notes: &mut Vec<String>,
 ) -> Result<UserPatch, AbortError> {
+    let PatchTarget { id, row } = target;
     let mut patch = UserPatch { assurance: user.assurance.clone(), ..UserPatch::default() };
     if let Some(upstream) = &user.attributes {
         let is_local = |item: &&user::Attribute| {
@@ -255,7 +271,7 @@ fn sync_user(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     source: &SourceConfig,
-    (user, mut managed): (&StoredRecord<Users>, SourceLink),
+    user: &StoredRecord<Users>,
     update: &UpsertRequest<'_>,
     notes: &mut Vec<String>,
     actor: &Caller,
@@ -265,7 +281,8 @@ fn sync_user(
     if source.is_on(identity_source::SCIM) {
         return Ok((false, false));
     }
-    let mut fields = build_patch(tx, realm, source, (id, &user.row), mapped, &mut managed, notes)?;
+    let mut managed = user.row.managed.as_deref().cloned().unwrap_or_default();
+    let mut fields = build_patch(tx, realm, source, PatchTarget { id, row: &user.row }, mapped, &mut managed, notes)?;
     if mapped.profile.is_some() {
         if managed.login != mapped.login {
             fields.user_name = user_names::find_available(tx, source, &mapped.login, Some(id))?;

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Freshness, Read, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::role::GrantRoleRequest;
-use woad_http::{Problem, UnavailableError};
+use woad_http::{PermissionCheck, Problem, UnavailableError};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
 use woad_identity::transaction_step::{HandlerError, TransactionStep};
@@ -184,14 +184,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResp
 async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?.key;
     let services = &call.node.services;
-    let authorization = (&realm, &call.caller, Permission::ReadRealm);
-    let realm_roles = services.listings.view_complete_at(
-        &services.store,
-        &call.request,
-        authorization,
-        call.freshness(),
-        list_realm_roles,
-    );
+    let check = PermissionCheck { realm: &realm, caller: &call.caller, permission: Permission::ReadRealm };
+    let realm_roles =
+        services.listings.view_complete_at(&services.store, &call.request, check, call.freshness(), list_realm_roles);
     let realm_roles = realm_roles.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?.value;
     realm_roles.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }

@@ -6,7 +6,7 @@ use raft_store_core::Read as _;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::aup::SetAupRequest;
-use woad_http::{Problem, scan_table};
+use woad_http::{PermissionCheck, Problem, scan_table};
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
 use woad_identity::lifecycle::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
@@ -125,12 +125,12 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
     });
     let (realm, before, after, now) = planned.await?;
     let ClusterCall { node: running, caller, request, .. } = &*call;
-    let authorization = (&realm, caller, Permission::ReadUsers);
+    let check = PermissionCheck { realm: &realm, caller, permission: Permission::ReadUsers };
     // For each user: whether they are blocked immediately, and whether they must sign soon.
     let counted = scan_table::<Users, _>(
         &running.services.store,
         request,
-        authorization,
+        check,
         MAX_COUNTED,
         |access, last| access.users(last.map(|key| key.1), BATCH_SIZE),
         |_, user| {

@@ -69,7 +69,7 @@ async fn load_status(call: &ClusterCall, id: &SourceId) -> Result<SourceView, Pr
 async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested: bool) -> Result<SourceView, Problem> {
     if !untested {
         flatten_result(
-            connection_test::run_before_saving(&build_request_context(call).await?, (&call.realm_id()?, id), change)
+            connection_test::run_before_saving(&build_request_context(call).await?, &call.realm_id()?, id, change)
                 .await,
         )?;
     }
@@ -141,7 +141,7 @@ pub(crate) async fn test(
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
-    flatten_result(connection_test::run(&build_request_context(&call).await?, (&realm, &id), &change).await).map(Json)
+    flatten_result(connection_test::run(&build_request_context(&call).await?, &realm, &id, &change).await).map(Json)
 }
 
 /// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/preview`.
@@ -150,7 +150,7 @@ pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> R
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
     flatten_result(
-        connection_test::preview(&build_request_context(&call).await?, (&realm, &id), &change, &call.body.person).await,
+        connection_test::preview(&build_request_context(&call).await?, &realm, &id, &change, &call.body.person).await,
     )
     .map(Json)
 }
@@ -169,9 +169,12 @@ pub(crate) async fn synchronise(
 ) -> Result<Json<SyncIdentitySourceResponse>, Problem> {
     let realm = call.realm_id()?;
     let id = parse_source_id(&call.path.source)?;
-    let options = (call.body.dry_run, call.body.suspend_up_to);
+    let dry_run = call.body.dry_run;
+    let suspend_up_to = call.body.suspend_up_to;
     let requested = call
-        .transact(|tx| Ok(sync_runs::request_sync(tx, (&realm, &id), options, &call.caller).into_result()?))
+        .transact(
+            |tx| Ok(sync_runs::request_sync(tx, &realm, &id, dry_run, suspend_up_to, &call.caller).into_result()?),
+        )
         .await?;
     Ok(Json(SyncIdentitySourceResponse { run: requested.value }))
 }
@@ -222,7 +225,7 @@ pub(crate) async fn create_key(
     let key = OpaqueToken::from_random(&call.random_bytes()?);
     let scim_url = load_status(&call, &id).await?.scim_url;
     let lifetime_ms = u64::from(call.body.valid_seconds) * 1000;
-    call.transact(|tx| Ok(scim_keys::add(tx, (&realm, &id), (&key, lifetime_ms), &call.caller).into_result()?)).await?;
+    call.transact(|tx| Ok(scim_keys::add(tx, &realm, &id, &key, lifetime_ms, &call.caller).into_result()?)).await?;
     let body = CreateScimKeyResponse { id: scim_keys::format_id(&key.hash()), key: key.reveal().to_owned(), scim_url };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }

@@ -3,7 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_http::{HttpRequestError, IamError, PublicCall, Services, UnavailableError};
+use woad_http::{HttpRequestError, IamError, PermissionCheck, PublicCall, Services, UnavailableError};
 use woad_identity::Caller;
 use woad_identity::access::{self, Permission};
 
@@ -27,8 +27,8 @@ pub(crate) async fn show(services: Services, call: PublicCall) -> Result<Json<Us
     }
     let request = call.context.store_request();
     let system = Caller::system();
-    let access = (&call.realm.key, &system, Permission::ReadUsers);
-    let counts = services.listings.view_complete(&services.store, &request, access, |_, lists| {
+    let check = PermissionCheck { realm: &call.realm.key, caller: &system, permission: Permission::ReadUsers };
+    let counts = services.listings.view_complete(&services.store, &request, check, |_, lists| {
         Ok(lists.users.count_suspended().map(|suspended| (lists.users.len(), lists.users.len() - suspended)))
     });
     // A realm without users has no listings.

@@ -8,12 +8,19 @@ use tokio::runtime::{Builder, Runtime};
 
 use crate::testing::{Fixture, TestResponse};
 
-/// The allocation budget (count, bytes) of a client credentials token request, including sending the request and
-/// reading the response. The count varies by one: the crypto provider first encodes an ES256 signature in 70 to 72
-/// bytes and copies it, with one more allocation, unless it has 72. It usually copies, and the budget includes that.
-const TOKEN_BUDGET: (u64, u64) = (186, 23_500);
-/// The allocation budget (count, bytes) for introspecting that token.
-const INTROSPECTION_BUDGET: (u64, u64) = (265, 26_200);
+/// The maximum number and total size of a request's allocations.
+#[derive(Clone, Copy)]
+struct AllocationBudget {
+    count: u64,
+    bytes: u64,
+}
+
+/// The allocation budget of a client credentials token request, including sending the request and reading the
+/// response. The count varies by one: the crypto provider first encodes an ES256 signature in 70 to 72 bytes and
+/// copies it, with one more allocation, unless it has 72. It usually copies, and the budget includes that.
+const TOKEN_BUDGET: AllocationBudget = AllocationBudget { count: 186, bytes: 23_500 };
+/// The allocation budget for introspecting that token.
+const INTROSPECTION_BUDGET: AllocationBudget = AllocationBudget { count: 265, bytes: 26_200 };
 
 /// The number of requests sent before the measured one, to fill caches and initialise lazy statics.
 const WARM_UP_REQUESTS: usize = 3;
@@ -31,7 +38,8 @@ const fn accepted_range(budget: u64) -> RangeInclusive<u64> {
     budget * 9 / 10 + 1..=budget
 }
 
-fn assert_within_budget(label: &str, measured: AllocationInfo, (count, bytes): (u64, u64)) {
+fn assert_within_budget(label: &str, measured: AllocationInfo, budget: AllocationBudget) {
+    let AllocationBudget { count, bytes } = budget;
     let measured = (measured.count_total, measured.bytes_total);
     let is_within_budget = accepted_range(count).contains(&measured.0) && accepted_range(bytes).contains(&measured.1);
     assert!(

@@ -26,7 +26,8 @@ fn load_page(
     services: &Services,
     view: &View<'_>,
     (realm, client): &RealmClient,
-    from: (u64, &str),
+    since: u64,
+    page: &str,
 ) -> Result<Result<String, RevocationsRequestError>, AbortError> {
     if client.method() == AuthMethod::None {
         return Ok(Err(RevocationsRequestError::PublicClient));
@@ -34,7 +35,7 @@ fn load_page(
     if should_record_use(client.record(), raft_store_core::Read::now(view)) {
         services.activity.record(&realm.key, LifecycleSubject::Client(client.id().clone()));
     }
-    Ok(build_revocation_page(view, realm, &services.keys, client, from)?.map_err(RevocationsRequestError::from))
+    Ok(build_revocation_page(view, realm, &services.keys, client, since, page)?.map_err(RevocationsRequestError::from))
 }
 
 /// Handles the request with a linearizable read, so that the list has every revocation that any replica has
@@ -44,15 +45,15 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     let since = since.map_err(|_| {
         OAuthError::new(OAuthErrorCode::InvalidRequest, "since must be the position of an earlier list")
     })?;
-    let from = (since, call.form.get("page").unwrap_or_default());
+    let page = call.form.get("page").unwrap_or_default();
     let outcome = if call.credentials.is_single_use() {
         Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| {
-            load_page(&services, EvaluatedTx::new(tx).before(), authenticated, from)
+            load_page(&services, EvaluatedTx::new(tx).before(), authenticated, since, page)
         }))
         .await?
     } else {
         let query = |view: &View<'_>| match authenticate_client(view, &call)? {
-            Ok(authenticated) => load_page(&services, view, &authenticated, from),
+            Ok(authenticated) => load_page(&services, view, &authenticated, since, page),
             Err(error) => Ok(Err(error.into())),
         };
         services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?

@@ -62,17 +62,16 @@ impl AuthenticatedSource {
         let token = token_from_header(&parts.headers)?.ok_or(BearerError::Missing)?;
         services.check_throttle(context, "", token)?;
         let key = TokenHash::from_presented(token).ok_or(BearerError::Invalid)?;
-        let source_ref = (&realm.key, &id);
-        let caller = Caller::scim_key(source_ref, key, context.client_ip(), context.id.as_ref());
+        let caller = Caller::scim_key(&realm.key, &id, key, context.client_ip(), context.id.as_ref());
         let request = context.store_request();
         let read = |view: &View<'_>| {
-            let Some(is_due) = scim_keys::authenticate(view, source_ref, &key)? else { return Ok(None) };
+            let Some(is_due) = scim_keys::authenticate(view, &realm.key, &id, &key)? else { return Ok(None) };
             Ok(Some((is_due, ScimSource::from_caller(view, &realm.key, &caller)?.can_set_passwords())))
         };
         let verified = services.store.view(&request, Freshness::Linearizable, read).await?.value;
         let (is_due, sets_passwords) = verified.ok_or(BearerError::Invalid)?;
         if is_due {
-            services.store.transact(&request, |tx| scim_keys::record_use(tx, source_ref, &key)).await?;
+            services.store.transact(&request, |tx| scim_keys::record_use(tx, &realm.key, &id, &key)).await?;
         }
         services.metrics.record_source_request(realm.key.as_str(), id.as_str(), "scim", "done");
         Ok((Self { id, sets_passwords }, caller, realm))

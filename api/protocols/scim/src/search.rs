@@ -6,7 +6,7 @@ use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, View};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
-use woad_http::{ScimError, Services, UnavailableError, run_blocking};
+use woad_http::{PermissionCheck, ScimError, Services, UnavailableError, run_blocking};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
 use woad_scim_resources::list::{self, ListContext, ListError, ListQuery, QueryCost};
@@ -72,8 +72,8 @@ async fn respond(
         list::execute_query(ListContext { access: read_access, lists, base_url: &call.base_url }, kinds, query)
     };
     let result = if cost.uses_lists {
-        let access = (&call.realm, &call.caller, Permission::ReadUsers);
-        services.listings.view(&services.store, &call.store_request(), access, build).await?
+        let check = PermissionCheck { realm: &call.realm, caller: &call.caller, permission: Permission::ReadUsers };
+        services.listings.view(&services.store, &call.store_request(), check, build).await?
     } else {
         let freshness = Freshness::Linearizable;
         call.view(services, freshness, |view| {

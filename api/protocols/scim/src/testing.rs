@@ -84,7 +84,7 @@ impl Fixture {
         let id = SourceId::parse(id).unwrap();
         let change = SourceChange { preset: Some("scim".to_owned()), ..SourceChange::default() };
         self.run_operation(|tx| woad_identity_sources::save(tx, &vo(), &id, &change, &Caller::system()));
-        self.run_operation(|tx| scim_keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
+        self.run_operation(|tx| scim_keys::add(tx, &vo(), &id, &key, 0, &Caller::system()));
         self.token = key.reveal().to_owned();
         self.base = format!("/scim/v2/idm/{id}");
     }

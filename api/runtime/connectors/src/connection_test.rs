@@ -80,11 +80,12 @@ fn flatten_result<T>(result: Result<Result<T, ConnectionTestError>, ConnectorErr
 /// Returns a connector with the settings that a change would produce, and the current time.
 async fn draft_connector(
     context: &SourceRequestContext<'_>,
-    source_key: (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
 ) -> Result<Result<(Arc<SourceConnector>, u64), ConnectionTestError>, ConnectorError> {
-    let change = &crate::with_generated_key(context, source_key.0, change.clone()).await?;
-    let read = |view: &View<'_>| Ok((build_draft(view, source_key, change, &context.caller)?, view.now().0));
+    let change = &crate::with_generated_key(context, realm, change.clone()).await?;
+    let read = |view: &View<'_>| Ok((build_draft(view, realm, id, change, &context.caller)?, view.now().0));
     Ok(match context.view(Freshness::Linearizable, read).await? {
         (Ok(source), now_ms) => Ok((SourceConnector::new(context.services, &source)?, now_ms)),
         (Err(error), _) => Err(error.into()),
@@ -149,11 +150,12 @@ async fn test_connection(
 /// See [`ConnectionTestResult`].
 pub async fn run(
     context: &SourceRequestContext<'_>,
-    source_key: (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
 ) -> ConnectionTestResult<ConnectionTestResponse> {
     let result = async {
-        match draft_connector(context, source_key, change).await? {
+        match draft_connector(context, realm, id, change).await? {
             Ok((connector, now_ms)) => test_connection(&connector, now_ms).await.map(Ok),
             Err(error) => Ok(Err(error)),
         }
@@ -167,11 +169,12 @@ pub async fn run(
 /// See [`ConnectionTestResult`].
 pub async fn run_before_saving(
     context: &SourceRequestContext<'_>,
-    source_key: (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
 ) -> ConnectionTestResult<()> {
     let result = async {
-        match draft_connector(context, source_key, change).await? {
+        match draft_connector(context, realm, id, change).await? {
             Ok((connector, now_ms)) if connector.source().is_on(setting::ENABLED) => {
                 test_connection(&connector, now_ms).await.map(|_| Ok(()))
             }
@@ -183,7 +186,8 @@ pub async fn run_before_saving(
 
 async fn preview_user(
     context: &SourceRequestContext<'_>,
-    (connector, now_ms): (Arc<SourceConnector>, u64),
+    connector: Arc<SourceConnector>,
+    now_ms: u64,
     subject: &str,
 ) -> Result<Result<MappingPreview, ConnectionTestError>, ConnectorError> {
     let source = connector.source();
@@ -237,13 +241,14 @@ async fn preview_user(
 /// See [`ConnectionTestResult`].
 pub async fn preview(
     context: &SourceRequestContext<'_>,
-    source_key: (&RealmId, &SourceId),
+    realm: &RealmId,
+    id: &SourceId,
     change: &SourceChange,
     subject: &str,
 ) -> ConnectionTestResult<MappingPreview> {
     let result = async {
-        match draft_connector(context, source_key, change).await? {
-            Ok(draft) => preview_user(context, draft, subject).await,
+        match draft_connector(context, realm, id, change).await? {
+            Ok((connector, now_ms)) => preview_user(context, connector, now_ms, subject).await,
             Err(error) => Ok(Err(error)),
         }
     };

@@ -162,8 +162,10 @@ async fn upsert_verified_user(
 /// When the password could not be verified. The attempt is then no longer counted, so that an outage locks no user out.
 pub async fn verify_password(
     source_context: &SourceRequestContext<'_>,
-    (realm, login): (&RealmId, &str),
-    (attempt, turn): (&mut SignInAttempt, SignInPermit),
+    realm: &RealmId,
+    login: &str,
+    attempt: &mut SignInAttempt,
+    turn: SignInPermit,
     password: Zeroizing<String>,
 ) -> Result<PasswordProof, ConnectorError> {
     // Always compute a hash, so that directories cannot be queried faster than local passwords are checked.

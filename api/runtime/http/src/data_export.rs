@@ -16,7 +16,8 @@ const MAX_AUDIT_PAGES: usize = 100;
 pub async fn export_user_data(
     store: &Store,
     request: &StoreRequest,
-    (realm, id): (&RealmId, UserId),
+    realm: &RealmId,
+    id: UserId,
     caller: &Caller,
 ) -> Result<Option<Value>, StoreError> {
     let found = store.view(request, Freshness::Linearizable, |view| export_records(view, realm, id, caller)).await?;

@@ -31,7 +31,7 @@ pub(crate) async fn resolve(
 }
 
 /// Passes the request to the resolved route.
-pub(crate) async fn dispatch(routes: Router, mut request: Request, (route, uri): (ResolvedRoute, Uri)) -> Response {
+pub(crate) async fn dispatch(routes: Router, mut request: Request, route: ResolvedRoute, uri: Uri) -> Response {
     *request.uri_mut() = uri;
     let Ok(mut response) = routes.oneshot(request).await;
     response.extensions_mut().insert(route);

@@ -40,6 +40,7 @@ mod pacing;
 pub mod page;
 pub mod password_pool;
 pub mod path;
+mod permission_check;
 pub mod qr_code;
 pub mod rate_limit;
 mod rate_limit_error;
@@ -86,6 +87,7 @@ pub use page::{
 };
 pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
 pub use path::{NoPath, WithPath};
+pub use permission_check::PermissionCheck;
 pub use rate_limit_error::RateLimitError;
 pub use rejection_responder::RejectionResponder;
 pub use route::{RequirementKind, Route, RouteRequirement, Routes};

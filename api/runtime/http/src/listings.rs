@@ -8,9 +8,10 @@ use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreReque
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
-use woad_identity::access::{Permission, ReadAccess, authorize_read};
+use woad_identity::access::{ReadAccess, authorize_read};
 use woad_identity::listing::{ListCache, RealmLists};
-use woad_identity::{Caller, RealmId};
+
+use crate::permission_check::PermissionCheck;
 
 /// The pause between two attempts to read listings that are still being built.
 const RETRY_INTERVAL: Duration = Duration::from_millis(5);
@@ -31,7 +32,7 @@ impl ListingCache {
         self.complete.load(Ordering::Relaxed)
     }
 
-    /// Reads from a linearizable view, if the caller has this permission. The closure receives the realm's listings
+    /// Reads from a linearizable view, if the caller passes `check`. The closure receives the realm's listings
     /// exactly as of that view, or `None` while they are being built.
     ///
     /// # Errors
@@ -40,17 +41,17 @@ impl ListingCache {
         &self,
         store: &Store,
         request: &StoreRequest,
-        access: (&RealmId, &Caller, Permission),
+        check: PermissionCheck<'_>,
         f: impl FnMut(ReadAccess<'_, View<'_>>, Option<&RealmLists>) -> Result<A, AbortError> + Send,
     ) -> Result<A, StoreError> {
-        Ok(self.view_at(store, request, access, Freshness::Linearizable, f).await?.value)
+        Ok(self.view_at(store, request, check, Freshness::Linearizable, f).await?.value)
     }
 
     async fn view_at<A: Send>(
         &self,
         store: &Store,
         request: &StoreRequest,
-        (realm, caller, permission): (&RealmId, &Caller, Permission),
+        check: PermissionCheck<'_>,
         freshness: Freshness,
         mut f: impl FnMut(ReadAccess<'_, View<'_>>, Option<&RealmLists>) -> Result<A, AbortError> + Send,
     ) -> Result<StoreResponse<A>, StoreError> {
@@ -65,7 +66,7 @@ impl ListingCache {
         let mut guard = Some(self.lists.lock().await);
         let result = store.view(request, freshness, |view| {
             run_blocking(|| {
-                let read_access = authorize_read(view, realm, caller, permission)?;
+                let read_access = authorize_read(view, check.realm, check.caller, check.permission)?;
                 let lists = match guard.take() {
                     Some(mut lists) => self.catch_up(&mut lists, view)?.then(|| lists.for_realm(read_access)),
                     None => None,
@@ -85,11 +86,11 @@ impl ListingCache {
         &self,
         store: &Store,
         request: &StoreRequest,
-        access: (&RealmId, &Caller, Permission),
+        check: PermissionCheck<'_>,
         f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
     ) -> Result<Option<A>, StoreError> {
         Ok(self
-            .view_complete_at(store, request, access, Freshness::Linearizable, f)
+            .view_complete_at(store, request, check, Freshness::Linearizable, f)
             .await?
             .map(|response| response.value))
     }
@@ -102,7 +103,7 @@ impl ListingCache {
         &self,
         store: &Store,
         request: &StoreRequest,
-        access: (&RealmId, &Caller, Permission),
+        check: PermissionCheck<'_>,
         freshness: Freshness,
         mut f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
     ) -> Result<Option<StoreResponse<A>>, StoreError> {
@@ -112,7 +113,7 @@ impl ListingCache {
                 lists.map(|lists| f(read_access, lists)).transpose()
             };
             let StoreResponse { value: result, revision, age } =
-                self.view_at(store, request, access, freshness, read).await?;
+                self.view_at(store, request, check, freshness, read).await?;
             if result.is_some() || Instant::now() > deadline {
                 return Ok(result.map(|result| StoreResponse { value: result, revision, age }));
             }

@@ -65,9 +65,9 @@ pub fn wrap_with_realms(
             let context = context.unwrap_or_else(|| RequestContext::new(Peer::Unknown));
             let (parts, body) = request.into_parts();
             if let Some((services, routes)) = issuer_routes
-                && let Some(found) = issuer_path::resolve(&services, &context, &parts).await
+                && let Some((route, uri)) = issuer_path::resolve(&services, &context, &parts).await
             {
-                return issuer_path::dispatch(routes, Request::from_parts(parts, body), found).await;
+                return issuer_path::dispatch(routes, Request::from_parts(parts, body), route, uri).await;
             }
             drop(body);
             fallback_responder.reject(HttpRequestError::NotFound, &context, &parts.uri, &parts.headers).await

@@ -2,10 +2,11 @@
 //! requests.
 
 use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreRequest, StoredRecord, Table, View};
-use woad_identity::access::{Permission, ReadAccess, authorize_read};
-use woad_identity::{Caller, RealmId};
+use woad_identity::access::{ReadAccess, authorize_read};
 
-/// Applies `map_record` to each record of a table and collects the results, for a caller with this permission.
+use crate::permission_check::PermissionCheck;
+
+/// Applies `map_record` to each record of a table and collects the results, if the caller passes `check`.
 /// `load_page` reads the records after a key, and an empty page ends the scan. Returns `None` if there are more than
 /// `max_records` records.
 ///
@@ -16,7 +17,7 @@ use woad_identity::{Caller, RealmId};
 pub async fn scan_table<T: Table, K: Send>(
     store: &Store,
     request: &StoreRequest,
-    (realm, caller, permission): (&RealmId, &Caller, Permission),
+    check: PermissionCheck<'_>,
     max_records: usize,
     load_page: impl Fn(ReadAccess<'_, View<'_>>, Option<&T::Key>) -> Result<Vec<StoredRecord<T>>, AbortError> + Send + Sync,
     map_record: impl Fn(ReadAccess<'_, View<'_>>, StoredRecord<T>) -> Result<Option<K>, AbortError> + Send + Sync,
@@ -30,7 +31,7 @@ where
     let mut freshness = Freshness::Linearizable;
     loop {
         let step = store.view(request, freshness, |view| {
-            let access = authorize_read(view, realm, caller, permission)?;
+            let access = authorize_read(view, check.realm, check.caller, check.permission)?;
             let records = load_page(access, after.as_ref())?;
             let count = records.len();
             let last = records.last().map(|record| record.key.clone());

@@ -127,7 +127,8 @@ pub(crate) async fn render(
     visit: &PageRequest,
     aup: &AcceptableUsePolicy,
     form: Result<SignAupForm, String>,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     redirects_to_client: bool,
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
@@ -137,7 +138,7 @@ pub(crate) async fn render(
     };
     Ok(page::render_redirecting(
         status,
-        &build_page(visit, shell, aup, (form, sign_in), (status, error)),
+        &build_page(visit, shell, aup, form, sign_in, status, error),
         redirects_to_client,
     ))
 }
@@ -146,8 +147,10 @@ fn build_page(
     visit: &PageRequest,
     shell: PageLayout,
     aup: &AcceptableUsePolicy,
-    (form, sign_in): (Option<SignAupForm>, Option<String>),
-    (status, error): (StatusCode, Option<String>),
+    form: Option<SignAupForm>,
+    sign_in: Option<String>,
+    status: StatusCode,
+    error: Option<String>,
 ) -> AupPage {
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
     AupPage { error, aup: AupView::new(visit.lang, aup), form, sign_in, shell }
@@ -192,13 +195,14 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     let context = load_context(&mut visit).await?;
-    respond(&visit, context, (StatusCode::OK, None)).await
+    respond(&visit, context, StatusCode::OK, None).await
 }
 
 async fn respond(
     visit: &PageRequest,
     context: AupPageContext,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let AupPageContext { rules: aup, session, next: return_target, now } = context;
     let Some(aup) = aup else {
@@ -217,8 +221,8 @@ async fn respond(
         if return_target.is_none() {
             // Nothing is waiting for the signature, so render this like the other account pages.
             let shell = visit.view(Freshness::Linearizable, |view| layout_with_menu(visit, view, session)).await?;
-            let template = build_page(visit, shell, &aup, (Some(form), None), status_and_error.clone());
-            return Ok(page::render_console(status_and_error.0, &template));
+            let template = build_page(visit, shell, &aup, Some(form), None, status, error);
+            return Ok(page::render_console(status, &template));
         }
         Ok(form)
     } else {
@@ -226,13 +230,13 @@ async fn respond(
             visit.view(Freshness::Local, |view| login_continuation(view, visit, continuation.as_deref())).await?;
         Err(format!("/login?continue={return_to}"))
     };
-    render(visit, &aup, form, status_and_error, redirects_to_client).await
+    render(visit, &aup, form, status, error, redirects_to_client).await
 }
 
 /// Returns the page layout with the navigation menu.
 fn layout_with_menu(visit: &PageRequest, read: &impl Read, session: &LiveSession) -> Result<PageLayout, AbortError> {
-    let principal = (session, &visit.call.caller(Some(session)));
-    let menu = Menu::for_session(read, (&visit.call.realm.key, visit.lang), principal, None)?;
+    let caller = visit.call.caller(Some(session));
+    let menu = Menu::for_session(read, &visit.call.realm.key, visit.lang, session, &caller, None)?;
     Ok(PageLayout { menu: Some(menu), ..visit.layout(read)? })
 }
 
@@ -265,7 +269,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
                 rules: visit.view(Freshness::Linearizable, |view| load_current(view, &visit)).await?,
                 ..context
             };
-            respond(&visit, context, (StatusCode::CONFLICT, error)).await
+            respond(&visit, context, StatusCode::CONFLICT, error).await
         }
         Some(_) => Ok(page::see_other(&destination)),
     }

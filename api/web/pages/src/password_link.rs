@@ -22,7 +22,8 @@ use crate::{emailed_link, language, layout, login, new_password, page};
 async fn render(
     visit: &PageRequest,
     link: &LiveLink,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let user_name = &link.user.row.user_name;
@@ -37,7 +38,7 @@ async fn render(
         redirects_to_client: false,
         sign_in: None,
     };
-    new_password::render(visit, prompt, status_and_error, errors).await
+    new_password::render(visit, prompt, status, error, errors).await
 }
 
 /// Loads the link in the path, if it is still valid.

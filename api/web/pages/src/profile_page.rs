@@ -64,8 +64,10 @@ impl ProfilePageContent {
 pub(crate) async fn render(
     visit: &PageRequest,
     page: ProfilePageContent,
-    (binding, redirects_to_client): (CsrfBinding, bool),
-    (status, error): (StatusCode, Option<String>),
+    binding: CsrfBinding,
+    redirects_to_client: bool,
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
@@ -82,7 +84,8 @@ pub(crate) async fn render(
 pub(crate) async fn render_for_account(
     visitor: &AuthenticatedRequest,
     page: ProfilePageContent,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::Account)).await?;

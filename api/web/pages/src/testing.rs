@@ -147,9 +147,9 @@ impl Fixture {
 
     pub(crate) fn create_link(&self, user: u8, kind: LinkKind) -> String {
         let token = OpaqueToken::from_random(&[user; 32]);
-        let token_and_lifetime = (token.hash(), Duration::from_secs(600));
+        let lifetime = Duration::from_secs(600);
         self.run_operation(|tx| {
-            one_time_link::create(tx, &vo(), UserId([user; 16]), kind, token_and_lifetime, &Caller::system())
+            one_time_link::create(tx, &vo(), UserId([user; 16]), kind, token.hash(), lifetime, &Caller::system())
         });
         format!("/link/{}", token.reveal())
     }

@@ -3,7 +3,7 @@
 use axum::response::Response;
 use raft_store_core::{AbortError, Freshness, Read, Tx, TxDecision, View};
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services, UnavailableError};
+use woad_http::{Form, PermissionCheck, Services, UnavailableError};
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::authentication::session::{self, LiveSession};
 use woad_identity::listing::RealmLists;
@@ -149,8 +149,8 @@ impl AuthenticatedRequest {
     ) -> Result<A, PageError> {
         let services = &self.page.services;
         let request = self.page.call.context.store_request();
-        let access = (self.realm(), &self.caller, permission);
-        let result = services.listings.view_complete(&services.store, &request, access, f).await;
+        let check = PermissionCheck { realm: self.realm(), caller: &self.caller, permission };
+        let result = services.listings.view_complete(&services.store, &request, check, f).await;
         let result = result.map_err(|error| self.page.store_error(error))?;
         result.ok_or_else(|| self.page.unavailable(UnavailableError::STARTING))
     }
@@ -196,7 +196,7 @@ impl AuthenticatedRequest {
     /// # Errors
     /// When the session is no longer valid, or storage fails.
     pub fn layout(&self, read: &impl Read, current: MenuSection) -> Result<PageLayout, AbortError> {
-        let menu = Menu::for_session(read, (self.realm(), self.lang()), (&self.session, &self.caller), Some(current))?;
+        let menu = Menu::for_session(read, self.realm(), self.lang(), &self.session, &self.caller, Some(current))?;
         let outcome = match self.page.call.query.get(OUTCOME_PARAM) {
             Some(text) => FlashMessage::decode(read, self.realm(), self.user_id(), text)?,
             None => None,

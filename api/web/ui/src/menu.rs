@@ -146,8 +146,10 @@ impl Menu {
     /// When the session is no longer valid, or storage fails.
     pub fn for_session(
         read: &impl Read,
-        (realm, lang): (&RealmId, Lang),
-        (session, caller): (&LiveSession, &Caller),
+        realm: &RealmId,
+        lang: Lang,
+        session: &LiveSession,
+        caller: &Caller,
         current: Option<MenuSection>,
     ) -> Result<Self, AbortError> {
         let permissions: Vec<Permission> =

@@ -167,7 +167,8 @@ fn add_accounts(
 /// the row from that account's other rows.
 fn for_each_account_row(
     plan: &mut ImportPlan,
-    (database, tables): (&IndigoDatabase<'_>, &AccountTables<'_>),
+    database: &IndigoDatabase<'_>,
+    tables: &AccountTables<'_>,
     table: &str,
     label: impl Fn(DumpRow<'_>) -> String,
     add: impl Fn(&mut ImportPlan, RowRef<'_>, &str, DumpRow<'_>),
@@ -189,12 +190,12 @@ fn for_each_account_row(
     }
 }
 
-fn add_identities(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountTables<'_>)) {
+fn add_identities(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>) {
     let column = |name: &'static str| move |row: DumpRow<'_>| row.text(name).to_owned();
-    for_each_account_row(plan, source, "iam_x509_cert", column("subject_dn"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_x509_cert", column("subject_dn"), |plan, row_ref, user, row| {
         plan.add_certificate(row_ref, user, map_certificate(row));
     });
-    for_each_account_row(plan, source, "iam_ssh_key", column("label"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_ssh_key", column("label"), |plan, row_ref, user, row| {
         let key = SshKey {
             value: row.text("val").trim().to_owned(),
             label: row.text("label").to_owned(),
@@ -202,20 +203,19 @@ fn add_identities(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountT
         };
         plan.add_ssh_key(row_ref, user, key);
     });
-    for_each_account_row(plan, source, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| {
         plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
-    for_each_account_row(plan, source, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| {
         plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
 }
 
-fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountTables<'_>)) {
-    let database = source.0;
+fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>) {
     let group = |row: DumpRow<'_>| database.groups.find_first(row.text("group_id"));
     let name = |row: DumpRow<'_>| group(row).map_or("", |group| group.text("name")).to_owned();
     let key = |row: DumpRow<'_>| group(row).map_or_else(|| "group:".to_owned(), group_key);
-    for_each_account_row(plan, source, "iam_account_group", name, |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_account_group", name, |plan, row_ref, user, row| {
         plan.add_membership(row_ref, user, &key(row));
         if row.timestamp_ms("end_time") != 0 {
             plan.report_row(
@@ -225,7 +225,7 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>
             );
         }
     });
-    for_each_account_row(plan, source, "iam_group_request", name, |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_group_request", name, |plan, row_ref, user, row| {
         if row.text("status") == "PENDING" {
             let kind = ImportRecordKind::GroupRequest {
                 person: user.to_owned(),
@@ -239,18 +239,16 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>
     let authority = |row: DumpRow<'_>| {
         authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned()
     };
-    for_each_account_row(plan, source, "iam_account_authority", authority, |plan, row_ref, user, row| match authority(
-        row,
-    )
-    .as_str()
-    {
-        "ROLE_USER" | "ROLE_PRE_AUTHENTICATED" => {}
-        "ROLE_ADMIN" => plan.add_administrator(row_ref, user),
-        "ROLE_READER" => plan.add_reader(row_ref, user),
-        other => match other.strip_prefix("ROLE_GM:") {
-            Some(group) => plan.add_manager(row_ref, user, &format!("group:{group}")),
-            None => plan.reject(row_ref, "Woad has no such role: assign one of its roles with woadctl role grant"),
-        },
+    for_each_account_row(plan, database, tables, "iam_account_authority", authority, |plan, row_ref, user, row| {
+        match authority(row).as_str() {
+            "ROLE_USER" | "ROLE_PRE_AUTHENTICATED" => {}
+            "ROLE_ADMIN" => plan.add_administrator(row_ref, user),
+            "ROLE_READER" => plan.add_reader(row_ref, user),
+            other => match other.strip_prefix("ROLE_GM:") {
+                Some(group) => plan.add_manager(row_ref, user, &format!("group:{group}")),
+                None => plan.reject(row_ref, "Woad has no such role: assign one of its roles with woadctl role grant"),
+            },
+        }
     });
 }
 
@@ -269,8 +267,8 @@ pub(super) fn add_to_plan(
         registration_requests: by_account("iam_reg_request"),
     };
     add_accounts(plan, database, &tables, seeds);
-    add_identities(plan, (database, &tables));
-    add_memberships_and_roles(plan, (database, &tables));
+    add_identities(plan, database, &tables);
+    add_memberships_and_roles(plan, database, &tables);
     for table in ["iam_reg_request", "iam_group_request"] {
         let decided = database.dump.rows(table).filter(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
         plan.skip_rows(table, decided.count(), "these requests have already been decided");

@@ -95,7 +95,8 @@ fn needed_and_unrecognised_objects_are_kept() {
         DamagedBackup { name, index, time_ms: 0, why: reason, newer: false, may_be_whole }
     };
     let rest = |name: &str, day| {
-        let (name, objects) = (name.to_owned(), vec![name.to_owned()]);
+        let objects = vec![name.to_owned()];
+        let name = name.to_owned();
         IncompleteUpload { name, bytes: 1, modified_ms: day * DAY_MS, objects }
     };
     let mut incarnation = IncarnationBackups {

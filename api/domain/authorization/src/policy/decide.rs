@@ -108,10 +108,12 @@ impl DecisionClient {
         &self,
         read: &impl Read,
         engine: &'a PolicyEngine,
-        request: (&str, &PolicyResource, &Map<String, Value>),
+        action: &str,
+        resource: &PolicyResource,
+        context: &Map<String, Value>,
     ) -> Result<Result<PreparedRequest<'a>, PolicyDenial>, AbortError> {
-        let (action, resource, context) = request;
-        Ok(engine.prepare(action, resource, context, &NamedUsers::load(read, &self.0, engine, request)?))
+        let users = NamedUsers::load(read, &self.0, engine, action, resource, context)?;
+        Ok(engine.prepare(action, resource, context, &users))
     }
 
     fn load_subject(
@@ -133,7 +135,8 @@ impl DecisionClient {
     fn suggest_grant(
         &self,
         read: &impl Read,
-        (is_role, name): (bool, String),
+        is_role: bool,
+        name: String,
     ) -> Result<Option<SuggestedGrant>, AbortError> {
         let (realm, client) = self.key();
         if is_role {
@@ -167,7 +170,7 @@ impl DecisionClient {
         user: &str,
         request: &EvaluationRequest,
     ) -> Result<Result<(), AccessDenial>, AbortError> {
-        let prepared = match self.prepare(read, engine, request.parts())? {
+        let prepared = match self.prepare(read, engine, &request.action, &request.resource, &request.context)? {
             Ok(prepared) => prepared,
             Err(policy_denial) => return Ok(Err(policy_denial.into())),
         };
@@ -178,8 +181,8 @@ impl DecisionClient {
         let Err(policy_denial) = prepared.decide(&subject) else { return Ok(Ok(())) };
         let mut denial = AccessDenial::from(policy_denial);
         if denial.reason == DenialReason::NotPermitted {
-            for remedy in prepared.find_remedies(&subject) {
-                denial.grants.extend(self.suggest_grant(read, remedy)?);
+            for (is_role, name) in prepared.find_remedies(&subject) {
+                denial.grants.extend(self.suggest_grant(read, is_role, name)?);
             }
         }
         Ok(Err(denial))
@@ -198,7 +201,7 @@ impl DecisionClient {
         let mut permitted = Vec::new();
         for action in engine.actions_for(&resource.kind) {
             if self
-                .prepare(read, engine, (action, resource, context))?
+                .prepare(read, engine, action, resource, context)?
                 .is_ok_and(|prepared| prepared.decide(&subject).is_ok())
             {
                 permitted.push(action.to_owned());
@@ -217,7 +220,7 @@ impl DecisionClient {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<(Vec<String>, Option<UserId>), AbortError> {
-        let Ok(prepared) = self.prepare(view, engine, request.parts())? else {
+        let Ok(prepared) = self.prepare(view, engine, &request.action, &request.resource, &request.context)? else {
             return Ok((Vec::new(), None));
         };
         let after = after.map(|subject| unchecked::client::resolve_subject(view, &self.0, subject)).transpose()?;

@@ -73,7 +73,8 @@ fn canonical_id(
 pub(super) fn find_unknown_entities(
     read: &impl Read,
     client: &StoredRecord<Clients>,
-    (file, text): (&String, &String),
+    file: &str,
+    text: &str,
     kinds: &[&str],
 ) -> Result<Vec<PolicyDefect>, AbortError> {
     const MAX_REPORTED: usize = 20;
@@ -96,7 +97,7 @@ pub(super) fn find_unknown_entities(
         };
         let line = text.bytes().take(literal.span.start).filter(|byte| *byte == b'\n').count() + 1;
         let message = format!("line {line}: {kind}::{:?} does not exist: {remedy}", find::truncate_for_error(&id));
-        defects.push(PolicyDefect { file: file.clone(), message });
+        defects.push(PolicyDefect { file: file.to_owned(), message });
     }
     Ok(defects)
 }
@@ -117,8 +118,8 @@ fn describe_defects(
         Some(Ok(engine)) => engine.defects,
         None => Vec::new(),
     };
-    for file in &files.files {
-        defects.extend(find_unknown_entities(view, client, file, kinds)?);
+    for (file, text) in &files.files {
+        defects.extend(find_unknown_entities(view, client, file, text, kinds)?);
     }
     Ok(defects.into_iter().map(|defect| AuthorizationError::from(defect).to_string()).collect())
 }

@@ -33,13 +33,6 @@ pub struct EvaluationRequest {
     pub context: Map<String, Value>,
 }
 
-impl EvaluationRequest {
-    /// Returns the action, the resource and the context.
-    pub(crate) fn parts(&self) -> (&str, &PolicyResource, &Map<String, Value>) {
-        (&self.action, &self.resource, &self.context)
-    }
-}
-
 /// The reason why a request is denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]

@@ -236,8 +236,8 @@ impl ValidatedPolicyChange {
     /// Checks that the groups, roles and users in the changed files exist. Saving repeats this check.
     pub fn validate_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> AuthorizationResult<()> {
         let client = find::client(read, realm, client)?;
-        for file in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
-            if let Some(defect) = find_unknown_entities(read, &client, file, REALM_TYPES)?.into_iter().next() {
+        for (file, text) in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
+            if let Some(defect) = find_unknown_entities(read, &client, file, text, REALM_TYPES)?.into_iter().next() {
                 return AuthorizationError::from(defect).into_result();
             }
         }

@@ -121,7 +121,9 @@ impl NamedUsers {
         read: &impl Read,
         client: &StoredRecord<Clients>,
         engine: &PolicyEngine,
-        (action, resource, context): (&str, &PolicyResource, &Map<String, Value>),
+        action: &str,
+        resource: &PolicyResource,
+        context: &Map<String, Value>,
     ) -> Result<Self, AbortError> {
         let mut mentions = UserMentions(engine.read_users.iter().map(|id| (id.as_str(), true)).collect());
         if let (Some(action), Some((_, shape))) =

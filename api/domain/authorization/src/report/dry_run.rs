@@ -28,16 +28,17 @@ fn build_row(user: &raft_store_core::StoredRecord<Users>, changes: [Vec<String>;
     }
 }
 
-/// Simulates a scope policy change: adding a policy, replacing an existing one, or deleting it.
+/// Simulates a scope policy change: adding `new`, replacing `old` with `new`, or deleting `old`.
 pub fn simulate_scope_policy(
     view: &View<'_>,
     realm: &RealmId,
-    change: (Option<PolicyId>, Option<&PolicyFields>),
+    old: Option<PolicyId>,
+    new: Option<&PolicyFields>,
     after: Option<&str>,
     caller: &Caller,
 ) -> AuthorizationResult<RunningReport> {
-    let draft =
-        ScopePolicyDraft::new(view, realm, change, caller)?.map_err(|error| OperationError::Rejected(error.into()))?;
+    let draft = ScopePolicyDraft::new(view, realm, old, new, caller)?
+        .map_err(|error| OperationError::Rejected(error.into()))?;
     let simulation = ScopePolicySimulation::new(
         view,
         &realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm"))?,
@@ -104,7 +105,7 @@ impl PolicySimulation {
                 let describe = || format!("{} {}:{}", request.action, request.resource.kind, request.resource.id);
                 let permits = |engine: &PolicyEngine| {
                     let subject = subject.clone().with_resolved_users(view, &client, engine)?;
-                    NamedUsers::load(view, &client, engine, request.parts())
+                    NamedUsers::load(view, &client, engine, &request.action, &request.resource, &request.context)
                         .map(|users| engine.permits(&subject, request, &users))
                 };
                 match (permits(&self.before)?, permits(&self.after)?) {

@@ -87,7 +87,7 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
     };
     let tried = |fields| {
         fixture.run_report(
-            fixture.read(|view| simulate_scope_policy(view, &vo(), (None, Some(fields)), None, &root())).unwrap(),
+            fixture.read(|view| simulate_scope_policy(view, &vo(), None, Some(fields), None, &root())).unwrap(),
             usize::MAX,
         )
     };
@@ -174,7 +174,7 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Attempts a change, which may be rejected.
-fn try_change(fixture: &Fixture, now: u64, (operation, one, other, hours): (u8, u8, u8, [u64; 2])) {
+fn try_change(fixture: &Fixture, now: u64, operation: u8, one: u8, other: u8, hours: [u64; 2]) {
     let user = [MIRA, BEN][usize::from(one % 2)];
     let group = gid(other + 1);
     let role = role_name(ROLES[usize::from(other)]);
@@ -220,8 +220,8 @@ proptest! {
             rows
         };
         let mut snapshots = Vec::new();
-        for (hours, step) in (0..).zip(changes) {
-            try_change(&fixture, hour(hours), step);
+        for (hours, (operation, one, other, period)) in (0..).zip(changes) {
+            try_change(&fixture, hour(hours), operation, one, other, period);
             snapshots.push(report_rows(""));
             fixture.advance_time(Duration::from_secs(3600));
         }

@@ -67,7 +67,9 @@ pub(super) fn record_decision(
 pub fn submit_decision(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (review_id, holder, role): (u64, RoleHolder, &str),
+    review_id: u64,
+    holder: RoleHolder,
+    role: &str,
     keep: bool,
     caller: &Caller,
 ) -> AuthorizationResult<()> {

@@ -68,7 +68,7 @@ impl Fixture {
     }
 
     fn submit_decision(&self, user: UserId, role: &str, keep: bool, caller: &Caller) -> Result<(), String> {
-        self.run(|tx| submit_decision(tx, &vo(), (1, User(user), role), keep, caller))
+        self.run(|tx| submit_decision(tx, &vo(), 1, User(user), role, keep, caller))
     }
 }
 

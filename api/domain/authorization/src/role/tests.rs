@@ -117,14 +117,17 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
     let hash = cheap_password_hash();
     let email = Email { value: "helen@elsewhere.example".into(), primary: true, ..Email::default() };
     let patch = UserPatch { emails: Some(vec![email]), ..UserPatch::default() };
-    let once = (OpaqueToken::from_random(&[9; 32]).hash(), Duration::from_secs(600));
+    let link_hash = OpaqueToken::from_random(&[9; 32]).hash();
+    let lifetime = Duration::from_secs(600);
     for user in [ADA, MIRA] {
         let attempts = [
             fixture.run(|tx| password::set(tx, &vo(), user, &hash, &helen).into_result()),
             fixture.run(|tx| password::remove(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| factor::reset(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| {
-                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)
+                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, &helen)
+                    .into_result()
+                    .map(drop)
             }),
             fixture.run(|tx| user::delete(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| {

@@ -72,7 +72,7 @@ pub fn create_request(
     let user_id =
         caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's token")))?;
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
-    store(tx, realm, (user_id, group), notes, id, &write_access)
+    store(tx, realm, user_id, group, notes, id, &write_access)
 }
 
 /// Imports a request that is pending at another server.
@@ -82,19 +82,21 @@ pub fn create_request(
 pub fn import_request(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    user_and_group: (UserId, GroupId),
+    user_id: UserId,
+    group: GroupId,
     notes: &str,
     id: RequestId,
     caller: &Caller,
 ) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
-    store(tx, realm, user_and_group, if notes.trim().is_empty() { "-" } else { notes }, id, &write_access)
+    store(tx, realm, user_id, group, if notes.trim().is_empty() { "-" } else { notes }, id, &write_access)
 }
 
 fn store(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (user_id, group): (UserId, GroupId),
+    user_id: UserId,
+    group: GroupId,
     notes: &str,
     id: RequestId,
     write_access: &access::WriteAccess<'_>,

@@ -21,7 +21,7 @@ pub use create::{InviteError, MAX_GROUPS, NewInvitation, create, resend};
 pub use decide::{approve_claim, reject_claim, revoke};
 pub use list::{ResolvedInvitation, can_invite_to_any_group, find_by_token, list, list_invitable_groups};
 pub use notifications::LINK_LIFETIME;
-pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, register};
+pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, register};
 
 use raft_store_core::TxDecision;
 use woad_identity::{ClassifiedError, ErrorClass, TxResult};

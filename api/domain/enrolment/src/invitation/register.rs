@@ -13,6 +13,15 @@ use super::accept::approval_deadline;
 use crate::email::LinkRandomness;
 use crate::registration::{self, AdmitError, CreateAccountError, NewRegistration, SubmitRegistrationError};
 
+/// The IDs for the records that a registration creates.
+#[derive(Clone, Copy, Debug)]
+pub struct RegistrationIds {
+    /// The ID for the registration request.
+    pub request: RequestId,
+    /// The ID for the new account.
+    pub user: UserId,
+}
+
 /// The result of submitting an invitee's registration form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InviteeRegistrationOutcome {
@@ -64,7 +73,7 @@ impl ClassifiedError for InviteeRegistrationError {
 }
 
 /// Processes the registration form of the holder of an invitation link. If they enter the invited address, the link has
-/// verified it and the account is created immediately. `user_id` is the ID for the new account.
+/// verified it and the account is created immediately.
 ///
 /// # Errors
 /// Inner error: see [`InviteeRegistrationError`]; nothing is written in that case.
@@ -73,7 +82,7 @@ pub fn register(
     realm: &StoredRecord<Realms>,
     token: &TokenHash,
     new: &NewRegistration,
-    (id, user_id): (RequestId, UserId),
+    ids: RegistrationIds,
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> TxResult<InviteeRegistrationOutcome, InviteeRegistrationError> {
@@ -83,12 +92,12 @@ pub fn register(
     let new = NewRegistration { invitation: Some(stored.key.1), group: None, ..new.clone() };
     let is_invited = mailbox::is_same(trim(&new.email), &stored.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &stored.row, None)? {
-        let admitted = registration::admit(tx, realm, &new, id, user_id, randomness, caller)?;
+        let admitted = registration::admit(tx, realm, &new, ids.request, ids.user, randomness, caller)?;
         return Ok(admitted.map(|result| {
             result.map(|_| InviteeRegistrationOutcome::Admitted).map_err(InviteeRegistrationError::from)
         }));
     }
-    let applied = registration::submit(tx, realm, &new, id, user_id, randomness, caller)?;
+    let applied = registration::submit(tx, realm, &new, ids.request, ids.user, randomness, caller)?;
     if let TxDecision::Commit(Ok(_)) = &applied {
         // Keep the invitation, so that the approver can see which address was invited.
         let row = Invitation { expires_ms: approval_deadline(tx.now()).0, ..stored.row };

@@ -247,7 +247,7 @@ fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
     let realm = fixture.realm_row();
     let link = fixture.link_randomness();
     let stranger = Caller::anonymous(None, "r");
-    let ids = (woad_identity::RequestId([7; 16]), UserId([7; 16]));
+    let ids = RegistrationIds { request: woad_identity::RequestId([7; 16]), user: UserId([7; 16]) };
     let registered =
         fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &stranger));
     assert_eq!(registered, InviteeRegistrationOutcome::AwaitingApproval);

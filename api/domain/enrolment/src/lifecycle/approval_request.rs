@@ -49,10 +49,17 @@ pub fn request_approval(
     };
     let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
     for (position, recipient) in recipients.iter().enumerate() {
-        let content = (EmailKind::ExpiriesPendingApproval, values.clone());
+        let kind = EmailKind::ExpiriesPendingApproval;
         let topic = format!("ends waiting {}", recipient.address.to_lowercase());
-        let _goes_on_without =
-            stage_email::send(tx, realm, content, Some(recipient), &topic, derive_randomness(random, position))?;
+        let _goes_on_without = stage_email::send(
+            tx,
+            realm,
+            kind,
+            values.clone(),
+            Some(recipient),
+            &topic,
+            derive_randomness(random, position),
+        )?;
     }
     Ok(TxDecision::Commit(()))
 }

@@ -75,13 +75,14 @@ pub(super) fn apply(
         LifecycleAction::Announce | LifecycleAction::Cancel => return Ok(Ok(expiry::delete(tx, &realm.key, subject)?)),
     };
     let mut message = None;
-    if let Some(content) = content {
+    if let Some((kind, values)) = content {
         for (position, recipient) in list_recipients(write_access.read_access(&*tx), &client)?.iter().enumerate() {
             let topic = format!("end {id} {}", recipient.address.to_lowercase());
             match stage_email::send(
                 tx,
                 realm,
-                content.clone(),
+                kind,
+                values.clone(),
                 Some(recipient),
                 &topic,
                 derive_randomness(random, position),

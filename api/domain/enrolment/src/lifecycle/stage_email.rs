@@ -13,7 +13,8 @@ use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 pub(super) fn send(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
-    (kind, values): (EmailKind, Value),
+    kind: EmailKind,
+    values: Value,
     recipient: Option<&EmailRecipient>,
     topic: &str,
     random: [u8; 10],

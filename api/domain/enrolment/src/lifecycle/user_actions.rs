@@ -108,8 +108,9 @@ pub(super) fn apply(
             update_stage_labels(tx, realm, &account, None, caller)?;
             return Ok(Ok(true));
         }
-        let content = (EmailKind::AccountRemoved, json!({ "user": account.row.user_name }));
-        let _goes_on_without = stage_email::send(tx, realm, content, recipient.as_ref(), &topic, random)?;
+        let values = json!({ "user": account.row.user_name });
+        let _goes_on_without =
+            stage_email::send(tx, realm, EmailKind::AccountRemoved, values, recipient.as_ref(), &topic, random)?;
         return Ok(match user::delete(tx, &realm.key, id, caller)?.into_inner() {
             Ok(()) => Ok(true),
             Err(DeleteUserError::LastAdministrator) => Err(LifecycleActionError::LastAdministrator),
@@ -117,7 +118,7 @@ pub(super) fn apply(
         });
     };
     let message = match next_stage.email.take() {
-        Some(content) => match stage_email::send(tx, realm, content, recipient.as_ref(), &topic, random)? {
+        Some((kind, values)) => match stage_email::send(tx, realm, kind, values, recipient.as_ref(), &topic, random)? {
             Ok(message) => message,
             // The days until removal start with a later action, which queues the email.
             Err(_) if action.is_destructive() => {

@@ -158,10 +158,10 @@ pub(super) fn create_password_link(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> Result<bool, AbortError> {
-    let token_and_lifetime = (randomness.token.hash(), LINK_LIFETIME);
+    let hash = randomness.token.hash();
     // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
     let actor = unchecked::elevated_caller(caller);
-    Ok(one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, token_and_lifetime, &actor)?
+    Ok(one_time_link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, hash, LINK_LIFETIME, &actor)?
         .into_inner()
         .is_ok())
 }

@@ -23,8 +23,15 @@ pub fn terminate_sessions(
     if !mark_used(tx, &source.realm, &idp.entity_id, &request.id, request.expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
-    let selector = (idp.entity_id.as_str(), request.name_id.value.as_str(), request.session_indexes.as_slice());
-    session::terminate_for_idp(tx, &source.realm, selector, &source.as_caller(caller))?;
+    let actor = source.as_caller(caller);
+    session::terminate_for_idp(
+        tx,
+        &source.realm,
+        &idp.entity_id,
+        &request.name_id.value,
+        &request.session_indexes,
+        &actor,
+    )?;
     Ok(TxDecision::Commit(true))
 }
 
@@ -41,7 +48,8 @@ pub fn build_request_url(
     let SamlIdpSession { name_id: value, format, name_qualifier, sp_name_qualifier, session_index: index, .. } =
         idp_session.clone();
     sp.single_logout(idp).build_request_url(
-        (&NameId { value, format, name_qualifier, sp_name_qualifier }, &index),
+        &NameId { value, format, name_qualifier, sp_name_qualifier },
+        &index,
         id,
         now,
     )

@@ -126,8 +126,10 @@ pub fn remove_idps(tx: &mut Tx<'_>, source: &SourceConfig, keys: &[IdpKey]) -> R
 pub fn finish(
     tx: &mut Tx<'_>,
     source: &SourceConfig,
-    (plan, report): (&SyncPlan, &SyncReport),
-    (outcomes, certificate_ends_ms): (&[MetadataFeed], u64),
+    plan: &SyncPlan,
+    report: &SyncReport,
+    outcomes: &[MetadataFeed],
+    certificate_ends_ms: u64,
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;

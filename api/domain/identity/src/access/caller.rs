@@ -132,7 +132,8 @@ impl Caller {
     /// Creates a caller that presents `key` at an identity source's SCIM endpoint.
     #[must_use]
     pub fn scim_key(
-        (realm, source): (&RealmId, &SourceId),
+        realm: &RealmId,
+        source: &SourceId,
         key: TokenHash,
         ip: Option<IpAddr>,
         request_id: impl Into<String>,

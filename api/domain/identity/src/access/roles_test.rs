@@ -165,7 +165,8 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
     let key = NewSshKey { key: SshPublicKey::parse(key).unwrap(), label: String::new(), primary: false };
     let external =
         LinkedIdentity { kind: 1, issuer: "https://i.example".into(), subject: "m".into(), ..Default::default() };
-    let lifetime = (TokenHash::digest(b"link"), Duration::from_secs(60));
+    let link_hash = TokenHash::digest(b"link");
+    let lifetime = Duration::from_secs(60);
     vec![
         ("a password", set_password_action(user)),
         (
@@ -183,7 +184,9 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         (
             "a link",
             Box::new(move |tx, by| {
-                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, lifetime, by).into_result().map(drop)
+                one_time_link::create(tx, &vo(), user, LinkKind::SetPassword, link_hash, lifetime, by)
+                    .into_result()
+                    .map(drop)
             }),
         ),
         (

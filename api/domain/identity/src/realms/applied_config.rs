@@ -46,7 +46,8 @@ impl Table for AppliedItems {
 pub fn get(
     read: &impl Read,
     realm: &RealmId,
-    (section, name): (&str, &str),
+    section: &str,
+    name: &str,
     caller: &Caller,
 ) -> Result<Option<AppliedItem>, AbortError> {
     access::authorize(read, realm, caller, Permission::Administer)?;
@@ -60,14 +61,15 @@ pub fn get(
 pub fn record(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    at: (&str, &str),
+    section: &str,
+    name: &str,
     item: Option<AppliedItem>,
     caller: &Caller,
 ) -> Result<(), AbortError> {
-    if get(tx, realm, at, caller)? == item {
+    if get(tx, realm, section, name, caller)? == item {
         return Ok(());
     }
-    let key = (realm.clone(), at.0.to_owned(), at.1.to_owned());
+    let key = (realm.clone(), section.to_owned(), name.to_owned());
     match item {
         // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         Some(item) => tx.put::<AppliedItems>(key, item).map(drop),

@@ -100,7 +100,8 @@ fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -
         let mut step = Vec::new();
         let mut expired = Vec::new();
         for date in batch {
-            if !has_role(states.restore_point, date.user())? {
+            let (realm, user) = date.user();
+            if !has_role(states.restore_point, realm, user)? {
                 holds.restrictions.extend(report_expiry(states, &date)?);
                 expired.extend(find_expired_account(states.last_state, &date)?);
                 step.push(date);
@@ -134,7 +135,7 @@ fn plan_end_dates(states: &StateComparison<'_>, mut dates: EndDateScanner<'_>) -
 
 /// Returns whether a user has an administrative or an application role, directly or through a group, now or starting
 /// later.
-fn has_role(view: &View<'_>, (realm, id): (&RealmId, UserId)) -> Result<bool, AbortError> {
+fn has_role(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
     let groups: Vec<_> = group::list_memberships(view, realm, id)?.iter().map(|membership| membership.key.2).collect();
     Ok(user::get(view, realm, id)?.is_some_and(|user| admin_role::in_user_record(&user.row).next().is_some())
         || !group::list_managed_by(view, realm, id)?.is_empty()

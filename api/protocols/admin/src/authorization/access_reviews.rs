@@ -70,9 +70,9 @@ pub(super) async fn submit_decision(call: AdminCall<DecideReviewRequest, ReviewP
     let review_id = parse_review_id(&call.path)?;
     let DecideReviewRequest { user, group, role, keep } = &call.body;
     let result = call.write_in_realm(|tx, realm| {
-        let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
+        let holder = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), &call.caller)?;
         let role = role.as_deref().map(role::parse_name).transpose()?.map(|role| role.to_string()).unwrap_or_default();
-        review::submit_decision(tx, realm, (review_id, holder, &role), *keep, &call.caller)
+        review::submit_decision(tx, realm, review_id, holder, &role, *keep, &call.caller)
     });
     result.await
 }

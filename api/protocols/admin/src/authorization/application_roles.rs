@@ -62,7 +62,7 @@ pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<Gra
     let validity =
         MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
     let outcome = call.write_in_realm(|tx, realm| {
-        let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
+        let holder = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), &call.caller)?;
         role::grant(tx, realm, &role::parse_name(role)?, holder, validity, &call.caller)
     });
     Ok(Json(GrantApplicationRoleResponse { outcome: outcome.await? }))
@@ -71,19 +71,19 @@ pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<Gra
 /// Runs `action` on the role and the holder that the query specifies.
 async fn change_assignment(
     call: &AdminCall,
-    action: impl Fn(&mut Tx<'_>, &RealmId, (&RoleName, RoleHolder)) -> AuthorizationResult<()> + Send + Sync,
+    action: impl Fn(&mut Tx<'_>, &RealmId, &RoleName, RoleHolder) -> AuthorizationResult<()> + Send + Sync,
 ) -> Result<(), Problem> {
     let name = call.required_query_param("role")?;
     let result = call.write_in_realm(|tx, realm| {
-        let holder = resolve_holder(tx, realm, (call.query_param("user"), call.query_param("group")), &call.caller)?;
-        action(tx, realm, (&role::parse_name(name)?, holder))
+        let holder = resolve_holder(tx, realm, call.query_param("user"), call.query_param("group"), &call.caller)?;
+        action(tx, realm, &role::parse_name(name)?, holder)
     });
     result.await
 }
 
 /// Handles `DELETE /v1/realms/{realm}/application-roles/assignments`.
 pub(super) async fn revoke(call: AdminCall) -> Result<(), Problem> {
-    change_assignment(&call, |tx, realm, assignment| role::revoke(tx, realm, assignment, &call.caller)).await
+    change_assignment(&call, |tx, realm, name, holder| role::revoke(tx, realm, name, holder, &call.caller)).await
 }
 
 /// Handles `GET /v1/realms/{realm}/application-roles/proposals`.
@@ -95,10 +95,10 @@ pub(super) async fn list_proposals(call: AdminCall) -> Result<Json<ListRolePropo
 
 /// Handles `POST /v1/realms/{realm}/application-roles/proposals`.
 pub(super) async fn approve(call: AdminCall) -> Result<(), Problem> {
-    change_assignment(&call, |tx, realm, assignment| role::approve(tx, realm, assignment, None, &call.caller)).await
+    change_assignment(&call, |tx, realm, name, holder| role::approve(tx, realm, name, holder, None, &call.caller)).await
 }
 
 /// Handles `DELETE /v1/realms/{realm}/application-roles/proposals`.
 pub(super) async fn reject(call: AdminCall) -> Result<(), Problem> {
-    change_assignment(&call, |tx, realm, assignment| role::reject(tx, realm, assignment, &call.caller)).await
+    change_assignment(&call, |tx, realm, name, holder| role::reject(tx, realm, name, holder, &call.caller)).await
 }

@@ -53,7 +53,8 @@ pub(super) async fn dry_run_scope_policy(
         Ok(report::simulate_scope_policy(
             view,
             &realm,
-            (without.map(PolicyId), new.as_ref()),
+            without.map(PolicyId),
+            new.as_ref(),
             call.query_param("after"),
             &call.caller,
         )?)

@@ -23,7 +23,8 @@ fn record_applied(
     applied_config::record(
         tx,
         &context.realm,
-        (desired.section.name(), &desired.name),
+        desired.section.name(),
+        &desired.name,
         item.map(StoredItem::to_applied),
         &context.caller,
     )

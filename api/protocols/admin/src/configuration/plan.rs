@@ -101,7 +101,7 @@ pub(super) fn simulate_step(
     prepared: Result<&PreparedInput, &Problem>,
 ) -> ConfigResult<Option<(PlanStep, String)>> {
     let DesiredItem { section, name, .. } = desired;
-    let applied = applied_config::get(tx, &context.realm, (section.name(), name), &context.caller)?;
+    let applied = applied_config::get(tx, &context.realm, section.name(), name, &context.caller)?;
     let mut old = None;
     let mut attempt = || {
         old = section::read_existing(tx, context, desired)?;

@@ -62,7 +62,8 @@ impl SimulatedItem<'_> {
     }
 
     fn apply(&mut self, sandbox: &mut Sandbox<'_>, context: &ConfigContext) -> ConfigResult<()> {
-        (self.step, self.item_after_step) = (None, find_unchanged(&sandbox.view()?, context, self.desired)?);
+        self.item_after_step = find_unchanged(&sandbox.view()?, context, self.desired)?;
+        self.step = None;
         if self.item_after_step.is_some() {
             return Ok(());
         }
@@ -172,10 +173,11 @@ fn run(
             None => item.verify(&last, context)?,
         }
         // A name that an earlier step changed is not a manual change.
-        let key = (item.desired.section.name(), item.desired.name.as_str());
+        let section = item.desired.section.name();
+        let name = item.desired.name.as_str();
         let stored = item.read(view, context)?;
         if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.by_hand) {
-            let applied = applied_config::get(view, &context.realm, key, &context.caller)?;
+            let applied = applied_config::get(view, &context.realm, section, name, &context.caller)?;
             step.by_hand = applied.is_some_and(|applied| reverts_manual_change(step, stored.as_ref(), &applied));
         }
     }

@@ -43,7 +43,8 @@ impl Importer<'_, '_, '_> {
         key: &str,
         entry: LedgerEntry,
     ) -> ComparisonResult {
-        let (imported, disabled) = (parse_client(imported)?, imported.disabled);
+        let disabled = imported.disabled;
+        let imported = parse_client(imported)?;
         if disabled && !entry.suspended {
             client::set_active(self.tx, &self.realm.key, &imported.id, false, self.caller).into_result()?;
         }

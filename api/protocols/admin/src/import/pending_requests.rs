@@ -54,10 +54,12 @@ impl Importer<'_, '_, '_> {
         group: &str,
         notes: &str,
     ) -> Result<ImportedRecord, ImportError> {
-        let member_and_group = (self.resolve_user(user)?, self.resolve_group(group)?);
+        let user_id = self.resolve_user(user)?;
+        let group_id = self.resolve_group(group)?;
         let id = RequestId::from_random(self.random_id_bytes(false));
         ImportedRecord::from_create_result(
-            group_request::import_request(self.tx, &self.realm, member_and_group, notes, id, self.caller).into_result(),
+            group_request::import_request(self.tx, &self.realm, user_id, group_id, notes, id, self.caller)
+                .into_result(),
         )
     }
 }

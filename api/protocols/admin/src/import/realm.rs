@@ -85,7 +85,7 @@ impl Importer<'_, '_, '_> {
         }
         let patch = crate::aup::build_patch(input)?;
         ImportedRecord::from_create_result(
-            import::aup(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result(),
+            import::aup(self.tx, &self.realm.key, &patch, since_ms, self.caller).into_result(),
         )
     }
 

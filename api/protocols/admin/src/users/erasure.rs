@@ -151,5 +151,5 @@ pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<
     });
     let (realm, id) = result.await?;
     let store = &call.node.services.store;
-    export_user_data(store, &call.request, (&realm, id), &call.caller).await?.map(Json).ok_or_else(user_not_found)
+    export_user_data(store, &call.request, &realm, id, &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::user_list::{UserAuthority, UserOrder, UserStatus};
-use woad_http::{Problem, UnavailableError};
+use woad_http::{PermissionCheck, Problem, UnavailableError};
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::ListField;
@@ -65,14 +65,11 @@ async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = parse_query(call)?;
     let realm = call.read(|view| call.load_realm(view)).await?.key;
     let services = &call.node.services;
-    let authorization = (&realm, &call.caller, Permission::ReadUsers);
-    let page = services.listings.view_complete_at(
-        &services.store,
-        &call.request,
-        authorization,
-        call.freshness(),
-        |access, lists| build_page(query.fetch_page(&lists.users), access),
-    );
+    let check = PermissionCheck { realm: &realm, caller: &call.caller, permission: Permission::ReadUsers };
+    let page =
+        services.listings.view_complete_at(&services.store, &call.request, check, call.freshness(), |access, lists| {
+            build_page(query.fetch_page(&lists.users), access)
+        });
     let page = page.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?;
     Ok(page.value)
 }

@@ -16,9 +16,9 @@ use woad_http::host::{self, RealmLookupError};
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    BearerCall, BearerError, ErrorFormat, IamError, IncomingRequest, NoPath, Rejection, RequestContext,
-    RequirementKind, RouteRequirement, Services, TokenLocation, UnavailableError, find_session_caller, json, multipart,
-    scan_table,
+    BearerCall, BearerError, ErrorFormat, IamError, IncomingRequest, NoPath, PermissionCheck, Rejection,
+    RequestContext, RequirementKind, RouteRequirement, Services, TokenLocation, UnavailableError, find_session_caller,
+    json, multipart, scan_table,
 };
 use woad_identity::access::{self, AccountPart, Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
@@ -281,8 +281,8 @@ impl AuthenticatedCall {
     ) -> Result<T, IamError> {
         let request = self.store_request();
         let services = &self.services;
-        let subject = (&self.realm.key, &self.caller, permission);
-        let response = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
+        let check = PermissionCheck { realm: &self.realm.key, caller: &self.caller, permission };
+        let response = services.listings.view_complete(&services.store, &request, check, |access, lists| {
             transaction_step::split_abort(read_fn(access, lists))
         });
         response.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
@@ -307,9 +307,9 @@ impl AuthenticatedCall {
         T::Key: Send + Sync,
     {
         let request = self.store_request();
-        let subject = (&self.realm.key, &self.caller, permission);
+        let check = PermissionCheck { realm: &self.realm.key, caller: &self.caller, permission };
         let results =
-            scan_table(&self.services.store, &request, subject, MAX_SCANNED_RECORDS, load_page, map_record).await;
+            scan_table(&self.services.store, &request, check, MAX_SCANNED_RECORDS, load_page, map_record).await;
         let too_many = || IamError::bad_request(format!("There are more than {MAX_SCANNED_RECORDS} {too_many}"));
         results.map_err(|error| self.map_store_error(error))?.ok_or_else(too_many)
     }

@@ -55,10 +55,10 @@ pub(super) async fn grant(
     let (mut attempt, client) = started?;
     let store_request = call.context.store_request();
     let source_context = SourceRequestContext::anonymous(services, &call.context);
-    let account = (&call.realm.key, login);
-    let proof = woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password)
-        .await
-        .map_err(UserRefreshError::from)?;
+    let proof =
+        woad_connectors::verify_password(&source_context, &call.realm.key, login, &mut attempt, hash_slot, password)
+            .await
+            .map_err(UserRefreshError::from)?;
     let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: token_params };
     let outcome = services.store.transact(&store_request, |tx| {
         let Some(realm) = realm::get(tx, &call.realm.key)? else {

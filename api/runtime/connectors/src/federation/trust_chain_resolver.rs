@@ -128,7 +128,8 @@ impl<'a> TrustChainResolver<'a> {
     async fn extend_path(
         &mut self,
         search: &mut ChainSearch,
-        (mut statements, superior): (Vec<EntityStatement>, String),
+        mut statements: Vec<EntityStatement>,
+        superior: String,
         anchors: &[TrustAnchor],
     ) -> Result<Option<TrustChain>, String> {
         let configuration = self.fetch_configuration(&superior).await?;
@@ -154,9 +155,9 @@ impl<'a> TrustChainResolver<'a> {
     }
 
     async fn next_chain(&mut self, search: &mut ChainSearch, anchors: &[TrustAnchor]) -> Option<TrustChain> {
-        while let Some(path) = search.paths.pop_front() {
+        while let Some((statements, superior)) = search.paths.pop_front() {
             search.paths_tried += 1;
-            match self.extend_path(search, path, anchors).await {
+            match self.extend_path(search, statements, superior, anchors).await {
                 Ok(Some(chain)) => return Some(chain),
                 Ok(None) => {}
                 Err(reason) => self.failure_reasons.push(reason),

@@ -206,10 +206,10 @@ pub async fn load_metadata(
     let errors =
         outcomes.iter().filter(|feed| !feed.fault.is_empty()).map(|feed| format!("{}: {}", feed.url, feed.fault));
     let report = SyncReport { fault: errors.collect::<Vec<_>>().join("; "), ..loader.report };
-    let parsed = (outcomes.as_slice(), loader.certificate_expiry_ms);
+    let certificate_expiry_ms = loader.certificate_expiry_ms;
     context
         .transact(source, WriteMode::Commit, |tx, _| {
-            metadata_sync::finish(tx, source, (plan, &report), parsed, &context.caller)
+            metadata_sync::finish(tx, source, plan, &report, &outcomes, certificate_expiry_ms, &context.caller)
         })
         .await?;
     Ok(report)

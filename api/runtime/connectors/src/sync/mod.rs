@@ -72,11 +72,18 @@ pub async fn run(
         }
     };
     let report = writer.report;
-    let server = (summary.server.as_str(), summary.certificate_expiry_ms);
     let store = &context.services.store;
     store
         .transact(&context.request, |tx| {
-            sync_runs::finish(tx, connector.source(), (plan, &report), server, &context.caller)
+            sync_runs::finish(
+                tx,
+                connector.source(),
+                plan,
+                &report,
+                &summary.server,
+                summary.certificate_expiry_ms,
+                &context.caller,
+            )
         })
         .await?;
     Ok(report)

@@ -35,7 +35,8 @@ pub(super) struct ReadSummary {
 async fn has_changed(
     connector: &SourceConnector,
     connection: &mut LdapConnection,
-    (base, filter): (&str, &str),
+    base: &str,
+    filter: &str,
     since: u64,
 ) -> Result<bool, ConnectorError> {
     if filter.is_empty() {
@@ -55,20 +56,22 @@ pub(super) async fn read_directory(
 ) -> Result<ReadSummary, ConnectorError> {
     let source = connector.source();
     let mut connection = ldap::connect(&connector).await?;
-    let users = (source.text(setting::BASE), source.text(setting::FILTER));
+    let user_base = source.text(setting::BASE);
+    let user_filter = source.text(setting::FILTER);
     // Modification times in Active Directory are specific to each server.
     let mut since = plan.changed_since.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);
-    let groups = (ldap::group_base(source), source.text(setting::GROUP_FILTER));
+    let group_base = ldap::group_base(source);
+    let group_filter = source.text(setting::GROUP_FILTER);
     // Joining or leaving a group does not modify the user's entry, so a changed group requires a full search.
     if let Some(ms) = since
-        && has_changed(&connector, &mut connection, groups, ms).await?
+        && has_changed(&connector, &mut connection, group_base, group_filter, ms).await?
     {
         since = None;
     }
     let certificate_expiry_ms = connection.certificate_expiry_ms().await;
     let summary = ReadSummary { is_full: since.is_none(), server: connection.server.clone(), certificate_expiry_ms };
     if let Some(ms) = since
-        && !has_changed(&connector, &mut connection, users, ms).await?
+        && !has_changed(&connector, &mut connection, user_base, user_filter, ms).await?
     {
         return Ok(summary);
     }
@@ -78,9 +81,9 @@ pub(super) async fn read_directory(
         first.groups.extend(connector.mapping.map_group_name(name, &mut first.notes));
     }
     pages.send(first).await.map_err(|_| ConnectorError::SettingsChanged)?;
-    let filter = since.map_or_else(|| users.1.to_owned(), |ms| changed_since(source, users.1, ms));
+    let filter = since.map_or_else(|| user_filter.to_owned(), |ms| changed_since(source, user_filter, ms));
     let attributes = ldap::user_attribute_names(&connector);
-    let mut search = PagedSearch::new(&connector, users.0, &filter, &attributes);
+    let mut search = PagedSearch::new(&connector, user_base, &filter, &attributes);
     while let Some(entries) = search.next_page(&mut connection).await? {
         let mut page = SyncPage::default();
         for entry in entries {

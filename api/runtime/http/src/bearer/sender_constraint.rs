@@ -14,9 +14,11 @@ use crate::services::Services;
 /// `DPoP` proof is consumed, which requires a write.
 pub(super) async fn verify(
     services: &Services,
-    (context, parts): (&RequestContext, &http::request::Parts),
+    context: &RequestContext,
+    parts: &http::request::Parts,
     realm: &StoredRecord<Realms>,
-    (token, confirmation): (&str, Option<&Confirmation>),
+    token: &str,
+    confirmation: Option<&Confirmation>,
 ) -> Result<Result<(), BearerError>, StoreError> {
     let has_key = matches!(confirmation, Some(Confirmation::Key(_)));
     if has_key != extract::is_dpop(&parts.headers) {

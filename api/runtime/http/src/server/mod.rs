@@ -194,7 +194,7 @@ async fn serve_request(
     let mut response = router.oneshot(request.map(Body::new)).await?;
     let admitted = response.extensions_mut().remove::<Arc<RequestPermit>>();
     Ok(response
-        .map(|body| Body::new(GuardedBody::new(body, in_flight, admitted, |(request, _)| request.record_progress()))))
+        .map(|body| Body::new(GuardedBody::new(body, (in_flight, admitted), |(request, _)| request.record_progress()))))
 }
 
 impl AcceptedStream {

@@ -94,7 +94,7 @@ async fn grant(visitor: &AuthenticatedRequest, name: &str) -> Result<Result<Flas
     let user = optional_value(visitor, "user");
     let group = optional_value(visitor, "group");
     let result = panel::transact(visitor, |tx| {
-        let grantee = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), caller)?;
+        let grantee = resolve_holder(tx, realm, user.as_deref(), group.as_deref(), caller)?;
         role::grant(tx, realm, &role::parse_name(name)?, grantee, period, caller)
     });
     Ok(match result.await? {
@@ -128,7 +128,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         "withdraw" => {
             let result = panel::transact(&visitor, |tx| {
                 let grantee =
-                    resolve_holder(tx, realm, (visitor.form().get("user"), visitor.form().get("group")), caller)?;
+                    resolve_holder(tx, realm, visitor.form().get("user"), visitor.form().get("group"), caller)?;
                 role::revoke(tx, realm, &role::parse_name(name)?, grantee, caller)
             });
             Ok(panel::to_outcome(lang, result.await?))

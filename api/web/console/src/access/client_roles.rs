@@ -173,7 +173,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let result = panel::transact(&visitor, |tx| {
         let role_name = role::parse_name(name)?;
-        let grantee = resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?;
+        let grantee = resolve_holder(tx, realm, Some(field_value(&visitor, "user")), None, caller)?;
         // Approve only the proposal that the approver was shown.
         let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
         if action == "approve" {

@@ -101,10 +101,11 @@ fn selector_cell(selector: &ClientSelector) -> String {
 fn build_row(
     lang: Lang,
     reader: ReadAccess<'_, View<'_>>,
-    (id, fields): (ExchangePolicyId, ExchangePolicyFields),
+    id: ExchangePolicyId,
+    fields: &ExchangePolicyFields,
 ) -> Result<ListRow, AbortError> {
-    let description = describe(lang, reader, &fields)?;
-    let mut notes = describe_scopes(lang, &fields);
+    let description = describe(lang, reader, fields)?;
+    let mut notes = describe_scopes(lang, fields);
     let cells = vec![
         fields.rule.name().to_owned(),
         selector_cell(&fields.origin),
@@ -126,5 +127,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         policies.sort_by_key(|(id, _)| Reverse(*id));
         Ok(policies)
     };
-    list::show(&visitor, &LIST_CONFIG, entries, |reader, policy, _| build_row(visitor.lang(), reader, policy)).await
+    list::show(&visitor, &LIST_CONFIG, entries, |reader, (id, fields), _| {
+        build_row(visitor.lang(), reader, id, &fields)
+    })
+    .await
 }

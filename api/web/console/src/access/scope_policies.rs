@@ -55,7 +55,8 @@ const fn rank(selector: UserSelector) -> u8 {
 fn build_row(
     lang: Lang,
     reader: ReadAccess<'_, View<'_>>,
-    (id, fields): (PolicyId, PolicyFields),
+    id: PolicyId,
+    fields: PolicyFields,
 ) -> Result<ListRow, AbortError> {
     let name = subject_name(lang, reader, fields.selector)?;
     Ok(ListRow {
@@ -82,5 +83,6 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         policies.sort_by_key(|(id, fields)| (rank(fields.selector), Reverse(*id)));
         Ok(policies)
     };
-    list::show(&visitor, &LIST_CONFIG, entries, |reader, policy, _| build_row(visitor.lang(), reader, policy)).await
+    list::show(&visitor, &LIST_CONFIG, entries, |reader, (id, fields), _| build_row(visitor.lang(), reader, id, fields))
+        .await
 }

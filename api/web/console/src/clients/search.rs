@@ -1,7 +1,7 @@
 //! Searches clients by text and filter, ordered by name. A realm has at most a few thousand.
 
 use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, View};
-use woad_http::scan_table;
+use woad_http::{PermissionCheck, scan_table};
 use woad_identity::ClientId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::clients::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField};
@@ -86,8 +86,9 @@ pub(crate) async fn search_clients<T: Send>(
         };
     let services = &visitor.page.services;
     let request = visitor.page.call.context.store_request();
-    let principal = (visitor.realm(), &visitor.caller, Permission::ReadClients);
-    let matches = scan_table::<Clients, _>(&services.store, &request, principal, MAX_SCANNED, page, keep).await;
+    let check =
+        PermissionCheck { realm: visitor.realm(), caller: &visitor.caller, permission: Permission::ReadClients };
+    let matches = scan_table::<Clients, _>(&services.store, &request, check, MAX_SCANNED, page, keep).await;
     let mut matches = matches.map_err(|error| visitor.page.store_error(error))?;
     if let Some(matches) = &mut matches {
         matches.sort_by(|left, right| left.place.cmp(&right.place));

@@ -58,10 +58,12 @@ async fn confirm(
 async fn request_sync(
     visitor: &AuthenticatedRequest,
     id: &SourceId,
-    options: (bool, u64),
+    dry_run: bool,
+    approved_suspensions: u64,
 ) -> Result<FlashMessage, PageError> {
-    let requested =
-        visitor.transact(|tx| sync_runs::request_sync(tx, (visitor.realm(), id), options, &visitor.caller)).await?;
+    let requested = visitor
+        .transact(|tx| sync_runs::request_sync(tx, visitor.realm(), id, dry_run, approved_suspensions, &visitor.caller))
+        .await?;
     Ok(if requested.is_ok() {
         FlashMessage::success(visitor.lang().text("source-reading"))
     } else {
@@ -76,14 +78,14 @@ pub(super) async fn submit(
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (id, source) = load_source(&visitor, &path).await?;
     let lang = visitor.lang();
-    let source_key = (visitor.realm(), &id);
+    let realm = visitor.realm();
     let caller = &visitor.caller;
     let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.waiting);
     let outcome = match if visitor.is_redisplay() { "" } else { field_value(ACTION) } {
-        "sync" => request_sync(&visitor, &id, (false, 0)).await?,
-        "dry-run" => request_sync(&visitor, &id, (true, 0)).await?,
-        "agree" if visitor.has_confirmed(&waiting.to_string()) => request_sync(&visitor, &id, (false, waiting)).await?,
+        "sync" => request_sync(&visitor, &id, false, 0).await?,
+        "dry-run" => request_sync(&visitor, &id, true, 0).await?,
+        "agree" if visitor.has_confirmed(&waiting.to_string()) => request_sync(&visitor, &id, false, waiting).await?,
         "agree" => {
             let texts = [
                 lang.with("source-agree-title", "count", waiting),
@@ -95,7 +97,7 @@ pub(super) async fn submit(
         "preview" => {
             let user = visitor.form().get("person").unwrap_or_else(|| field_value("lines-claims")).to_owned();
             let result =
-                connection_test::preview(&request_context(&visitor), source_key, &SourceChange::default(), &user)
+                connection_test::preview(&request_context(&visitor), realm, &id, &SourceChange::default(), &user)
                     .await
                     .map_err(|error| visitor.page.store_error(error))?;
             return render(
@@ -107,7 +109,7 @@ pub(super) async fn submit(
         }
         "add-key" => {
             let key = OpaqueToken::from_random(&visitor.page.random()?);
-            if visitor.transact(|tx| scim_keys::add(tx, source_key, (&key, 0), caller)).await?.is_ok() {
+            if visitor.transact(|tx| scim_keys::add(tx, realm, &id, &key, 0, caller)).await?.is_ok() {
                 let action_result = ActionOutput { key: Some(key.reveal().to_owned()), ..ActionOutput::default() };
                 return render(&visitor, load_source(&visitor, &path).await?.1, action_result).await;
             }
@@ -115,7 +117,7 @@ pub(super) async fn submit(
         }
         "remove-key" if visitor.has_confirmed(field_value(KEY)) => {
             // Removing a key that no longer exists counts as success.
-            let _ = visitor.transact(|tx| scim_keys::remove(tx, source_key, field_value(KEY), caller)).await?;
+            let _ = visitor.transact(|tx| scim_keys::remove(tx, realm, &id, field_value(KEY), caller)).await?;
             FlashMessage::success(lang.text("source-key-removed"))
         }
         "remove-key" => {
@@ -127,7 +129,7 @@ pub(super) async fn submit(
             return confirm(&visitor, &source, texts, field_value(KEY)).await;
         }
         "delete" if visitor.has_confirmed(id.as_str()) => {
-            match visitor.transact(|tx| woad_identity_sources::delete(tx, source_key, caller)).await? {
+            match visitor.transact(|tx| woad_identity_sources::delete(tx, realm, &id, caller)).await? {
                 Err(SourceChangeError::HasUsers) => FlashMessage::failure(lang.text("source-has-users")),
                 _ => {
                     return visitor

@@ -189,16 +189,16 @@ impl SourceFormView {
         change: &SourceChange,
     ) -> Result<Response, PageError> {
         let lang = visitor.lang();
-        let source_key = (visitor.realm(), id);
+        let realm = visitor.realm();
         let mut result = Ok(());
         if !visitor.form().has(UNTESTED) {
-            result = connection_test::run_before_saving(&request_context(visitor), source_key, change)
+            result = connection_test::run_before_saving(&request_context(visitor), realm, id, change)
                 .await
                 .map_err(|error| visitor.page.store_error(error))?;
         }
         if result.is_ok() {
             result = visitor
-                .transact(|tx| woad_identity_sources::save(tx, source_key, change, &visitor.caller))
+                .transact(|tx| woad_identity_sources::save(tx, realm, id, change, &visitor.caller))
                 .await?
                 .map_err(ConnectionTestError::from);
         }

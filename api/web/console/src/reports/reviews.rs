@@ -257,9 +257,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         ("extend", Ok(number), _) => extend(&visitor, number).await,
         ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, action == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
-            let item = (number, holder, field_value(&visitor, "role"));
+            let role = field_value(&visitor, "role");
             let result = panel::transact(&visitor, |tx| {
-                review::submit_decision(tx, visitor.realm(), item, action == "keep", &visitor.caller)
+                review::submit_decision(tx, visitor.realm(), number, holder, role, action == "keep", &visitor.caller)
             })
             .await?;
             visitor.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(visitor.lang(), result)).await

@@ -62,8 +62,9 @@ fn build_page(
 ) -> Result<Option<TokenPreviewPage>, AbortError> {
     let lang = visitor.lang();
     let realm = &visitor.page.call.realm;
-    let principal = (&visitor.session, &visitor.caller);
-    let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), principal)? {
+    let session = &visitor.session;
+    let caller = &visitor.caller;
+    let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), session, caller)? {
         Ok(preview) => preview,
         Err(_none) => return Ok(None),
     };

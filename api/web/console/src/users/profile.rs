@@ -170,7 +170,9 @@ struct EditProfilePage {
 
 fn build_input(
     lang: Lang,
-    (field, id, key): (ProfileInput, &str, &str),
+    field: ProfileInput,
+    id: &str,
+    key: &str,
     user: &User,
     form: &Form,
     errors: &FormErrors,
@@ -202,7 +204,10 @@ async fn render(
     let form = visitor.form();
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?;
     let inputs = |fields: &[(ProfileInput, &str, &str)]| {
-        fields.iter().map(|field| build_input(lang, *field, &user.row, form, &errors)).collect::<Vec<FormInput>>()
+        fields
+            .iter()
+            .map(|&(field, id, key)| build_input(lang, field, id, key, &user.row, form, &errors))
+            .collect::<Vec<FormInput>>()
     };
     let failed = !errors.is_empty();
     let template = EditProfilePage {

@@ -23,9 +23,11 @@ pub(crate) async fn download_data(services: Services, call: PageCall) -> Result<
     let Some(session) = session else { return Ok(page::see_other("/login")) };
     let store = &visit.services.store;
     let request = visit.call.context.store_request();
-    let subject = (&visit.call.realm.key, session.user().key.1);
+    let realm = &visit.call.realm.key;
+    let id = session.user().key.1;
     let caller = visit.call.caller(Some(&session));
-    let export = export_user_data(store, &request, subject, &caller).await.map_err(|error| visit.store_error(error))?;
+    let export =
+        export_user_data(store, &request, realm, id, &caller).await.map_err(|error| visit.store_error(error))?;
     // The user may have been deleted in the meantime.
     Ok(export.map_or_else(
         || page::see_other("/login"),

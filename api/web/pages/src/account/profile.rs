@@ -155,7 +155,8 @@ fn build_input(visitor: &AuthenticatedRequest, field: &ProfileFormField) -> Form
 
 async fn render(
     visitor: &AuthenticatedRequest,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
@@ -170,26 +171,26 @@ async fn render(
         text: message_with_text(lang, "profile-text", "organisation", &layout::organisation_name(realm)),
         inputs: fields.iter().map(|field| build_input(visitor, field)).collect(),
     };
-    render_for_account(visitor, page, status_and_error, errors).await
+    render_for_account(visitor, page, status, error, errors).await
 }
 
 /// Handles `GET /account/profile`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, (StatusCode::OK, None), FormErrors::empty()).await
+    render(&visitor, StatusCode::OK, None, FormErrors::empty()).await
 }
 
 /// Handles `POST /account/profile`.
 pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     if visitor.is_redisplay() {
-        return render(&visitor, (StatusCode::OK, None), FormErrors::empty()).await;
+        return render(&visitor, StatusCode::OK, None, FormErrors::empty()).await;
     }
     let lang = visitor.lang();
     let user = visitor.session.user();
     let patch = match build_patch(lang, visitor.form(), &visitor.page.call.realm.row, &user.row) {
         Ok(patch) => patch,
-        Err(errors) => return render(&visitor, (StatusCode::BAD_REQUEST, None), errors).await,
+        Err(errors) => return render(&visitor, StatusCode::BAD_REQUEST, None, errors).await,
     };
     let result = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
@@ -206,5 +207,5 @@ pub(crate) async fn change_profile(services: Services, call: PageCall) -> Result
         Err(UpdateUserError::ManagedBySource(_)) => "provider-owned",
         Err(_) => "register-wrong",
     };
-    render(&visitor, (StatusCode::CONFLICT, Some(lang.text(message_key))), FormErrors::empty()).await
+    render(&visitor, StatusCode::CONFLICT, Some(lang.text(message_key)), FormErrors::empty()).await
 }

@@ -81,11 +81,13 @@ async fn render_link_page(
         submit: "certificate-link-submit",
         other: (origin.url_for("/account"), "certificate-link-other"),
     };
-    let realm = (&visit.call.realm.key, visit.lang);
+    let realm = &visit.call.realm.key;
     let caller = visit.call.caller(Some(session));
     let menu = visit.view(Freshness::Linearizable, |view| {
         let is_same_host = origin.from.is_none();
-        is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(MenuSection::Account))).transpose()
+        is_same_host
+            .then(|| Menu::for_session(view, realm, visit.lang, session, &caller, Some(MenuSection::Account)))
+            .transpose()
     });
     let menu = menu.await?;
     render(visit, origin, menu, None, certificate_result.as_ref().map_err(Clone::clone), text).await

@@ -37,7 +37,8 @@ struct FactorEmailPage {
 pub(super) async fn render(
     visit: &PageRequest,
     sign_in: &PendingFactorStep,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.layout(view)).await?;
     let template = FactorEmailPage {

@@ -45,7 +45,8 @@ struct VerifyFactorPage {
 async fn render(
     visit: &PageRequest,
     sign_in: &PendingFactorStep,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
@@ -131,9 +132,8 @@ async fn reject(
     if let VerifyFactorError::Throttled(throttled) = reason {
         visit.services.metrics.record_sign_in(SignInOutcome::Throttled);
         login::record_rejection(visit, RejectionKind::SignInDelayed, user);
-        let status_and_error =
-            (StatusCode::TOO_MANY_REQUESTS, Some(time_format::try_later_message(lang, throttled.retry_after)));
-        let mut response = render(visit, sign_in, status_and_error, FormErrors::empty()).await?;
+        let error = Some(time_format::try_later_message(lang, throttled.retry_after));
+        let mut response = render(visit, sign_in, StatusCode::TOO_MANY_REQUESTS, error, FormErrors::empty()).await?;
         page::set_retry_after(&mut response, throttled.retry_after);
         return Ok(response);
     }

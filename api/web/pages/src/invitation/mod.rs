@@ -130,11 +130,9 @@ async fn render(
             }
         } else {
             let row = &invite.invitation.row;
-            let form_spec = (
-                &RegistrationFormSpec::for_invitation(visit),
-                &RegistrationPrefill { email: row.email.clone(), name: row.name.clone() },
-            );
-            let form = RegistrationForm::new(visit, view, form_spec, binding.token.clone(), errors.clone())?;
+            let form_spec = RegistrationFormSpec::for_invitation(visit);
+            let prefill = RegistrationPrefill { email: row.email.clone(), name: row.name.clone() };
+            let form = RegistrationForm::new(visit, view, &form_spec, &prefill, binding.token.clone(), errors.clone())?;
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };
         Ok(InvitationPage {

@@ -4,7 +4,9 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
 use woad_enrolment::email::LinkRandomness;
-use woad_enrolment::invitation::{self, InviteeRegistrationError, InviteeRegistrationOutcome, ResolvedInvitation};
+use woad_enrolment::invitation::{
+    self, InviteeRegistrationError, InviteeRegistrationOutcome, RegistrationIds, ResolvedInvitation,
+};
 use woad_enrolment::registration::CreateAccountError;
 use woad_http::page::PageErrorKind;
 use woad_identity::opaque_token::TokenHash;
@@ -33,7 +35,10 @@ pub(super) async fn register(
         let form_error = Some(lang.text("register-once-more"));
         return render(visit, invite, StatusCode::BAD_REQUEST, form_error, FormErrors::empty()).await;
     }
-    let ids = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
+    let ids = RegistrationIds {
+        request: RequestId::from_random(visit.random()?),
+        user: UserId::from_random(visit.random()?),
+    };
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let caller = visit.call.caller(None);
     let result = visit.transact(|tx| {

@@ -105,13 +105,14 @@ pub(super) async fn sign_in(
         }
     };
     let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
-    let account = (&visit.call.realm.key, login);
-    let proof =
-        match woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await {
-            Ok(proof) => proof,
-            Err(failure) if failure.is_internal() => return Err(visit.unavailable(failure)),
-            Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
-        };
+    let realm = &visit.call.realm.key;
+    let proof = match woad_connectors::verify_password(&source_context, realm, login, &mut attempt, hash_slot, password)
+        .await
+    {
+        Ok(proof) => proof,
+        Err(failure) if failure.is_internal() => return Err(visit.unavailable(failure)),
+        Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
+    };
     let (token, session) = new_session(visit, vec![Amr::Password], continuation)?;
     let caller = visit.call.caller(None);
     let result = visit

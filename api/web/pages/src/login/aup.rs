@@ -34,7 +34,8 @@ async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupS
 async fn render_form(
     visit: &PageRequest,
     step: &PendingAupStep,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
 ) -> Result<Response, PageError> {
     let request = step.next.as_ref().and_then(ReturnTarget::request);
     let (aup, now) = &step.details;
@@ -43,7 +44,7 @@ async fn render_form(
         csrf: visit.bind_csrf_to(&step.token).await?.token,
         ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, aup, *now)
     };
-    render(visit, aup, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client)).await
+    render(visit, aup, Ok(form), status, error, request.is_some_and(|request| request.redirects_to_client)).await
 }
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
@@ -53,7 +54,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = PageRequest::new(services, call);
     match load_pending_step(&mut visit).await? {
-        Some(step) => render_form(&visit, &step, (StatusCode::OK, None)).await,
+        Some(step) => render_form(&visit, &step, StatusCode::OK, None).await,
         None => Ok(page::see_other("/login")),
     }
 }
@@ -64,7 +65,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
         let error = Some(visit.lang.text("shell-expired"));
-        return render_form(&visit, &step, (StatusCode::FORBIDDEN, error)).await;
+        return render_form(&visit, &step, StatusCode::FORBIDDEN, error).await;
     }
     let version = parse_version(&visit)?;
     let next_token = OpaqueToken::from_random(&visit.random()?);
@@ -77,7 +78,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {
             let error = Some(visit.lang.text("aup-changed"));
-            render_form(&visit, &step, (StatusCode::CONFLICT, error)).await
+            render_form(&visit, &step, StatusCode::CONFLICT, error).await
         }
         Err(_) => Err(visit.fail(PageErrorKind::Stale)),
     }

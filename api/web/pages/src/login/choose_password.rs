@@ -32,7 +32,8 @@ async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingPass
 async fn render(
     visit: &PageRequest,
     step: &PendingPasswordStep,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let user_name = &step.pending.user.row.user_name;
@@ -50,7 +51,7 @@ async fn render(
         redirects_to_client: request.is_some_and(|request| request.redirects_to_client),
         sign_in: Some(&step.token),
     };
-    new_password::render(visit, prompt, status_and_error, errors).await
+    new_password::render(visit, prompt, status, error, errors).await
 }
 
 /// Handles `GET /login/password`. Without a pending sign-in, it redirects to a new one.

@@ -33,7 +33,8 @@ async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingProf
 async fn render(
     visit: &PageRequest,
     step: &PendingProfileStep,
-    status_and_error: (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
@@ -54,8 +55,9 @@ async fn render(
         ),
         inputs: step.details.iter().map(input).collect(),
     };
-    let binding = (visit.bind_csrf_to(&step.token).await?, request.is_some_and(|request| request.redirects_to_client));
-    profile_page::render(visit, page, binding, status_and_error, errors).await
+    let binding = visit.bind_csrf_to(&step.token).await?;
+    let redirects_to_client = request.is_some_and(|request| request.redirects_to_client);
+    profile_page::render(visit, page, binding, redirects_to_client, status, error, errors).await
 }
 
 /// Handles `GET /login/profile`. Without a pending sign-in, it redirects to a new one.

@@ -86,7 +86,8 @@ impl RegistrationForm {
     pub(crate) fn new(
         visit: &PageRequest,
         read: &impl Read,
-        (spec, prefill): (&RegistrationFormSpec, &RegistrationPrefill),
+        spec: &RegistrationFormSpec,
+        prefill: &RegistrationPrefill,
         csrf: String,
         errors: FormErrors,
     ) -> Result<Self, AbortError> {

@@ -51,7 +51,8 @@ struct RegisterPage {
 /// Renders the form, with the errors of the previous submission.
 async fn render(
     visit: &PageRequest,
-    (status, error): (StatusCode, Option<String>),
+    status: StatusCode,
+    error: Option<String>,
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let next_steps_key = match visit.call.realm.row.registration() {
@@ -70,8 +71,9 @@ async fn render(
         let identity = provider::read_unlinked_identity(visit, view)?.filter(|identity| identity.may_apply);
         let prefill = identity
             .as_ref()
-            .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() });
-        let form_spec = (&RegistrationFormSpec::for_public(visit, view)?, &prefill.unwrap_or_default());
+            .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() })
+            .unwrap_or_default();
+        let form_spec = RegistrationFormSpec::for_public(visit, view)?;
         Ok(RegisterPage {
             arrival: identity.map(|value| {
                 message_with_two_texts(
@@ -85,7 +87,7 @@ async fn render(
             course: next_steps_key,
             member,
             error: error.clone(),
-            form: RegistrationForm::new(visit, view, form_spec, proof.clone(), errors.clone())?,
+            form: RegistrationForm::new(visit, view, &form_spec, &prefill, proof.clone(), errors.clone())?,
             shell: PageLayout { failed: status.is_client_error(), ..shell },
         })
     });

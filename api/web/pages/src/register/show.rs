@@ -20,7 +20,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let visit = PageRequest::new(services, call);
     if visit.call.query.get("done") != Some("sent") {
-        return render(&visit, (StatusCode::OK, None), FormErrors::empty()).await;
+        return render(&visit, StatusCode::OK, None, FormErrors::empty()).await;
     }
     let lang = visit.lang;
     let paragraphs = ["register-sent", "register-sent-nothing"].map(|key| plain(&lang.text(key)));

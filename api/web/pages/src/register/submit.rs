@@ -32,18 +32,18 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .await?;
     if !has_valid_csrf {
         let form_error = Some(visit.lang.text("register-expired"));
-        return render(&visit, (StatusCode::FORBIDDEN, form_error), FormErrors::empty()).await;
+        return render(&visit, StatusCode::FORBIDDEN, form_error, FormErrors::empty()).await;
     }
     let identity = visit.view(Freshness::Local, |view| provider::read_unlinked_identity(&visit, view)).await?;
     let account_elsewhere =
         identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
     let new = match RegistrationSubmission::parse(&visit, &form_spec) {
         Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
-        Err(errors) => return render(&visit, (StatusCode::BAD_REQUEST, None), errors).await,
+        Err(errors) => return render(&visit, StatusCode::BAD_REQUEST, None, errors).await,
     };
     if is_bot {
         let form_error = Some(visit.lang.text("register-once-more"));
-        return render(&visit, (StatusCode::BAD_REQUEST, form_error), FormErrors::empty()).await;
+        return render(&visit, StatusCode::BAD_REQUEST, form_error, FormErrors::empty()).await;
     }
     let id = RequestId::from_random(visit.random()?);
     let user_id = UserId::from_random(visit.random()?);
@@ -63,7 +63,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         Err(error) => {
             let (form_error, errors) = to_form_errors(visit.lang, &form_spec, &error);
-            render(&visit, (StatusCode::BAD_REQUEST, form_error), errors).await
+            render(&visit, StatusCode::BAD_REQUEST, form_error, errors).await
         }
     }
 }

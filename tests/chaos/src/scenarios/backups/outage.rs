@@ -45,7 +45,8 @@ impl ScenarioRun {
         &self,
         target: usize,
         into: &Path,
-        (from, bundle): (&Path, &Path),
+        from: &Path,
+        bundle: &Path,
         options: &[&str],
     ) -> Result<Value> {
         let report = into.with_extension("json");
@@ -90,14 +91,14 @@ pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
     let to = dir.to_str().context("the path is not UTF-8")?;
     ctx.run_woadctl(new_leader, &["backup", "create", "--to", to])?;
     ctx.wait_until_log_shipped(new_leader, &dir).await?;
-    let target = (dir.as_path(), bundle.as_path());
-    let state = ctx.restore_to_scratch_dir(new_leader, &partial_dir, target, &["--until", &until_index.to_string()])?;
+    let state =
+        ctx.restore_to_scratch_dir(new_leader, &partial_dir, &dir, &bundle, &["--until", &until_index.to_string()])?;
     let reached = state.get("index").and_then(Value::as_u64);
     if reached.is_none_or(|index| index <= outage_index) {
         ctx.violations.push(Violation::new("I19", format!("restored to index {reached:?} instead of {until_index}")));
     }
     // From the first backup to the last one, the log leads to the very same state.
-    let proof = ctx.restore_to_scratch_dir(new_leader, &full_dir, target, &["--prove"])?;
+    let proof = ctx.restore_to_scratch_dir(new_leader, &full_dir, &dir, &bundle, &["--prove"])?;
     let from = proof.pointer("/proven/from");
     if from != first_backup.as_ref() {
         ctx.violations

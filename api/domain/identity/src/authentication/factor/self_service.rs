@@ -142,11 +142,7 @@ impl<'a> FactorOwner<'a> {
         })
     }
 
-    fn save_remaining(
-        &self,
-        tx: &mut Tx<'_>,
-        (remaining, kind): (UserFactors, &str),
-    ) -> TxResult<(), ChangeFactorError> {
+    fn save_remaining(&self, tx: &mut Tx<'_>, remaining: UserFactors, kind: &str) -> TxResult<(), ChangeFactorError> {
         let (realm, id) = &self.user.key;
         put(tx, realm, *id, remaining)?;
         self.access.record_event(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
@@ -167,7 +163,7 @@ pub fn remove(
     let owner = FactorOwner::load(tx, realm, caller)?;
     match owner.factors_without(tx, realm, selector)? {
         Ok(_) if !owner.has_recent_mfa() => reject(ChangeFactorError::ReauthenticationRequired),
-        Ok(remaining) => owner.save_remaining(tx, remaining),
+        Ok((remaining, kind)) => owner.save_remaining(tx, remaining, kind),
         Err(reason) => reject(reason),
     }
 }
@@ -263,7 +259,7 @@ pub fn disable_app(
         Ok(()) => {
             // The code may have been a recovery code, which is now consumed.
             let recovery_codes = get(tx, &realm.key, id)?.recovery_codes;
-            owner.save_remaining(tx, (UserFactors { recovery_codes, ..remaining }, kind))
+            owner.save_remaining(tx, UserFactors { recovery_codes, ..remaining }, kind)
         }
         Err(reason) if tx.has_written() => Ok(TxDecision::Commit(Err(reason.into()))),
         Err(reason) => reject(reason.into()),

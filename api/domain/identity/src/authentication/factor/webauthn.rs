@@ -105,7 +105,8 @@ struct ClientData {
 /// data that follows the counter.
 fn verify_common<'a>(
     kind: &str,
-    (origin, rp_id): (&str, &str),
+    origin: &str,
+    rp_id: &str,
     client_data: &[u8],
     data: &'a [u8],
 ) -> Result<(AuthenticatorResponse, u8, &'a [u8]), PasskeyError> {
@@ -155,7 +156,7 @@ impl Attestation {
             object.as_map().and_then(|entries| entries.iter().find(|(name, _)| name.as_text() == Some("authData")));
         let data = entry.and_then(|(_, data)| data.as_bytes()).ok_or(PasskeyError::Malformed)?;
         let (authenticator_response, flags, rest) =
-            verify_common("webauthn.create", (&party.origin, &party.id), &self.client_data, data)?;
+            verify_common("webauthn.create", &party.origin, &party.id, &self.client_data, data)?;
         let (id, key) =
             parse_credential(rest).filter(|_| flags & HAS_CREDENTIAL != 0).ok_or(PasskeyError::Malformed)?;
         PublicKey::parse(key).ok_or(PasskeyError::UnsupportedKey)?;
@@ -185,9 +186,8 @@ impl Assertion {
         party: &RelyingParty,
         passkey: &Passkey,
     ) -> Result<AuthenticatorResponse, PasskeyError> {
-        let site = (party.origin.as_str(), passkey.rp_id.as_str());
         let (authenticator_response, ..) =
-            verify_common("webauthn.get", site, &self.client_data, &self.authenticator_data)?;
+            verify_common("webauthn.get", &party.origin, &passkey.rp_id, &self.client_data, &self.authenticator_data)?;
         let key = PublicKey::parse(&passkey.key).ok_or(PasskeyError::UnsupportedKey)?;
         let message = [self.authenticator_data.as_slice(), digest(&SHA256, &self.client_data).as_ref()].concat();
         if key.verify_signature(&message, &self.signature) {

@@ -89,7 +89,9 @@ pub fn set_idp_session(
 pub fn terminate_for_idp(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (idp, name, indexes): (&str, &str, &[String]),
+    idp: &str,
+    name: &str,
+    indexes: &[String],
     caller: &Caller,
 ) -> Result<(), AbortError> {
     let prefix = (realm.clone(), hash_name_id(idp, name));

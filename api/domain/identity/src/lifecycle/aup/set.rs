@@ -120,7 +120,8 @@ fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<AupTerms>) -> Resul
 pub fn import(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (patch, since_ms): (&AupPatch, u64),
+    patch: &AupPatch,
+    since_ms: u64,
     caller: &Caller,
 ) -> TxResult<(), AupError> {
     access::authorize(tx, realm, caller, Permission::Operate)?;

@@ -71,7 +71,7 @@ pub fn build_soap_request(
     let id = format!("_{}", hex(random));
     Ok(idp
         .single_logout(&saml.service_provider)
-        .build_soap_request(&logout.url, (name, &index), &id, read.now().seconds())
+        .build_soap_request(&logout.url, name, &index, &id, read.now().seconds())
         .ok())
 }
 
@@ -178,7 +178,7 @@ impl LogoutRound {
             let name = NameId { value, format, ..NameId::default() };
             if let Some(url) = row
                 .saml
-                .and_then(|saml| idp.single_logout(&saml.service_provider).build_request_url((&name, &index), id, now))
+                .and_then(|saml| idp.single_logout(&saml.service_provider).build_request_url(&name, &index, id, now))
             {
                 return Ok(LogoutStep::Notify(url, row.client_name, self));
             }

@@ -137,7 +137,8 @@ pub fn resolve_attributes(
     let mut generic = Vec::new();
     let mut omitted = selected_count - selected.len();
     omitted += fill_within_limit(&mut fqans, selected.iter().map(|fqan| fqan.format(vo.row.short_fqans)), String::len);
-    let (user, row) = (user.key.1, user.row);
+    let user_id = user.key.1;
+    let row = user.row;
     let user_name = row.user_name;
     let nickname = !row.attributes.iter().any(|attribute| attribute.name == NICKNAME);
     let nickname = nickname.then(|| (NICKNAME.to_owned(), user_name.clone()));
@@ -145,7 +146,7 @@ pub fn resolve_attributes(
         nickname.into_iter().chain(row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)));
     omitted += fill_within_limit(&mut generic, attributes, |(name, value)| name.len() + value.len());
     Ok(Ok(VomsAttributes {
-        user_id: user,
+        user_id,
         user_name,
         fqans,
         is_order_satisfied: in_order,

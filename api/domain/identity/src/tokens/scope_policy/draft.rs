@@ -36,7 +36,8 @@ impl ScopePolicyDraft {
     pub fn new(
         read: &impl Read,
         realm: &RealmId,
-        (old, new): (Option<PolicyId>, Option<&PolicyFields>),
+        old: Option<PolicyId>,
+        new: Option<&PolicyFields>,
         caller: &Caller,
     ) -> Result<Result<Self, UpdatePolicyError>, AbortError> {
         access::authorize(read, realm, caller, Permission::ReadRealm)?;

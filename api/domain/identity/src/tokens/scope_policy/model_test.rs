@@ -40,7 +40,7 @@ impl TestRng {
     }
 }
 
-fn model_matches((matching, scopes): (MatchingPolicy, Option<&[&str]>), requested: &str) -> bool {
+fn model_matches(matching: MatchingPolicy, scopes: Option<&[&str]>, requested: &str) -> bool {
     let Some(scopes) = scopes else { return true };
     scopes.iter().any(|scope| match matching {
         MatchingPolicy::Equal => *scope == requested,
@@ -68,10 +68,10 @@ fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
         for current_level in 0..3 {
             let any_matches = |rule| {
                 let mut candidates = policies.iter();
-                candidates.any(|(policy_rule, policy_selector, policy_scopes)| {
+                candidates.any(|(policy_rule, policy_selector, (matching, policy_scopes))| {
                     *policy_rule == rule
                         && level(*policy_selector) == Some(current_level)
-                        && model_matches(*policy_scopes, scope)
+                        && model_matches(*matching, *policy_scopes, scope)
                 })
             };
             if any_matches(PolicyRule::Deny) {

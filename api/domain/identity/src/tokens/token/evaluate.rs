@@ -143,9 +143,9 @@ pub(super) fn evaluate(
         (None, _) => {
             let mut verdicts = evaluate_scopes(&held, path_scopes, input.scopes, |_| ScopeVerdict::HELD);
             let service = input.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+            let subject = service.as_ref().unwrap_or(input.client);
             // The owners are not present, just like a user whose token is refreshed.
-            let subject = (service.as_ref().unwrap_or(input.client), AccessMethod::RefreshToken);
-            if !owner_limits::apply(read, realm, subject, &mut verdicts)? {
+            if !owner_limits::apply(read, realm, subject, AccessMethod::RefreshToken, &mut verdicts)? {
                 error.get_or_insert(IssueTokenError::OwnerInactive);
             }
             verdicts

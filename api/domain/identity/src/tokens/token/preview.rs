@@ -53,7 +53,8 @@ pub fn preview_tokens(
     realm: &StoredRecord<Realms>,
     id: Option<&ClientId>,
     scopes: Option<&ScopeList>,
-    (session, caller): (&LiveSession, &Caller),
+    session: &LiveSession,
+    caller: &Caller,
 ) -> Result<Result<TokenPreview, client::ClientNotFoundError>, AbortError> {
     access::authorize(read, &realm.key, caller, Permission::ManageSessions(session.user().key.1))?;
     let client = match id {
@@ -194,7 +195,7 @@ mod tests {
         let caller = Caller::session(&session, None, "r");
         let requested = scope_list("openid profile");
         let preview = fixture.store.with_view(|view| {
-            preview_tokens(view, &realm, Some(&id("app")), Some(&requested), (&session, &caller)).map(Result::unwrap)
+            preview_tokens(view, &realm, Some(&id("app")), Some(&requested), &session, &caller).map(Result::unwrap)
         });
         let preview = preview.unwrap();
         let real = fixture.issue_access_token("openid profile");
@@ -216,7 +217,7 @@ mod tests {
         let look = |id: Option<&ClientId>| {
             fixture
                 .store
-                .with_view(|view| preview_tokens(view, &realm, id, None, (&session, &caller)).map(Result::unwrap))
+                .with_view(|view| preview_tokens(view, &realm, id, None, &session, &caller).map(Result::unwrap))
         };
         assert!(look(Some(&id("robot"))).is_err());
         let example = look(None).unwrap();

@@ -185,7 +185,8 @@ pub fn build_revocation_page(
     realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     caller: &AuthenticatedClient,
-    (since, page): (u64, &str),
+    since: u64,
+    page: &str,
 ) -> Result<Result<String, RevocationListError>, AbortError> {
     if !caller.record().allow_introspection {
         return Ok(Err(RevocationListError::NotAllowed));

@@ -41,7 +41,7 @@ pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desire
     let ConfigContext { realm, caller, .. } = context;
     let holders = groups
         .iter()
-        .map(|group| resolve_holder(tx, realm, (None, Some(group)), caller))
+        .map(|group| resolve_holder(tx, realm, None, Some(group), caller))
         .collect::<Result<Vec<_>, _>>()?;
     for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default()
     {

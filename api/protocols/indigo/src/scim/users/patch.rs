@@ -164,6 +164,13 @@ impl UserOperation {
     }
 }
 
+/// INDIGO IAM's messages for a user name and an email address that belong to another user.
+#[derive(Default)]
+pub(super) struct ConflictMessages {
+    name_taken: String,
+    email_taken: String,
+}
+
 /// Updates a user's fields, reporting a conflicting user name or email address with the given INDIGO IAM message.
 pub(super) fn set_fields(
     tx: &mut Tx<'_>,
@@ -171,25 +178,25 @@ pub(super) fn set_fields(
     realm: &StoredRecord<Realms>,
     id: UserId,
     fields: &UserPatch,
-    (name, email): (String, String),
+    messages: ConflictMessages,
 ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
     let by = if call.caller.user_id() == Some(id) { Provenance::SelfService } else { Provenance::Provisioning };
     match user::update(tx, realm, id, fields, None, by, &call.caller)?.into_inner() {
         Ok(changed) => Ok(changed),
         Err(UpdateUserError::NotFound) => Err(user_not_found(&id.to_string()).into()),
-        Err(UpdateUserError::NameTaken) => Err(IamError::conflict(name).into()),
-        Err(UpdateUserError::EmailTaken) => Err(IamError::conflict(email).into()),
+        Err(UpdateUserError::NameTaken) => Err(IamError::conflict(messages.name_taken).into()),
+        Err(UpdateUserError::EmailTaken) => Err(IamError::conflict(messages.email_taken).into()),
         Err(other) => Err(IamError::from(DomainError::from(other)).into()),
     }
 }
 
 /// Returns the messages for a user name and an email address that belong to another user, when a user is replaced.
-pub(super) fn conflict_messages(fields: &UserPatch) -> (String, String) {
+pub(super) fn conflict_messages(fields: &UserPatch) -> ConflictMessages {
     let (name, email) = user_name_and_email(fields);
-    (
-        format!("username {name} already assigned to another user"),
-        format!("email {email} already assigned to another user"),
-    )
+    ConflictMessages {
+        name_taken: format!("username {name} already assigned to another user"),
+        email_taken: format!("email {email} already assigned to another user"),
+    }
 }
 
 fn user_name_and_email(fields: &UserPatch) -> (String, String) {
@@ -245,7 +252,7 @@ impl PreparedOperation {
             if self.value.photos.is_some() {
                 let photos = Some(user.row.photos.iter().skip(1).cloned().collect());
                 let fields = UserPatch { photos, ..UserPatch::default() };
-                set_fields(tx, call, realm, id, &fields, Default::default())?;
+                set_fields(tx, call, realm, id, &fields, ConflictMessages::default())?;
             }
         } else {
             let mut fields = self.value.to_patch(&user.row)?;
@@ -254,10 +261,10 @@ impl PreparedOperation {
             }
             if fields != UserPatch::default() {
                 let (name, email) = user_name_and_email(&fields);
-                let messages = (
-                    format!("Username {name} already bound to another user"),
-                    format!("Email {email} already bound to another user"),
-                );
+                let messages = ConflictMessages {
+                    name_taken: format!("Username {name} already bound to another user"),
+                    email_taken: format!("Email {email} already bound to another user"),
+                };
                 let changed = set_fields(tx, call, realm, id, &fields, messages)?;
                 if let Some(password) = &self.password {
                     password.set(tx, call, realm, &changed)?;

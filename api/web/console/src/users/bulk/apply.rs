@@ -17,7 +17,7 @@ use woad_ui::flash::FlashMessage;
 use woad_ui::i18n::Lang;
 
 use super::action::{ActionEffect, BulkAction, BulkActionKind};
-use super::confirm;
+use super::confirm::{self, MessageKeys};
 use super::submit::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
 use crate::groups::undo::{self, MembershipUndo};
 use crate::groups::{multiline_outcome, with_undo_fields};
@@ -135,14 +135,15 @@ pub(super) async fn apply_to_all(
     Ok(done)
 }
 
-const fn result_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
-    match kind {
+const fn result_keys(kind: BulkActionKind) -> MessageKeys {
+    let (one, several) = match kind {
         BulkActionKind::Suspend => ("users-done-suspend-one", "users-done-suspend"),
         BulkActionKind::Resume => ("users-done-resume-one", "users-done-resume"),
         BulkActionKind::AddToGroup => ("users-done-join-one", "users-done-join"),
         BulkActionKind::RemoveFromGroup => ("users-done-leave-one", "users-done-leave"),
         BulkActionKind::SetExpiry => ("users-done-end-one", "users-done-end"),
-    }
+    };
+    MessageKeys { one, several }
 }
 
 impl BulkActionSummary {

@@ -40,22 +40,32 @@ pub(super) const fn is_needed(kind: BulkActionKind, user_count: usize) -> bool {
     }
 }
 
-/// Formats a message about users: with the name for one user, otherwise with `$count` and `$number`.
-pub(super) fn format_for_users(lang: Lang, (one, several): (&str, &str), names: &[String], count: usize) -> String {
-    if let ([name], 1) = (names, count) {
-        return lang.with(one, "name", name.as_str());
-    }
-    lang.format_count(several, count)
+/// The keys of a message about users.
+#[derive(Clone, Copy)]
+pub(super) struct MessageKeys {
+    /// The key of the message about one user.
+    pub(super) one: &'static str,
+    /// The key of the message about any other number of users.
+    pub(super) several: &'static str,
 }
 
-const fn title_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
-    match kind {
+/// Formats a message about users: with the name for one user, otherwise with `$count` and `$number`.
+pub(super) fn format_for_users(lang: Lang, keys: MessageKeys, names: &[String], count: usize) -> String {
+    if let ([name], 1) = (names, count) {
+        return lang.with(keys.one, "name", name.as_str());
+    }
+    lang.format_count(keys.several, count)
+}
+
+const fn title_keys(kind: BulkActionKind) -> MessageKeys {
+    let (one, several) = match kind {
         BulkActionKind::Suspend => ("users-ask-suspend-one", "users-ask-suspend"),
         BulkActionKind::Resume => ("users-ask-resume-one", "users-ask-resume"),
         BulkActionKind::AddToGroup => ("users-ask-join-one", "users-ask-join"),
         BulkActionKind::RemoveFromGroup => ("users-ask-leave-one", "users-ask-leave"),
         BulkActionKind::SetExpiry => ("users-ask-end-one", "users-ask-end"),
-    }
+    };
+    MessageKeys { one, several }
 }
 
 /// Returns the message key for an action's button.

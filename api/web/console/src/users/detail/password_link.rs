@@ -46,8 +46,8 @@ pub(in crate::users) async fn show(
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));
         };
-        let options = (token.hash(), MAX_LIFETIME);
-        let created = one_time_link::create(tx, &realm.key, id, LinkKind::SetPassword, options, &visitor.caller)?;
+        let kind = LinkKind::SetPassword;
+        let created = one_time_link::create(tx, &realm.key, id, kind, token.hash(), MAX_LIFETIME, &visitor.caller)?;
         let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
         Ok(created.map(|created| created.map(|created| (url, created.expires.0))))
     });

@@ -142,7 +142,7 @@ pub fn register_member(
         Ok(row) => row,
         Err(error) => return reject(error),
     };
-    if let Err(invalid) = sector::enforce(tx, (&realm.key, id), old.as_ref(), &row) {
+    if let Err(invalid) = sector::enforce(tx, &realm.key, id, old.as_ref(), &row) {
         return reject(invalid.into());
     }
     let with_secret = explicit && row.auth_method()?.needs_secret();

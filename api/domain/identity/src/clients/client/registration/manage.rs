@@ -129,7 +129,7 @@ fn apply_metadata(
         return Ok(Ok((client, rejected_scopes)));
     }
     let checked = provenance::record_owner_update(tx, &realm.row, &known_scopes, old, &mut client)?
-        .and_then(|()| sector::enforce(tx, (&realm.key, request.id), Some(old), &client));
+        .and_then(|()| sector::enforce(tx, &realm.key, request.id, Some(old), &client));
     Ok(checked.map(|()| (client, rejected_scopes)).map_err(Into::into))
 }
 

@@ -121,7 +121,7 @@ pub fn register(
                 return Err(AbortError::corrupt("a random client id is taken"));
             }
         };
-    if let Err(invalid) = sector::enforce(tx, (&realm.key, id), None, &client) {
+    if let Err(invalid) = sector::enforce(tx, &realm.key, id, None, &client) {
         return reject(invalid.into());
     }
     if tx.level() >= provenance::SINCE {

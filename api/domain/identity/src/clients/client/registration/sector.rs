@@ -10,13 +10,14 @@ use crate::ids::{ClientId, RealmId};
 /// sector, because its refresh tokens would yield that sector's subjects.
 pub(super) fn enforce(
     tx: &mut Tx<'_>,
-    key: (&RealmId, &ClientId),
+    realm: &RealmId,
+    id: &ClientId,
     old: Option<&Client>,
     new: &Client,
 ) -> Result<(), InvalidClientError> {
     access::check_sector(old, new)?;
     if !new.pairwise_sector.is_empty() && old.is_some_and(|old| old.pairwise_sector != new.pairwise_sector) {
-        tx.touch::<ClientNotBefore>(&(key.0.clone(), key.1.clone()));
+        tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
     }
     Ok(())
 }
