@@ -135,11 +135,15 @@ fn measure_backups(
         }
         let checkpoint = backup_dir::latest_checkpoint(node)?;
         runs.add(backup.elapsed, archive.map(|archive| archive.pack(&checkpoint)).transpose()?);
-        let mib = |bytes: u64| bytes >> 20;
-        sizes = format!("{} MiB encrypted, from {} MiB of state", mib(backup.encrypted_bytes), mib(backup.plain_bytes));
+        let to_mib = |bytes: u64| bytes >> 20;
+        sizes = format!(
+            "{} MiB encrypted, from {} MiB of state",
+            to_mib(backup.encrypted_bytes),
+            to_mib(backup.plain_bytes)
+        );
         if let Some(archive) = archive {
             copies.add(archive.copy(&checkpoint)?, None);
-            sizes = format!("{sizes}; tar archive {} MiB", mib(archive.size()?));
+            sizes = format!("{sizes}; tar archive {} MiB", to_mib(archive.size()?));
         }
     }
     report.add(runs.build_row(format!("backup of {count} users to a directory, one node"))?.with_note(sizes));

@@ -112,10 +112,10 @@ mod tests {
 
     #[test]
     fn bottleneck_is_the_saturated_resource_or_the_wait_cause() {
-        let limit = |machine, load| CpuUsage { machine, generator: load }.bottleneck(WaitCause::Flush);
-        assert_eq!(limit(0.97, 0.95), "CPU 97%");
-        assert_eq!(limit(0.6, 0.95), "load generator 95%");
-        assert_eq!(limit(0.3, 0.1), "flushes; CPU 30%");
+        let describe_bottleneck = |machine, load| CpuUsage { machine, generator: load }.bottleneck(WaitCause::Flush);
+        assert_eq!(describe_bottleneck(0.97, 0.95), "CPU 97%");
+        assert_eq!(describe_bottleneck(0.6, 0.95), "load generator 95%");
+        assert_eq!(describe_bottleneck(0.3, 0.1), "flushes; CPU 30%");
         assert_eq!(describe_pinned(99.0), "server core 99%");
     }
 }

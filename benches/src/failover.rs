@@ -113,11 +113,11 @@ async fn mint_revocation_requests(cluster: &BenchCluster) -> anyhow::Result<RefC
 fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> ResultRow {
     runs.sort_by_key(ClientObservations::longest_gap);
     let worst = runs.last().map(ClientObservations::longest_gap).unwrap_or_default();
-    let sum = |select: fn(&ClientObservations) -> [usize; 2]| {
+    let sum_failures = |select: fn(&ClientObservations) -> [usize; 2]| {
         runs.iter().map(select).fold([0, 0], |[first, second], [once, twice]| [first + once, second + twice])
     };
-    let [token_once, token_twice] = sum(|observations| observations.token_failures.get());
-    let [write_once, write_twice] = sum(|observations| observations.write_failures.get());
+    let [token_once, token_twice] = sum_failures(|observations| observations.token_failures.get());
+    let [write_once, write_twice] = sum_failures(|observations| observations.write_failures.get());
     let token_requests: usize = runs.iter().map(|observations| observations.token_requests.get()).sum();
     let median_value = runs.get(runs.len() / 2);
     let limit = median_value.map(|observations| observations.bottleneck.borrow().clone()).unwrap_or_default();

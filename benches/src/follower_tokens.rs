@@ -10,8 +10,8 @@ use crate::report::{Report, ResultRow};
 pub(crate) async fn run(cluster: &BenchCluster, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let requests = [token_request()];
-    let workload = |duration| RepeatWorkload::new(&requests, duration, "access_token");
-    let runs = measure::run_series(cluster, &cluster.target(follower)?, READERS, workload, RUN_DURATIONS).await?;
+    let build_workload = |duration| RepeatWorkload::new(&requests, duration, "access_token");
+    let runs = measure::run_series(cluster, &cluster.target(follower)?, READERS, build_workload, RUN_DURATIONS).await?;
     let name = format!("tokens, ES256, one follower, {READERS} connections");
     report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())

@@ -30,18 +30,18 @@ pub(crate) async fn run(
     let [follower, _] = cluster.followers()?;
     let target = cluster.target(follower)?;
     let requests = [request_with_token("/introspect", token)];
-    let workload = |duration| RepeatWorkload::new(&requests, duration, "\"active\":true");
+    let build_workload = |duration| RepeatWorkload::new(&requests, duration, "\"active\":true");
     if let Some(etcd) = etcd {
         etcd.run(etcd::KvWorkload::Puts { count: etcd::KEYS, bytes: VALUE_BYTES }, READERS).await?;
     }
-    load::run(&target, READERS, &workload(RUN_DURATIONS.warm_up)).await?;
+    load::run(&target, READERS, &build_workload(RUN_DURATIONS.warm_up)).await?;
     let mut runs = ClusterRuns::default();
     let mut gets = RunSeries::default();
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
             gets.add(etcd.run(etcd::KvWorkload::Gets(RUN_DURATIONS.run), READERS).await?);
         }
-        runs.add(measure::run_once(cluster, &target, READERS, &workload(RUN_DURATIONS.run)).await?);
+        runs.add(measure::run_once(cluster, &target, READERS, &build_workload(RUN_DURATIONS.run)).await?);
     }
     let name = format!("introspection of a {token_kind}, linearizable, one follower, {READERS} clients");
     let mut row = ResultRow::from_runs(format!("{name}{}", cluster.protocol_suffix()), &runs, WaitCause::RoundTrips)?;

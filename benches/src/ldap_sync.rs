@@ -36,12 +36,12 @@ async fn run_sync(cluster: &BenchCluster, count: usize) -> anyhow::Result<SyncRu
     let before = memory_mib(leader.process_id()?, "VmRSS")?;
     let start = Instant::now();
     let requested = leader.admin.post_empty(&format!("{path}/sync")).await?.expect_status(200)?.json()?;
-    let ended = async || {
+    let poll_report = async || {
         tokio::time::sleep(Duration::from_millis(100)).await;
         let source = leader.admin.get_json(&path).await.ok()?;
         source.pointer("/sync/last").filter(|_| source.pointer("/sync/answered") == requested.get("run")).cloned()
     };
-    let (report, _) = eventually("the sync has finished", SYNC_TIMEOUT, ended).await?;
+    let (report, _) = eventually("the sync has finished", SYNC_TIMEOUT, poll_report).await?;
     ensure!(report.get("read").and_then(Value::as_u64) == Some(count as u64), "{report}");
     Ok(SyncRun {
         per_second: f64::from(u32::try_from(count)?) / start.elapsed().as_secs_f64(),
@@ -63,8 +63,8 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
 
         let mut cluster = BenchCluster::start(dir).await?;
         cluster.restart(|site| site.config_sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
-        let members = |group: usize| (group..count).step_by(GROUPS).map(|number| Slapd::user_dn(&user_name(number)));
-        let groups = (0..GROUPS).map(|group| Slapd::group_entry(&format!("group{group}"), members(group)));
+        let member_dns = |group: usize| (group..count).step_by(GROUPS).map(|number| Slapd::user_dn(&user_name(number)));
+        let groups = (0..GROUPS).map(|group| Slapd::group_entry(&format!("group{group}"), member_dns(group)));
         let entries: String = (0..count).map(|number| Slapd::user_entry(&user_name(number))).chain(groups).collect();
         let slapd = Slapd::start(&entries, &cluster.processes.ca).await?;
         let mut settings = slapd.source_settings();

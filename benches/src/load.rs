@@ -175,8 +175,14 @@ async fn run_worker(
         let start = Instant::now();
         let response = connection.send(request).await?;
         elapsed.push(start.elapsed());
-        let text = || String::from_utf8_lossy(response.body());
-        ensure!(workload.accept(number, &response), "{} responded with {}: {}", spec.path, response.status(), text());
+        let body_text = || String::from_utf8_lossy(response.body());
+        ensure!(
+            workload.accept(number, &response),
+            "{} responded with {}: {}",
+            spec.path,
+            response.status(),
+            body_text()
+        );
         if let Some(pause) = target.think_time {
             tokio::time::sleep(pause).await;
         }

@@ -25,15 +25,15 @@ pub(crate) fn load_average() -> f64 {
 /// Describes the CPU model, the kernel version without its vendor suffix, and whether the machine is virtual.
 pub(crate) fn description() -> String {
     let cpu = read_to_string("/proc/cpuinfo").unwrap_or_default();
-    let field = |name: &str| cpu.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1));
+    let cpu_field = |name: &str| cpu.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1));
     let kernel = read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
     let kernel: Vec<&str> = kernel.split('.').take(2).collect();
-    let is_virtual = field("flags").is_some_and(|flags| flags.split(' ').any(|flag| flag == "hypervisor"));
+    let is_virtual = cpu_field("flags").is_some_and(|flags| flags.split(' ').any(|flag| flag == "hypervisor"));
     let machine = if is_virtual { ", virtual machine" } else { "" };
     format!(
         "{} × {}, Linux {}{machine}",
         available_cpus(),
-        field("model name").unwrap_or("unknown processor"),
+        cpu_field("model name").unwrap_or("unknown processor"),
         kernel.join(".")
     )
 }
@@ -68,9 +68,10 @@ fn process_time(pid: u32) -> Option<ProcessTime> {
     let text = read_to_string(format!("/proc/{pid}/stat")).ok()?;
     // The command name, in parentheses, may contain anything; utime is the 12th field after it.
     let fields: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
-    let ticks = |index: usize| fields.get(index)?.parse::<f64>().ok();
-    let sum = |index: usize| Some(Duration::from_secs_f64((ticks(index)? + ticks(index + 1)?) / TICKS_PER_SECOND));
-    Some(ProcessTime { own: sum(11)?, children: sum(13)? })
+    let ticks_at = |index: usize| fields.get(index)?.parse::<f64>().ok();
+    let cpu_time_at =
+        |index: usize| Some(Duration::from_secs_f64((ticks_at(index)? + ticks_at(index + 1)?) / TICKS_PER_SECOND));
+    Some(ProcessTime { own: cpu_time_at(11)?, children: cpu_time_at(13)? })
 }
 
 /// Returns the CPU time that a process has used.

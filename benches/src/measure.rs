@@ -112,10 +112,11 @@ pub(crate) async fn run_once(
         [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
     let [leader_before, first_before, second_before] = &before;
     let [leader, first, second] = &after;
-    let share = |after: &NodeSample, before: &NodeSample| CpuShare::new(after.cpu.saturating_sub(before.cpu), &rate);
+    let cpu_share =
+        |after: &NodeSample, before: &NodeSample| CpuShare::new(after.cpu.saturating_sub(before.cpu), &rate);
     let shares = CpuShares {
-        leader: share(leader, leader_before),
-        followers: [share(first, first_before), share(second, second_before)],
+        leader: cpu_share(leader, leader_before),
+        followers: [cpu_share(first, first_before), cpu_share(second, second_before)],
         generator,
     };
     let follower_delta = |name: &str| first.metrics.delta_since(&first_before.metrics, name);

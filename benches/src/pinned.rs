@@ -35,8 +35,8 @@ pub(crate) async fn measure<W: Workload>(
     let server_before = cpu_time(server);
     let generator_before = cpu_time(std::process::id());
     let rate = load::run(target, READERS, &workload(RUN_DURATIONS.run)).await?;
-    let share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
-    let server = share(cpu_time(server), server_before);
-    let load = share(cpu_time(std::process::id()), generator_before);
+    let cpu_share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
+    let server = cpu_share(cpu_time(server), server_before);
+    let load = cpu_share(cpu_time(std::process::id()), generator_before);
     Ok(PinnedRun { rate, server, generator: load })
 }

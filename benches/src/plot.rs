@@ -41,8 +41,8 @@ impl LoadCurve {
     /// Formats the points as text.
     pub(crate) fn describe(&self) -> String {
         let descriptions = self.points.iter().map(|LoadPoint { in_flight, per_second, p50, p99 }| {
-            let ms = |time: &Duration| time.as_secs_f64() * 1e3;
-            format!("{in_flight}: {per_second:.0} /s {:.1} {:.1}", ms(p50), ms(p99))
+            let to_millis = |time: &Duration| time.as_secs_f64() * 1e3;
+            format!("{in_flight}: {per_second:.0} /s {:.1} {:.1}", to_millis(p50), to_millis(p99))
         });
         format!("{} (in flight: rate, p50 and p99 in ms): {}", self.server, descriptions.collect::<Vec<_>>().join("; "))
     }

@@ -60,13 +60,13 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
     let mut results = Vec::new();
     for count in [10, 10_000] {
         save_policies(cluster, count).await?;
-        let request = |(index, id): (usize, &String)| {
+        let build_request = |(index, id): (usize, &String)| {
             let resource = json!({ "type": "Page", "id": (index * 47 % count).to_string() });
             let body =
                 json!({ "subject": { "type": "user", "id": id }, "action": { "name": "edit" }, "resource": resource });
             RequestSpec::post("/access/v1/evaluation", body.to_string().into())
         };
-        let requests: Vec<RequestSpec> = users.iter().enumerate().map(request).collect();
+        let requests: Vec<RequestSpec> = users.iter().enumerate().map(build_request).collect();
         // The first request compiles the policies.
         evaluator.send_once(&requests[0]).await?;
         let mut decision_runs = RunSeries::default();
@@ -149,14 +149,18 @@ async fn measure_dry_run(cluster: &BenchCluster, members: &[String], report: &mu
         loaded.add(rate?);
         elapsed = start.elapsed();
     }
-    let p99 = |rates: &RunSeries| anyhow::Ok(rates.median()?.p99.as_secs_f64() * 1e3);
+    let p99_millis = |rates: &RunSeries| anyhow::Ok(rates.median()?.p99.as_secs_f64() * 1e3);
     let row = ResultRow::new(
         format!("tokens during a dry run, {CLIENTS} paced clients, one follower: p99"),
-        p99(&loaded)?,
+        p99_millis(&loaded)?,
         "ms",
     );
     let note = format!("the dry run listed exactly the {} members in {:.1} s", members.len(), elapsed.as_secs_f64());
-    let without = format!("without a dry run {:.1} ms, ratio {:.2}", p99(&baseline)?, p99(&loaded)? / p99(&baseline)?);
+    let without = format!(
+        "without a dry run {:.1} ms, ratio {:.2}",
+        p99_millis(&baseline)?,
+        p99_millis(&loaded)? / p99_millis(&baseline)?
+    );
     report.add(row.with_comparison(&without).with_note(note));
     Ok(())
 }

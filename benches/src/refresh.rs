@@ -83,8 +83,8 @@ async fn measure(
     mode: RefreshMode,
 ) -> anyhow::Result<ClusterRuns> {
     let target = cluster.target_for(&families.application.client, cluster.followers()?)?;
-    let workload = |duration| RefreshWorkload::new(families, in_flight, duration, mode);
-    measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await
+    let build_workload = |duration| RefreshWorkload::new(families, in_flight, duration, mode);
+    measure::run_series(cluster, &target, in_flight, build_workload, RUN_DURATIONS).await
 }
 
 /// The parameters of a row of rotating refreshes.

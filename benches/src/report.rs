@@ -241,13 +241,14 @@ impl Report {
     }
 
     pub(crate) fn print(&self, heading: &str, machine_load: &MachineLoad) -> io::Result<()> {
-        let spread = |row: &ResultRow| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
-        let width = |column: fn(&ResultRow) -> &str| {
+        let format_spread =
+            |row: &ResultRow| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
+        let column_width = |column: fn(&ResultRow) -> &str| {
             self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default()
         };
-        let name = width(|row| &row.name);
-        let figure = width(|row| &row.formatted_value);
-        let limit = width(|row| &row.bottleneck).max(10);
+        let name = column_width(|row| &row.name);
+        let figure = column_width(|row| &row.formatted_value);
+        let limit = column_width(|row| &row.bottleneck).max(10);
         let mut out = io::stdout().lock();
         writeln!(out, "\n{heading}\n")?;
         writeln!(
@@ -259,7 +260,7 @@ impl Report {
             let ResultRow {
                 name: label, formatted_value: median, p50, p99, bottleneck: limit_text, comparison, ..
             } = row;
-            let range = spread(row);
+            let range = format_spread(row);
             let line = format!(
                 "{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {limit_text:limit$}  {comparison}"
             );

@@ -39,7 +39,7 @@ async fn add_federation(
         .post(&sources_path, &json!({ "id": format!("of-{count}"), "preset": "edugain", "settings": settings }))
         .await?
         .expect_status(201)?;
-    let loaded = async || {
+    let poll_read_count = async || {
         admin
             .get_json(&format!("{sources_path}/of-{count}"))
             .await
@@ -47,7 +47,7 @@ async fn add_federation(
             .pointer("/sync/last/read")
             .and_then(Value::as_u64)
     };
-    let (read, _) = eventually("the federation is loaded", Duration::from_secs(300), loaded).await?;
+    let (read, _) = eventually("the federation is loaded", Duration::from_secs(300), poll_read_count).await?;
     ensure!(read == count as u64, "loaded {read} of {count} identity providers");
     Ok(())
 }

@@ -153,16 +153,16 @@ pub(crate) async fn measure_reads(
     let [follower, _] = cluster.followers()?;
     let target = provisioner.target([follower], cluster)?;
     let gets = requests_by_id(&target, &lookups).await?;
-    let page = |paging: &str| vec![RequestSpec::get(list_path(paging))];
+    let page_requests = |paging: &str| vec![RequestSpec::get(list_path(paging))];
     let rows = [
         ("get user by ID".to_owned(), "\"userName\":", gets, READERS),
         ("`userName eq`".to_owned(), "\"totalResults\":1", lookups, READERS),
-        (format!("page of {PAGE_SIZE} by cursor"), "\"nextCursor\":", page("cursor="), READERS),
-        (format!("page of {PAGE_SIZE} with total count"), "\"totalResults\":", page(""), COUNTING_CLIENTS),
+        (format!("page of {PAGE_SIZE} by cursor"), "\"nextCursor\":", page_requests("cursor="), READERS),
+        (format!("page of {PAGE_SIZE} with total count"), "\"totalResults\":", page_requests(""), COUNTING_CLIENTS),
     ];
     for (name, needle, requests, clients) in rows {
-        let workload = |duration| RepeatWorkload::new(&requests, duration, needle);
-        let runs = measure::run_series(cluster, &target, clients, workload, RUN_DURATIONS).await?;
+        let build_workload = |duration| RepeatWorkload::new(&requests, duration, needle);
+        let runs = measure::run_series(cluster, &target, clients, build_workload, RUN_DURATIONS).await?;
         let name = format!("SCIM: {name}, {clients} clients, one follower, {users} users loaded");
         report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     }

@@ -93,12 +93,12 @@ pub(crate) async fn run(
     let (cookies, forms) = fill_login_forms(cluster, follower, users).await?;
     let target = cluster.target(follower)?.with_header(COOKIE, &cookies)?.with_distinct_sources();
     let position = Cell::new(0);
-    let workload = |duration| {
+    let build_workload = |duration| {
         // Use every user once before any user is used twice.
         let first = position.replace((position.get() + forms.len() / 2) % forms.len());
         SignInWorkload { forms: &forms, position: Cell::new(first), deadline: Instant::now() + duration }
     };
-    let runs = measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await?;
+    let runs = measure::run_series(cluster, &target, in_flight, build_workload, RUN_DURATIONS).await?;
     let run = runs.median()?;
     let hash = measure_hash_time()?;
     let threads = POOL_THREADS.min(in_flight);

@@ -61,8 +61,8 @@ async fn sign_in_with_retry(
         if response.status() == StatusCode::SEE_OTHER {
             return Ok(());
         }
-        let text = || String::from_utf8_lossy(response.body());
-        ensure!(response.status() == StatusCode::SERVICE_UNAVAILABLE, "/login: {} {}", response.status(), text());
+        let body_text = || String::from_utf8_lossy(response.body());
+        ensure!(response.status() == StatusCode::SERVICE_UNAVAILABLE, "/login: {} {}", response.status(), body_text());
         rejected.set(rejected.get() + 1);
         let after = response.headers().get(RETRY_AFTER).and_then(|after| after.to_str().ok()?.parse().ok());
         tokio::time::sleep(Duration::from_secs(after.unwrap_or(1))).await;

@@ -94,12 +94,12 @@ impl<'a> GrantServer<'a> {
     async fn measure(&self, scenario: GrantScenario) -> anyhow::Result<PinnedRun> {
         match scenario {
             GrantScenario::Polls => {
-                let workload = |duration| PollWorkload(RepeatWorkload::new(&self.polls, duration, ""));
-                pinned::measure(self.target, self.pid, workload).await
+                let build_workload = |duration| PollWorkload(RepeatWorkload::new(&self.polls, duration, ""));
+                pinned::measure(self.target, self.pid, build_workload).await
             }
             GrantScenario::Exchanges => {
-                let workload = |duration| RepeatWorkload::new(&self.exchange, duration, "access_token");
-                pinned::measure(self.target, self.pid, workload).await
+                let build_workload = |duration| RepeatWorkload::new(&self.exchange, duration, "access_token");
+                pinned::measure(self.target, self.pid, build_workload).await
             }
         }
     }

@@ -96,12 +96,12 @@ impl SuiteSelection {
     /// When a name is unknown.
     pub(crate) fn parse(text: &str) -> anyhow::Result<Self> {
         let find = |name: &str| Suite::ALL.into_iter().find(|suite| suite.name() == name);
-        let suite = |name| {
+        let parse_suite = |name| {
             find(name).with_context(|| {
                 format!("unknown suite {name:?}: expected one of {}", Suite::ALL.map(Suite::name).join(", "))
             })
         };
-        text.split(',').map(suite).collect::<anyhow::Result<_>>().map(Self)
+        text.split(',').map(parse_suite).collect::<anyhow::Result<_>>().map(Self)
     }
 
     pub(crate) fn contains(&self, suite: Suite) -> bool {

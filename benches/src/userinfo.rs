@@ -19,8 +19,8 @@ pub(crate) async fn run(
     let [follower, _] = cluster.followers()?;
     let target = cluster.target(follower)?.with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
     let requests = [RequestSpec::get("/userinfo".to_owned())];
-    let workload = |duration| RepeatWorkload::new(&requests, duration, "\"sub\":");
-    let runs = measure::run_series(cluster, &target, READERS, workload, RUN_DURATIONS).await?;
+    let build_workload = |duration| RepeatWorkload::new(&requests, duration, "\"sub\":");
+    let runs = measure::run_series(cluster, &target, READERS, build_workload, RUN_DURATIONS).await?;
     let name = format!("userinfo with a {token_kind}, linearizable, one follower, {READERS} clients");
     report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())

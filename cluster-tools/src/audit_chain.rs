@@ -239,9 +239,9 @@ mod tests {
         fn with_records(count: u64) -> Self {
             let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
             let point = key.public_key().as_ref()[1..].to_vec();
-            let part = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+            let encode_base64 = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
             let jwk = json!({
-                "kty": "EC", "crv": "P-256", "kid": "k", "alg": "ES256", "x": part(&point[..32]), "y": part(&point[32..]),
+                "kty": "EC", "crv": "P-256", "kid": "k", "alg": "ES256", "x": encode_base64(&point[..32]), "y": encode_base64(&point[32..]),
             });
             let anchors = ChainAnchors {
                 chain: "vo".to_owned(),
@@ -280,10 +280,10 @@ mod tests {
         }
 
         fn checkpoint(&self, count: u64, head: &str) -> String {
-            let part = |value: serde_json::Value| BASE64_URL_SAFE_NO_PAD.encode(value.to_string());
+            let encode_json = |value: serde_json::Value| BASE64_URL_SAFE_NO_PAD.encode(value.to_string());
             let claims =
                 json!({"purpose": "audit-checkpoint", "chain": "vo", "count": count, "head": head, "at_ms": 1});
-            let text = format!("{}.{}", part(json!({"alg": "ES256", "kid": "k"})), part(claims));
+            let text = format!("{}.{}", encode_json(json!({"alg": "ES256", "kid": "k"})), encode_json(claims));
             let signature = self.key.sign(&SystemRandom::new(), text.as_bytes()).unwrap();
             format!("{text}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature))
         }

@@ -174,8 +174,8 @@ impl CliError {
     pub(crate) fn from_response(status: u16, body: &[u8]) -> Self {
         let problem: ProblemDetails = serde_json::from_slice(body).unwrap_or_default();
         let kind = problem.kind.strip_prefix("urn:woad:problem:").map(str::to_owned);
-        let fallback = || format!("the node rejected the request with status {status}{NO_REASON_SUFFIX}");
-        let detail = if problem.detail.is_empty() { fallback() } else { problem.detail };
+        let fallback_detail = || format!("the node rejected the request with status {status}{NO_REASON_SUFFIX}");
+        let detail = if problem.detail.is_empty() { fallback_detail() } else { problem.detail };
         match (status, kind.as_deref()) {
             (503, Some("outcome-unknown")) => Self::OutcomeUnknown(detail),
             (503, _) => Self::Unavailable(detail),
@@ -278,10 +278,13 @@ mod tests {
 
     #[test]
     fn io_errors_are_described_without_errno() {
-        let error = |code| describe_io_error(&io::Error::from_raw_os_error(code));
+        let describe_errno = |code| describe_io_error(&io::Error::from_raw_os_error(code));
         // ENOENT, EEXIST, EPIPE
-        assert_eq!([error(2), error(17), error(32)].map(|text| text.contains("os error")), [false; 3]);
-        assert_eq!(error(32), "broken pipe");
+        assert_eq!(
+            [describe_errno(2), describe_errno(17), describe_errno(32)].map(|text| text.contains("os error")),
+            [false; 3]
+        );
+        assert_eq!(describe_errno(32), "broken pipe");
         assert_eq!(describe_io_error(&io::Error::other("is larger than 1 KiB")), "is larger than 1 KiB");
     }
 }

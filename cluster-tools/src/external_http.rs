@@ -46,7 +46,7 @@ pub(crate) fn build_client(
 
 /// Sends a request and returns the response's status and body. `server_url` identifies the server in errors.
 pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u16, Vec<u8>), CliError> {
-    let unreachable = |error: reqwest::Error| {
+    let unreachable_error = |error: reqwest::Error| {
         // The request's URL may contain a secret.
         let error = error.without_url();
         let cause = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source()).last();
@@ -55,9 +55,9 @@ pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u
             reason: cause.map(ToString::to_string).unwrap_or_default(),
         }
     };
-    let mut response = request.send().await.map_err(unreachable)?;
+    let mut response = request.send().await.map_err(unreachable_error)?;
     let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
+    while let Some(chunk) = response.chunk().await.map_err(unreachable_error)? {
         body.extend_from_slice(&chunk);
         if body.len() > MAX_RESPONSE_BYTES {
             return Err(CliError::Aborted(format!("the response from {server_url} is larger than 256 MiB")));

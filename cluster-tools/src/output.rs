@@ -26,13 +26,13 @@ pub(crate) enum OutputFormat {
 impl OutputFormat {
     /// Extracts the requested format from a command line that could not be parsed.
     pub(crate) fn from_raw_args(args: &[OsString]) -> Self {
-        let text = |arg: &OsString| arg.to_str().unwrap_or_default().to_owned();
-        let value = |(index, arg): (usize, &OsString)| match text(arg).as_str() {
-            "-o" | "--output" => args.get(index + 1).map(text),
+        let to_text = |arg: &OsString| arg.to_str().unwrap_or_default().to_owned();
+        let output_value = |(index, arg): (usize, &OsString)| match to_text(arg).as_str() {
+            "-o" | "--output" => args.get(index + 1).map(to_text),
             arg => arg.strip_prefix("--output=").or_else(|| arg.strip_prefix("-o")).map(str::to_owned),
         };
         let parse = |value: String| Self::from_str(&value, true).ok();
-        args.iter().enumerate().filter_map(value).filter_map(parse).next_back().unwrap_or(Self::Table)
+        args.iter().enumerate().filter_map(output_value).filter_map(parse).next_back().unwrap_or(Self::Table)
     }
 
     /// Prints a response. With `--stale`, JSON and YAML output include the age of the data as a field; tables come with

@@ -37,9 +37,9 @@ pub(crate) fn render_columns(headings: &[&str], rows: &[Vec<String>]) -> String 
 fn render_for_screen(screen: ScreenSettings, headings: &[&str], rows: &[Vec<String>]) -> String {
     let headings: Vec<String> = headings.iter().map(|text| (*text).to_owned()).collect();
     let all_rows = || std::iter::once(&headings).chain(rows);
-    let width =
+    let column_width =
         |column: usize| all_rows().filter_map(|row| row.get(column)).map(|cell| cell.width()).max().unwrap_or_default();
-    let mut widths: Vec<usize> = (0..headings.len()).map(width).collect();
+    let mut widths: Vec<usize> = (0..headings.len()).map(column_width).collect();
     if let Some(available) = screen.width {
         shrink_to_fit(&mut widths, available);
     }

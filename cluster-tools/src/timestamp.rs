@@ -27,11 +27,11 @@ pub(crate) fn parse_timestamp(text: &str) -> Result<EpochMillis, String> {
     let text = text.trim();
     // A date without a time is left to `parse_start` and `parse_end`, because it could mean the beginning or the end of
     // that day.
-    let local =
+    let parse_local =
         || DateTime::strptime("%Y-%m-%d %H:%M", text).ok().or_else(|| text.parse().ok().filter(|_| text.contains(':')));
     let parsed = text.parse::<Timestamp>().ok();
     let parsed = parsed
-        .or_else(|| Some(local()?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp()))
+        .or_else(|| Some(parse_local()?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp()))
         .ok_or_else(invalid)?;
     // Zero means "not set" in stored records.
     u64::try_from(parsed.as_millisecond()).ok().filter(|millis| *millis > 0).map(EpochMillis).ok_or_else(invalid)
@@ -63,8 +63,8 @@ pub(crate) fn parse_until(text: &str) -> Result<EpochMillis, String> {
 }
 
 fn parse_range_bound(text: &str, pick_day: fn(Date) -> Option<Date>) -> Result<EpochMillis, String> {
-    let ago = || Timestamp::now().checked_sub(humantime::parse_duration(text.trim()).ok()?).ok();
-    let at = parse_day_boundary(text, pick_day).or_else(ago);
+    let parse_ago = || Timestamp::now().checked_sub(humantime::parse_duration(text.trim()).ok()?).ok();
+    let at = parse_day_boundary(text, pick_day).or_else(parse_ago);
     at.map_or_else(
         || parse_timestamp(text).map_err(|invalid| format!("{invalid}; or a duration ago, such as 2h")),
         to_epoch_millis,

@@ -274,11 +274,11 @@ fn remote_access_requires_an_operator_token() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let listener_thread = thread::spawn(move || listener.accept().map(drop).is_ok());
-    let status = |command: &mut Command| command.args(["--url", &url, "cluster", "status"]).output().unwrap();
-    let output = status(&mut command());
+    let run_status = |command: &mut Command| command.args(["--url", &url, "cluster", "status"]).output().unwrap();
+    let output = run_status(&mut command());
     assert_eq!(exit_code(&output), 2, "{}", stderr_of(&output));
     assert!(!listener_thread.is_finished(), "no request is sent without a token");
-    let output = status(command().env("WOAD_OPERATOR_TOKEN", "0123456789abcdef0123456789abcdef"));
+    let output = run_status(command().env("WOAD_OPERATOR_TOKEN", "0123456789abcdef0123456789abcdef"));
     assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
     assert!(listener_thread.join().unwrap());
 }
@@ -313,13 +313,13 @@ fn an_error_about_a_source_setting_names_its_option() {
 #[test]
 fn a_demo_whose_nodes_do_not_run_fails_and_leaves_nothing() {
     let dir = tempfile::tempdir().unwrap();
-    let program = |name: &str, script: &str| {
+    let write_script = |name: &str, script: &str| {
         let path = dir.path().join(name);
         fs::write(&path, script).unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o700)).unwrap();
         path
     };
-    let demo = |binary: &Path| {
+    let run_demo = |binary: &Path| {
         let temporary = dir.path().join("tmp");
         fs::create_dir_all(&temporary).unwrap();
         let output = command()
@@ -331,11 +331,11 @@ fn a_demo_whose_nodes_do_not_run_fails_and_leaves_nothing() {
         assert_eq!(fs::read_dir(&temporary).unwrap().count(), 0, "the temporary directory is removed");
         output
     };
-    let output = demo(&dir.path().join("none"));
+    let output = run_demo(&dir.path().join("none"));
     assert_eq!(exit_code(&output), 1);
     assert!(stderr_of(&output).contains("does not exist"), "{}", stderr_of(&output));
 
-    let output = demo(&program("dies", "#!/bin/sh\necho last words, folder $(stat -c %a ..) >&2\nexit 7\n"));
+    let output = run_demo(&write_script("dies", "#!/bin/sh\necho last words, folder $(stat -c %a ..) >&2\nexit 7\n"));
     assert_eq!(exit_code(&output), 1);
     assert!(stdout_of(&output).contains("last words, folder 700"), "{}", stdout_of(&output));
     assert!(

@@ -59,11 +59,11 @@ fn request_body(node: &FakeNode, index: usize) -> Value {
 fn body_matches(actual: &Value, expected: &Value) -> bool {
     match (actual, expected) {
         (Value::Object(actual), Value::Object(expected)) => {
-            let empty = |value: &Value| value == "" || value == false || value == 0;
-            let member = |(name, value): (&String, &Value)| {
-                expected.get(name).map_or(empty(value), |item| body_matches(value, item))
+            let is_empty = |value: &Value| value == "" || value == false || value == 0;
+            let matches_field = |(name, value): (&String, &Value)| {
+                expected.get(name).map_or(is_empty(value), |item| body_matches(value, item))
             };
-            actual.iter().all(member) && expected.keys().all(|name| actual.contains_key(name))
+            actual.iter().all(matches_field) && expected.keys().all(|name| actual.contains_key(name))
         }
         (Value::Array(actual), Value::Array(expected)) => {
             actual.len() == expected.len() && actual.iter().zip(expected).all(|(one, other)| body_matches(one, other))
@@ -282,8 +282,8 @@ fn rejection_is_json_when_json_output_is_requested() {
 
 #[test]
 fn name_conflict_identifies_the_existing_user() {
-    let taken = |kind: &str| PROBLEM.replace("KIND", kind);
-    let node = FakeNode::with_responses(&[(409, &taken("name-taken")), (200, r#"{"user_name":"marie"}"#)]);
+    let conflict_body = |kind: &str| PROBLEM.replace("KIND", kind);
+    let node = FakeNode::with_responses(&[(409, &conflict_body("name-taken")), (200, r#"{"user_name":"marie"}"#)]);
     let output = run(node.socket(), "user create vo Marie");
     assert!(
         stderr_of(&output).contains("the user name Marie is taken by marie; woadctl user show marie"),
@@ -291,8 +291,8 @@ fn name_conflict_identifies_the_existing_user() {
         stderr_of(&output)
     );
     let node = FakeNode::with_responses(&[
-        (409, &taken("email-taken")),
-        (404, &taken("no-such-user")),
+        (409, &conflict_body("email-taken")),
+        (404, &conflict_body("no-such-user")),
         (200, r#"{"users":[{"user_name":"marie"}]}"#),
     ]);
     let output = run(node.socket(), "user update vo ann --email m@x");

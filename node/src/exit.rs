@@ -22,8 +22,8 @@ pub const CONFIG: u8 = 78;
 pub fn code_for(error: &anyhow::Error) -> ExitCode {
     let code = error.chain().find_map(|cause| {
         let fatal_code = cause.downcast_ref().and_then(code_for_fatal_error);
-        let data_dir = || cause.downcast_ref::<UnwritableDirError>().map(|_| CONFIG);
-        fatal_code.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir)
+        let data_dir_code = || cause.downcast_ref::<UnwritableDirError>().map(|_| CONFIG);
+        fatal_code.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir_code)
     });
     code.map_or(ExitCode::FAILURE, ExitCode::from)
 }
@@ -68,27 +68,27 @@ mod tests {
 
     #[test]
     fn cause_is_not_repeated() {
-        let file = || std::io::Error::other("is not text");
-        let load_error = crate::config::ConfigLoadError::Read { path: "a.toml".into(), source: file() };
+        let io_error = || std::io::Error::other("is not text");
+        let load_error = crate::config::ConfigLoadError::Read { path: "a.toml".into(), source: io_error() };
         assert_eq!(format_error(&anyhow::Error::new(load_error)), "a.toml: is not text");
-        assert_eq!(format_error(&anyhow::Error::new(file()).context("a.toml")), "a.toml: is not text");
+        assert_eq!(format_error(&anyhow::Error::new(io_error()).context("a.toml")), "a.toml: is not text");
     }
 
     #[test]
     fn exit_code_is_found_at_any_depth_of_the_error_chain() {
-        let text = || "why".to_owned();
+        let sample_reason = || "why".to_owned();
         let start = |error: StartError| anyhow::Error::new(RunError::Open(StoreOpenError::Start(Box::new(error))));
         for (error, expected) in [
-            (start(StartError::Damaged { reason: text() }), REJOIN),
-            (start(StartError::MismatchedFiles(text())), REJOIN),
-            (start(StartError::Disk(text())), DISK),
-            (start(StartError::Apply(text())), SOFTWARE),
+            (start(StartError::Damaged { reason: sample_reason() }), REJOIN),
+            (start(StartError::MismatchedFiles(sample_reason())), REJOIN),
+            (start(StartError::Disk(sample_reason())), DISK),
+            (start(StartError::Apply(sample_reason())), SOFTWARE),
             (start(StartError::UnsupportedLevel { found: 2, supported: 1 }), SOFTWARE),
             (start(StartError::Locked("/".into())), 1),
-            (anyhow::Error::new(RunError::StoreFailed(FatalError::Damaged(text()))), REJOIN),
-            (anyhow::Error::new(RunError::StoreFailed(FatalError::Disk(text()))), DISK),
-            (anyhow::Error::new(RunError::StoreFailed(FatalError::Apply(text()))), SOFTWARE),
-            (anyhow::Error::new(RunError::StoreFailed(FatalError::Raft(text()))), 1),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Damaged(sample_reason()))), REJOIN),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Disk(sample_reason()))), DISK),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Apply(sample_reason()))), SOFTWARE),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Raft(sample_reason()))), 1),
             (anyhow::Error::new(RunError::StoreStopTimeout), 1),
         ] {
             assert_eq!(code_for(&error), ExitCode::from(expected), "{error:#}");

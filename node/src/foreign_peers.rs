@@ -64,7 +64,7 @@ impl ForeignPeers {
         addresses.extend(self.remote.lock().iter());
         addresses.sort_unstable();
         addresses.dedup();
-        let finding = |from: &IpAddr| HealthFinding {
+        let to_finding = |from: &IpAddr| HealthFinding {
             code: "other-cluster",
             node: None,
             message: format!("a node of another cluster is connecting from {from} and being rejected"),
@@ -73,7 +73,7 @@ impl ForeignPeers {
                 .to_owned(),
             seconds: None,
         };
-        addresses.iter().map(finding).collect()
+        addresses.iter().map(to_finding).collect()
     }
 }
 
@@ -84,11 +84,11 @@ mod tests {
     #[test]
     fn only_nodes_of_another_cluster_are_reported() {
         let callers = ForeignPeers::default();
-        let from = |last: u8| Some(IpAddr::from([192, 0, 2, last]));
-        callers.record(&RejectedPeer { kind: "handshake", ip: from(1), count: 1 });
+        let peer_ip = |last: u8| Some(IpAddr::from([192, 0, 2, last]));
+        callers.record(&RejectedPeer { kind: "handshake", ip: peer_ip(1), count: 1 });
         callers.record(&RejectedPeer { kind: OTHER_CLUSTER, ip: None, count: 1 });
         assert!(callers.findings().is_empty() && callers.to_json().is_none());
-        callers.record(&RejectedPeer { kind: OTHER_CLUSTER, ip: from(7), count: 3 });
+        callers.record(&RejectedPeer { kind: OTHER_CLUSTER, ip: peer_ip(7), count: 3 });
         let findings = callers.findings();
         assert!(findings.len() == 1 && findings[0].message.contains("192.0.2.7"), "{findings:?}");
         assert_eq!(callers.to_json().as_deref(), Some(r#"["192.0.2.7"]"#));

@@ -64,7 +64,7 @@ impl HealthAssessment {
 }
 
 fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
-    let millis = |age: Duration| u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
+    let to_millis = |age: Duration| u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
     let check = |name, ok, observed| ReadinessCheck { name, ok, observed };
     vec![
         check("member", health.initialised, json!(health.initialised)),
@@ -74,7 +74,7 @@ fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
         check(
             "quorum",
             health.quorum_age.is_some_and(|age| age <= MAX_QUORUM_AGE),
-            json!({"age_ms": health.quorum_age.map(millis)}),
+            json!({"age_ms": health.quorum_age.map(to_millis)}),
         ),
         check("lag", health.apply_lag <= MAX_APPLY_LAG, json!({"entries": health.apply_lag})),
         check("unsealed", !health.sealed, json!(!health.sealed)),

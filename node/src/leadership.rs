@@ -72,11 +72,11 @@ mod tests {
 
     #[test]
     fn a_leader_without_a_recent_quorum_does_not_lead() {
-        let leads =
+        let is_leading =
             |leader, quorum_age| leads_with_quorum(&NodeHealth { leader, quorum_age, ..NodeHealth::default() }, 1);
-        assert!(leads(Some(1), Some(MAX_QUORUM_AGE)));
-        assert!(!leads(Some(1), Some(MAX_QUORUM_AGE + Duration::from_millis(1))));
-        assert!(!leads(Some(1), None));
-        assert!(!leads(Some(2), Some(Duration::ZERO)));
+        assert!(is_leading(Some(1), Some(MAX_QUORUM_AGE)));
+        assert!(!is_leading(Some(1), Some(MAX_QUORUM_AGE + Duration::from_millis(1))));
+        assert!(!is_leading(Some(1), None));
+        assert!(!is_leading(Some(2), Some(Duration::ZERO)));
     }
 }

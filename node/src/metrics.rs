@@ -212,7 +212,7 @@ const fn type_name(kind: MetricType) -> &'static str {
 #[must_use]
 pub fn describe_families(registry: &Registry) -> BTreeMap<String, MetricDescription> {
     let gathered = registry.gather();
-    let labels = |family: &MetricFamily| {
+    let label_names = |family: &MetricFamily| {
         let first = family.get_metric().first();
         first.map_or_else(Vec::new, |metric| metric.get_label().iter().map(|pair| pair.name().to_owned()).collect())
     };
@@ -220,7 +220,7 @@ pub fn describe_families(registry: &Registry) -> BTreeMap<String, MetricDescript
         let description = MetricDescription {
             kind: type_name(family.get_field_type()),
             help: family.help().to_owned(),
-            labels: labels(family),
+            labels: label_names(family),
         };
         (family.name().to_owned(), description)
     });

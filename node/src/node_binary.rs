@@ -148,11 +148,11 @@ impl NodeBinary {
         let run = || command.args(args).env_remove("NOTIFY_SOCKET").output();
         // This takes a few milliseconds, which must not block the runtime's other tasks.
         let output = tokio::task::block_in_place(run).map_err(|error| format!("{}: {error}", self.path.display()))?;
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
+        let to_text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
         if output.status.success() {
-            return Ok(text(&output.stdout));
+            return Ok(to_text(&output.stdout));
         }
-        let printed = [text(&output.stdout), text(&output.stderr)].join("\n");
+        let printed = [to_text(&output.stdout), to_text(&output.stderr)].join("\n");
         Err(format!("{} {}: {}\n{}", self.path.display(), args.join(" "), output.status, printed.trim()))
     }
 
@@ -243,22 +243,23 @@ mod tests {
 
     #[test]
     fn node_keeps_running_when_the_installed_binary_could_not_open_its_data() {
-        let json = |text: &str| -> Value { serde_json::from_str(text).unwrap() };
+        let parse_json = |text: &str| -> Value { serde_json::from_str(text).unwrap() };
         let script_for = |level| [("--version", "woad 9"), ("supported-level", level), ("check-config", "")];
         let first = vec![("--version", "woad 0.1.0"), ("check-config", "")];
         let second = [first.clone(), vec![("restore --help", "")]].concat();
         for (responses, supported_level) in [(script_for("3").to_vec(), 3), (first, 1), (second, 2)] {
             let (program, _folder) = node_with_replaced_binary(&responses);
-            let error_at = |level| json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
+            let error_at =
+                |level| parse_json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
             let error = error_at(supported_level + 1);
             let none = error_at(supported_level);
             assert!(
                 error.contains(&format!("supports cluster levels up to {supported_level},")) && none == "null",
                 "{error}"
             );
-            let rejection = json(&program.restart(supported_level + 1));
+            let rejection = parse_json(&program.restart(supported_level + 1));
             assert!(rejection["refused"].is_string() && !program.stop.is_cancelled(), "{rejection}");
-            assert_eq!(json(&program.restart(supported_level))["restarts"], true);
+            assert_eq!(parse_json(&program.restart(supported_level))["restarts"], true);
             assert!(program.is_restarting() && program.stop.is_cancelled());
         }
     }

@@ -138,8 +138,8 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Recove
         Some(path) => Some(OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?),
         None => None,
     };
-    let steps = |view: &View<'_>| recovery_steps(view, args.keep_tokens);
-    let recovered = recovery::recover(options, &confirmation, &steps).await.inspect_err(|_| {
+    let build_steps = |view: &View<'_>| recovery_steps(view, args.keep_tokens);
+    let recovered = recovery::recover(options, &confirmation, &build_steps).await.inspect_err(|_| {
         if let Some(path) = &args.bundle {
             // We created this file, and it is still empty.
             let _ = std::fs::remove_file(path);

@@ -32,8 +32,8 @@ fn collect_stats(metrics: &NodeMetrics) -> BTreeMap<String, f64> {
     for family in metrics.registry().gather() {
         let Some((name, group_by)) = REPORTED_METRICS.iter().find(|(name, _)| *name == family.name()) else { continue };
         for metric in family.get_metric() {
-            let label = |label_name: &&str| metric.get_label().iter().find(|pair| pair.name() == *label_name);
-            let labels = group_by.iter().map(|label_name| label(label_name).map_or("", |pair| pair.value()));
+            let find_label = |label_name: &&str| metric.get_label().iter().find(|pair| pair.name() == *label_name);
+            let labels = group_by.iter().map(|label_name| find_label(label_name).map_or("", |pair| pair.value()));
             let key = std::iter::once(*name).chain(labels).collect::<Vec<_>>().join(" ");
             let mut add = |key: String, value: f64| *totals.entry(key).or_default() += value;
             match family.get_field_type() {

@@ -53,13 +53,13 @@ impl StartupTimeoutExtender {
             return Self(None);
         }
         let (stop_tx, stop_rx) = channel();
-        let extend = move || {
+        let extend_timeout = move || {
             notify(&[NotifyState::Status("loading data"), NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
             while stop_rx.recv_timeout(EXTEND_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 notify(&[NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
             }
         };
-        let started = thread::Builder::new().name("more-time".to_owned()).spawn(extend);
+        let started = thread::Builder::new().name("more-time".to_owned()).spawn(extend_timeout);
         if let Err(error) = started {
             tracing::warn!(%error, "cannot spawn the thread that extends systemd's startup timeout");
         }

@@ -53,11 +53,11 @@ pub fn metrics_chunk(metrics: &NodeMetrics, chunk: usize) -> Option<String> {
 /// Returns as many recent failed requests as fit, newest first.
 fn recent_failed_requests() -> Vec<Value> {
     let mut bytes = 0;
-    let fits = |request: &Value| {
+    let fits_budget = |request: &Value| {
         bytes += request.to_string().len();
         bytes <= MAX_FAILED_REQUEST_BYTES
     };
-    log::failed_requests().into_iter().take_while(fits).collect()
+    log::failed_requests().into_iter().take_while(fits_budget).collect()
 }
 
 /// Splits the non-zero metrics, without their descriptions, into chunks that each fit in a response.

@@ -304,7 +304,7 @@ fn unusable_configuration_is_detected_before_startup() {
 
 #[test]
 fn plain_http_requires_loopback_or_trusted_proxies() {
-    let plain = |listen: &str, proxies: &str| {
+    let plain_http_errors = |listen: &str, proxies: &str| {
         let env = [
             ("WOAD_HTTPS_PLAIN", "true"),
             ("WOAD_HTTPS_LISTEN", listen),
@@ -314,9 +314,9 @@ fn plain_http_requires_loopback_or_trusted_proxies() {
         ];
         errors(&load_config(None, &env).unwrap())
     };
-    assert_eq!(plain("127.0.0.1:8080", "[]"), Vec::<String>::new());
-    assert_eq!(plain("0.0.0.0:8080", "10.0.0.0/24"), Vec::<String>::new());
-    assert_eq!(plain("0.0.0.0:8080", "[]").len(), 1);
+    assert_eq!(plain_http_errors("127.0.0.1:8080", "[]"), Vec::<String>::new());
+    assert_eq!(plain_http_errors("0.0.0.0:8080", "10.0.0.0/24"), Vec::<String>::new());
+    assert_eq!(plain_http_errors("0.0.0.0:8080", "[]").len(), 1);
 }
 
 #[test]

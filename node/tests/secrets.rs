@@ -99,50 +99,50 @@ async fn no_secret_is_logged_at_any_level() {
     let realm = format!(r#"{{"id":"vo","issuer":"http://{https}"}}"#);
     let local = UnixStream::connect(&socket).await.unwrap();
     assert_eq!(send_request(local, "POST /v1/realms", json, &realm).await.0, 201);
-    let operator = |token: &str| format!("{json}authorization: Bearer {token}\r\n");
+    let operator_headers = |token: &str| format!("{json}authorization: Bearer {token}\r\n");
     let client = r#"{"client_id":"robot","client":{"client_name":"a robot","grant_types":["client_credentials"],
         "scope":"openid","allow_introspection":true}}"#;
     let clients = "POST /v1/realms/vo/clients";
     let wrong = format!("{OPERATOR_TOKEN}x");
-    let by_tcp = async || TcpStream::connect(operations).await.unwrap();
-    assert_eq!(send_request(by_tcp().await, clients, &operator(&wrong), client).await.0, 401);
-    let (status, created) = send_request(by_tcp().await, clients, &operator(OPERATOR_TOKEN), client).await;
+    let connect_tcp = async || TcpStream::connect(operations).await.unwrap();
+    assert_eq!(send_request(connect_tcp().await, clients, &operator_headers(&wrong), client).await.0, 401);
+    let (status, created) = send_request(connect_tcp().await, clients, &operator_headers(OPERATOR_TOKEN), client).await;
     assert_eq!(status, 201, "{created}");
     let old = created["client_secret"].as_str().unwrap().to_owned();
     let rotate = "POST /v1/realms/vo/clients/robot/rotate-secret";
-    let (_, rotated) = send_request(by_tcp().await, rotate, &operator(OPERATOR_TOKEN), "").await;
+    let (_, rotated) = send_request(connect_tcp().await, rotate, &operator_headers(OPERATOR_TOKEN), "").await;
     let secret = rotated["client_secret"].as_str().unwrap().to_owned();
 
     let host = format!("host: {https}\r\n");
-    let basic = |secret: &str| basic_auth_header("robot", secret);
-    let form = async |line: &str, authorization: &str, body: &str| {
+    let basic_auth = |secret: &str| basic_auth_header("robot", secret);
+    let send_form = async |line: &str, authorization: &str, body: &str| {
         let head = if authorization.is_empty() { String::new() } else { format!("authorization: {authorization}\r\n") };
         send_request(TcpStream::connect(https).await.unwrap(), line, &format!("{host}{FORM}{head}"), body).await
     };
     let grant = "grant_type=client_credentials";
-    let (status, response) = form("POST /token", &basic(&secret), grant).await;
+    let (status, response) = send_form("POST /token", &basic_auth(&secret), grant).await;
     assert_eq!(status, 200, "{response}");
     let token = response["access_token"].as_str().unwrap().to_owned();
     let with_token = format!("token={token}");
-    assert_eq!(form("POST /introspect", &basic(&secret), &with_token).await.1["active"], true);
+    assert_eq!(send_form("POST /introspect", &basic_auth(&secret), &with_token).await.1["active"], true);
     for (line, authorization, body, status) in [
-        ("POST /token", basic(&old), grant.to_owned(), 401),
+        ("POST /token", basic_auth(&old), grant.to_owned(), 401),
         ("POST /token", format!("Bearer {token}"), grant.to_owned(), 401),
         // The secret in the wrong field, position or format.
         ("POST /token", basic_auth_header(&secret, "robot"), grant.to_owned(), 401),
         ("POST /token", String::new(), format!("{grant}&client_id={secret}&client_secret=robot"), 401),
-        ("POST /token", basic(&secret), format!("{grant}&client_secret={secret}x"), 400),
-        ("POST /token", basic(&secret), format!("grant_type={secret}"), 400),
-        ("POST /token", basic(&secret), format!("{grant}&expires_in={secret}"), 400),
-        ("POST /token", basic(&secret), format!("{grant}&scope=%22{token}"), 400),
-        (&format!("POST /token?client_secret={secret}"), basic(&secret), grant.to_owned(), 400),
-        (&format!("POST /introspect?token={token}"), basic(&secret), with_token.clone(), 400),
-        (&format!("GET /{token}"), basic(&secret), String::new(), 404),
-        ("POST /introspect", basic(&secret), format!("token={token}x"), 200),
-        ("POST /revoke", basic(&secret), with_token.clone(), 200),
-        ("POST /introspect", basic(&secret), with_token.clone(), 200),
+        ("POST /token", basic_auth(&secret), format!("{grant}&client_secret={secret}x"), 400),
+        ("POST /token", basic_auth(&secret), format!("grant_type={secret}"), 400),
+        ("POST /token", basic_auth(&secret), format!("{grant}&expires_in={secret}"), 400),
+        ("POST /token", basic_auth(&secret), format!("{grant}&scope=%22{token}"), 400),
+        (&format!("POST /token?client_secret={secret}"), basic_auth(&secret), grant.to_owned(), 400),
+        (&format!("POST /introspect?token={token}"), basic_auth(&secret), with_token.clone(), 400),
+        (&format!("GET /{token}"), basic_auth(&secret), String::new(), 404),
+        ("POST /introspect", basic_auth(&secret), format!("token={token}x"), 200),
+        ("POST /revoke", basic_auth(&secret), with_token.clone(), 200),
+        ("POST /introspect", basic_auth(&secret), with_token.clone(), 200),
     ] {
-        let response = form(line, &authorization, &body).await;
+        let response = send_form(line, &authorization, &body).await;
         assert_eq!(response.0, status, "{line} {body}: {}", response.1);
         assert!(!response.1.to_string().contains(&secret), "{line} {body}");
     }
@@ -155,7 +155,7 @@ async fn no_secret_is_logged_at_any_level() {
         assert!(text.contains(part), "{part} was not logged");
     }
     let signature = token.rsplit('.').next().unwrap();
-    let hidden = [OPERATOR_TOKEN, &old, &secret, signature, &basic(&secret)[6..], &basic(&old)[6..]];
+    let hidden = [OPERATOR_TOKEN, &old, &secret, signature, &basic_auth(&secret)[6..], &basic_auth(&old)[6..]];
     for (position, secret) in hidden.into_iter().enumerate() {
         let leaking_line = text.lines().find(|line| line.contains(secret));
         assert_eq!(leaking_line, None, "secret {position} is in the log");

@@ -111,20 +111,20 @@ async fn new_certificate_is_served_and_invalid_one_is_ignored() {
 fn client_hello(version: u16, suites: &[u16]) -> Vec<u8> {
     let extensions: &[u8] = &[0, 10, 0, 4, 0, 2, 0, 23, 0, 13, 0, 6, 0, 4, 4, 3, 4, 1, 0, 11, 0, 2, 1, 0];
     let suites: Vec<u8> = suites.iter().flat_map(|suite| suite.to_be_bytes()).collect();
-    let length = |len: usize| u16::try_from(len).unwrap().to_be_bytes();
+    let encode_length = |len: usize| u16::try_from(len).unwrap().to_be_bytes();
     let mut body = version.to_be_bytes().to_vec();
     body.extend([7; 32]);
     body.push(0);
-    body.extend(length(suites.len()));
+    body.extend(encode_length(suites.len()));
     body.extend(suites);
     body.extend([1, 0]);
-    body.extend(length(extensions.len()));
+    body.extend(encode_length(extensions.len()));
     body.extend(extensions);
     let mut message = vec![1, 0];
-    message.extend(length(body.len()));
+    message.extend(encode_length(body.len()));
     message.extend(body);
     let mut record = vec![22, 3, 1];
-    record.extend(length(message.len()));
+    record.extend(encode_length(message.len()));
     record.extend(message);
     record
 }

@@ -75,14 +75,14 @@ impl BackgroundTasks {
     /// Starts all tasks; they end when `stop` is cancelled.
     pub(crate) fn start(self) {
         let this = Arc::new(self);
-        let every = |period: Duration| {
+        let new_ticker = |period: Duration| {
             let mut ticks = tokio::time::interval(period);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             ticks
         };
         macro_rules! duty {
             ($period:expr, $name:ident) => {{
-                let (this, mut ticks) = (Arc::clone(&this), every($period));
+                let (this, mut ticks) = (Arc::clone(&this), new_ticker($period));
                 tokio::spawn(async move {
                     let rounds = async {
                         loop {
@@ -110,7 +110,7 @@ impl BackgroundTasks {
         let watcher = Arc::clone(&this);
         tokio::spawn(async move { watcher.stop_on_fatal_error().await });
         duty!(TRUST_SYNC_INTERVAL, sync_trust);
-        tokio::spawn(async move { this.compact(every(COMPACTION_INTERVAL)).await });
+        tokio::spawn(async move { this.compact(new_ticker(COMPACTION_INTERVAL)).await });
     }
 
     async fn send_hellos(&self) {

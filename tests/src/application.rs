@@ -44,12 +44,12 @@ impl TokenSet {
     /// When the response is an error.
     pub fn from_response(response: HttpResponse) -> Result<Self> {
         let body = response.expect_status(200)?.json()?;
-        let text = |name: &str| body.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let string_field = |name: &str| body.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         ensure!(body.get("access_token").is_some(), "no access_token");
         Ok(Self {
-            access_token: text("access_token"),
-            refresh_token: text("refresh_token"),
-            id_token: text("id_token"),
+            access_token: string_field("access_token"),
+            refresh_token: string_field("refresh_token"),
+            id_token: string_field("id_token"),
         })
     }
 }

@@ -27,8 +27,8 @@ impl TestApplication {
     pub async fn request_device_codes(&self, endpoint: &HttpsEndpoint, scope: &str) -> Result<DeviceCodes> {
         let form = [("client_id", self.client.id.as_str()), ("scope", scope)];
         let codes = endpoint.post_form("/devicecode", &form).await?.expect_status(200)?.json()?;
-        let code = |name: &str| codes.get(name).and_then(Value::as_str).map(str::to_owned).context("no code");
-        Ok(DeviceCodes { device_code: code("device_code")?, user_code: code("user_code")? })
+        let read_code = |name: &str| codes.get(name).and_then(Value::as_str).map(str::to_owned).context("no code");
+        Ok(DeviceCodes { device_code: read_code("device_code")?, user_code: read_code("user_code")? })
     }
 
     /// Opens the verification link with the user code, signs the user in if necessary, and approves the device.

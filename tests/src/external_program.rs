@@ -136,9 +136,9 @@ impl ExternalProgram {
         let run = self.command.stdin(Stdio::null()).output();
         let output =
             tokio::time::timeout(timeout, run).await.with_context(|| format!("{} takes too long", self.name))??;
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let stdout = text(&output.stdout);
-        let stderr = text(&output.stderr);
+        let to_text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let stdout = to_text(&output.stdout);
+        let stderr = to_text(&output.stderr);
         ensure!(output.status.success(), "{}: {}\n{stdout}\n{stderr}", self.name, output.status);
         Ok(stdout)
     }

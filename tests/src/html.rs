@@ -58,11 +58,11 @@ static ENTITIES: LazyLock<Regex> = LazyLock::new(|| compile_regex(r"&(?:#(\d+)|#
 /// Replaces the character references in HTML text.
 #[must_use]
 pub fn unescape_html(text: &str) -> String {
-    let character = |number: &str, radix| u32::from_str_radix(number, radix).ok().and_then(char::from_u32);
+    let parse_char = |number: &str, radix| u32::from_str_radix(number, radix).ok().and_then(char::from_u32);
     let replaced = ENTITIES.replace_all(text, |captures: &regex::Captures<'_>| {
         let decoded = match (captures.get(1), captures.get(2), captures.get(3).map(|name| name.as_str())) {
-            (Some(decimal), _, _) => character(decimal.as_str(), 10),
-            (_, Some(hex), _) => character(hex.as_str(), 16),
+            (Some(decimal), _, _) => parse_char(decimal.as_str(), 10),
+            (_, Some(hex), _) => parse_char(hex.as_str(), 16),
             (_, _, Some("amp")) => Some('&'),
             (_, _, Some("lt")) => Some('<'),
             (_, _, Some("gt")) => Some('>'),
@@ -76,12 +76,14 @@ pub fn unescape_html(text: &str) -> String {
 }
 
 fn parse_attributes(tag: &str) -> Vec<(String, String)> {
-    let value = |captures: &regex::Captures<'_>| {
+    let attribute_value = |captures: &regex::Captures<'_>| {
         (2..=4).find_map(|group| captures.get(group)).map_or("", |group_match| group_match.as_str()).to_owned()
     };
     let matches = ATTRIBUTES.captures_iter(tag);
     matches
-        .filter_map(|captures| Some((captures.get(1)?.as_str().to_ascii_lowercase(), unescape_html(&value(&captures)))))
+        .filter_map(|captures| {
+            Some((captures.get(1)?.as_str().to_ascii_lowercase(), unescape_html(&attribute_value(&captures))))
+        })
         .collect()
 }
 

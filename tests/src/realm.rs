@@ -74,8 +74,8 @@ impl Realm {
     pub async fn create_client_from(&self, admin: &AdminClient, body: &Value) -> Result<Client> {
         let path = format!("/v1/realms/{}/clients", self.id);
         let created = admin.post(&path, body).await?.expect_status(201)?.json()?;
-        let text = |pointer: &str| Some(created.pointer(pointer)?.as_str()?.to_owned());
-        let id = text("/client/client_id").context("no client_id")?;
-        Ok(Client { id, secret: text("/client_secret").unwrap_or_default() })
+        let string_at = |pointer: &str| Some(created.pointer(pointer)?.as_str()?.to_owned());
+        let id = string_at("/client/client_id").context("no client_id")?;
+        Ok(Client { id, secret: string_at("/client_secret").unwrap_or_default() })
     }
 }

@@ -109,11 +109,14 @@ impl Slapd {
         let path = dir.path().to_string_lossy().into_owned();
         ca.issue(&["localhost", "127.0.0.1"], dir.path())?;
         fs::write(dir.path().join("slapd.conf"), CONFIGURATION.replace("FOLDER", &path))?;
-        let account = |name: &str| {
+        let account_entry = |name: &str| {
             format!("dn: cn={name},dc=lab\nobjectClass: person\nsn: {name}\nuserPassword: {}\n\n", Self::BIND_PASSWORD)
         };
         let root_entry = "dn: dc=lab\nobjectClass: dcObject\nobjectClass: organization\no: Lab\n\n";
-        fs::write(dir.path().join("all.ldif"), [root_entry, &account("woad"), &account("limited"), entries].concat())?;
+        fs::write(
+            dir.path().join("all.ldif"),
+            [root_entry, &account_entry("woad"), &account_entry("limited"), entries].concat(),
+        )?;
         tools::run(
             "/usr/sbin/slapadd",
             &["-q", "-f", &format!("{path}/slapd.conf"), "-l", &format!("{path}/all.ldif")],

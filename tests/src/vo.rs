@@ -75,10 +75,10 @@ impl TestVo {
     /// # Errors
     /// When a request is rejected.
     pub async fn create_with_member(&self, admin: &AdminClient, realm: &Realm) -> Result<TestUser> {
-        let path = |rest: String| format!("/v1/realms/{}/{rest}", realm.id);
+        let realm_path = |rest: String| format!("/v1/realms/{}/{rest}", realm.id);
         let alice = TestUser::create(admin, realm, "alice").await?;
         let certificate = json!({ "pem": Self::read_pki_file("user.cert.pem")? });
-        admin.post(&path(format!("users/{}/certificates", alice.id)), &certificate).await?.expect_status(200)?;
+        admin.post(&realm_path(format!("users/{}/certificates", alice.id)), &certificate).await?.expect_status(200)?;
         let group = json!([]);
         let role = json!([{ "name": "voms.role" }]);
         for (name, labels) in [
@@ -89,9 +89,9 @@ impl TestVo {
             ("/production/production", &role),
         ] {
             let group = json!({ "full_name": format!("{VO_NAME}{name}"), "labels": labels });
-            let created = admin.post(&path("groups".to_owned()), &group).await?.expect_status(201)?.json()?;
+            let created = admin.post(&realm_path("groups".to_owned()), &group).await?.expect_status(201)?.json()?;
             let id = created.get("id").and_then(Value::as_str).context("no id")?;
-            let member = path(format!("groups/{id}/members/{}", alice.id));
+            let member = realm_path(format!("groups/{id}/members/{}", alice.id));
             admin.send("PUT", &member, "", Bytes::new()).await?.expect_status(200)?;
         }
         self.create_vo(admin, realm).await?;

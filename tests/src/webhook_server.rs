@@ -67,12 +67,12 @@ impl WebhookServer {
     /// When a request lacks the header.
     pub fn header_values(&self, header: &str) -> Result<Vec<String>> {
         let requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
-        let value = |request: &String| {
+        let header_value = |request: &String| {
             let mut lines = request.lines().filter_map(|line| line.split_once(": "));
             let value = lines.find(|(name, _)| name.eq_ignore_ascii_case(header)).map(|(_, value)| value.to_owned());
             value.with_context(|| format!("no {header} in {request}"))
         };
-        requests.iter().map(value).collect()
+        requests.iter().map(header_value).collect()
     }
 }
 

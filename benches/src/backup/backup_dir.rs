@@ -47,9 +47,10 @@ impl BackupDir {
         let elapsed = start.elapsed();
         ensure!(output.status.success(), "the backup failed");
         let response: Value = serde_json::from_slice(&output.stdout)?;
-        let bytes = |name: &str| response.pointer(name).and_then(Value::as_u64).with_context(|| format!("no {name}"));
-        let sealed_bytes = bytes("/backup/sealed_bytes")?;
-        let plain_bytes = bytes("/backup/plain_bytes")?;
+        let byte_count =
+            |name: &str| response.pointer(name).and_then(Value::as_u64).with_context(|| format!("no {name}"));
+        let sealed_bytes = byte_count("/backup/sealed_bytes")?;
+        let plain_bytes = byte_count("/backup/plain_bytes")?;
         Ok(BackupStats { elapsed, encrypted_bytes: sealed_bytes, plain_bytes })
     }
 
@@ -63,10 +64,10 @@ impl BackupDir {
     /// Restores the backup into a stopped node, and deletes the data that it replaced.
     pub(super) fn restore(&self, node: &Node) -> anyhow::Result<Duration> {
         let new_bundle_path = self.bundle.with_extension("new");
-        let text = |path: &Path| path.to_str().map(str::to_owned).context("the path is not valid UTF-8");
-        let from = text(&self.backups)?;
-        let bundle = text(&self.bundle)?;
-        let new = text(&new_bundle_path)?;
+        let path_to_string = |path: &Path| path.to_str().map(str::to_owned).context("the path is not valid UTF-8");
+        let from = path_to_string(&self.backups)?;
+        let bundle = path_to_string(&self.bundle)?;
+        let new = path_to_string(&new_bundle_path)?;
         let cluster = self.cluster_id()?;
         let args =
             ["restore", "--from", &from, "--cluster", &cluster, "--bundle", &bundle, "--new-bundle", &new, "--yes"];

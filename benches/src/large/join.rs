@@ -24,8 +24,8 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     node.start(Some(&token))?;
     wait_until_ready(node, JOIN_TIMEOUT).await?;
     let ready = start.elapsed();
-    let all_vote = async || (count_voters(&node.status().await.ok()?) == expected_voters).then_some(());
-    eventually("the new node is a voter", JOIN_TIMEOUT, all_vote).await?;
+    let check_all_voters = async || (count_voters(&node.status().await.ok()?) == expected_voters).then_some(());
+    eventually("the new node is a voter", JOIN_TIMEOUT, check_all_voters).await?;
     let until_voter = start.elapsed();
     let usage = meter.stop();
     let node = cluster.processes.node(index)?;

@@ -43,10 +43,10 @@ pub(crate) async fn console_scenarios(
     let administrator = sign_in_with_role(cluster, "administrator", json!({"role": "administrator"})).await?;
     let manager = sign_in_with_role(cluster, "manager", json!({"role": "manager", "of": "own-199"})).await?;
     let scenario = |name, paths: Vec<String>, needle| ListScenario::new(name, &administrator, paths, needle);
-    let single = |name, path: &str, needle| scenario(name, vec![path.to_owned()], needle);
+    let single_path_scenario = |name, path: &str, needle| scenario(name, vec![path.to_owned()], needle);
     let page_after = |position: usize| format!("/people?after={}", user_name(position));
     // Use more searches than a node caches, so that each is a cache miss.
-    let found_once =
+    let single_match_paths =
         |page: &str| sample_positions(users).map(|index| format!("{page}?search={}", user_name(index))).collect();
     let short = (1..=2).flat_map(|length| (0..=EMAIL_DOMAIN.len() - length).map(move |index| index..index + length));
     let short = short.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
@@ -55,24 +55,24 @@ pub(crate) async fn console_scenarios(
     let next = "rel=\"next\"";
     let user_marker = "@example.org";
     Ok(vec![
-        single("console: users, first page", "/people", next),
-        single("console: users, second page", &page_after(ROWS_PER_PAGE), next),
-        single("console: users, last page", &page_after(users - ROWS_PER_PAGE - 1), user_marker),
-        single("console: users, pages of 10", "/people?rows=10", next),
-        single("console: users, pages of 100", "/people?rows=100", next),
-        single("console: users, newest first", "/people?sort=newest", next),
-        single("console: suspended users", "/people?only=suspended", "Nobody"),
-        single("console: users with a role", "/people?only=role", "1 person"),
-        scenario("console: search with one match", found_once("/people"), "1 person"),
+        single_path_scenario("console: users, first page", "/people", next),
+        single_path_scenario("console: users, second page", &page_after(ROWS_PER_PAGE), next),
+        single_path_scenario("console: users, last page", &page_after(users - ROWS_PER_PAGE - 1), user_marker),
+        single_path_scenario("console: users, pages of 10", "/people?rows=10", next),
+        single_path_scenario("console: users, pages of 100", "/people?rows=100", next),
+        single_path_scenario("console: users, newest first", "/people?sort=newest", next),
+        single_path_scenario("console: suspended users", "/people?only=suspended", "Nobody"),
+        single_path_scenario("console: users with a role", "/people?only=role", "1 person"),
+        scenario("console: search with one match", single_match_paths("/people"), "1 person"),
         scenario("console: search for letters that match every user", short.collect(), next),
         scenario("console: search with no match", without_matches.collect(), "Nobody"),
-        scenario("console: search of users, groups and clients", found_once("/search"), "1 person"),
-        single("console: user with 200 groups", &format!("/people/{busy_user_id}"), "own-199"),
+        scenario("console: search of users, groups and clients", single_match_paths("/search"), "1 person"),
+        single_path_scenario("console: user with 200 groups", &format!("/people/{busy_user_id}"), "own-199"),
         scenario("console: group members", members.collect(), "100 members"),
-        single("console: groups, first page", "/groups", next),
-        single("console: groups, substring search", "/groups?search=own-199", "own-199</bdi>"),
+        single_path_scenario("console: groups, first page", "/groups", next),
+        single_path_scenario("console: groups, substring search", "/groups?search=own-199", "own-199</bdi>"),
         ListScenario::new("console: groups, as a group manager", &manager, vec!["/groups".to_owned()], "own-199</bdi>"),
-        single("console: audit log, pages of 100", "/history?rows=100", next),
-        single("console: dashboard", "/overview", "What changed"),
+        single_path_scenario("console: audit log, pages of 100", "/history?rows=100", next),
+        single_path_scenario("console: dashboard", "/overview", "What changed"),
     ])
 }

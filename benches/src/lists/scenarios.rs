@@ -54,10 +54,10 @@ pub(crate) async fn scim_scenarios(
 ) -> anyhow::Result<Vec<ListScenario>> {
     let total = "\"totalResults\":";
     let scenario = |name, paths: Vec<String>, needle| ListScenario::new(name, call, paths, needle);
-    let single = |name, path: String| scenario(name, vec![path], total);
-    let names =
+    let single_path_scenario = |name, path: String| scenario(name, vec![path], total);
+    let name_filter_paths =
         || sample_positions(users).map(user_name).map(|name| filter_path(&format!("userName eq \"{name}\""))).collect();
-    let by_name = scenario("`userName eq`", names(), "\"totalResults\":1");
+    let by_name = scenario("`userName eq`", name_filter_paths(), "\"totalResults\":1");
     let ids = groups.ids.borrow().clone();
     let sampled_ids = || sample_positions(ids.len()).filter_map(|index| ids.get(index));
     let indigo_members = sampled_ids().map(|id| format!("/scim/Groups/{id}/members?count=100")).collect();
@@ -78,24 +78,27 @@ pub(crate) async fn scim_scenarios(
         },
         by_name,
         scenario("user with 200 groups", vec![format!("{USERS_PATH}/{busy_user_id}")], "\"groups\":"),
-        single("first page", list_path("")),
-        single("middle page", list_path(&format!("startIndex={}", users / 2))),
+        single_path_scenario("first page", list_path("")),
+        single_path_scenario("middle page", list_path(&format!("startIndex={}", users / 2))),
         scenario("page by cursor", vec![list_path("cursor=")], "\"nextCursor\":"),
-        single("sorted by userName, middle page", list_path(&format!("sortBy=userName&startIndex={}", users / 2))),
-        single("sorted by displayName", list_path("sortBy=displayName")),
-        single("`userName sw`, matching all users", filter_path("userName sw \"user\"")),
-        single(
+        single_path_scenario(
+            "sorted by userName, middle page",
+            list_path(&format!("sortBy=userName&startIndex={}", users / 2)),
+        ),
+        single_path_scenario("sorted by displayName", list_path("sortBy=displayName")),
+        single_path_scenario("`userName sw`, matching all users", filter_path("userName sw \"user\"")),
+        single_path_scenario(
             "`meta.lastModified gt`, matching all users",
             filter_path("meta.lastModified gt \"2020-01-01T00:00:00Z\""),
         ),
         scenario("search with one match", one_found, "\"totalResults\":1,"),
         scenario("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
         scenario("search with 100 matches", hundred_found.collect(), "\"totalResults\":100,"),
-        single("search matching all users", search_path("user")),
+        single_path_scenario("search matching all users", search_path("user")),
         scenario("page of group members", sampled_ids().map(|id| members_path(id)).collect(), "\"totalResults\":100,"),
         scenario("group members at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
-        single("groups, first page", format!("{GROUPS_PATH}?count=100&attributes=displayName")),
-        single(
+        single_path_scenario("groups, first page", format!("{GROUPS_PATH}?count=100&attributes=displayName")),
+        single_path_scenario(
             "groups, substring search",
             format!("{GROUPS_PATH}?attributes=displayName&filter={}", url_encode("displayName co \"own-1\"")),
         ),

@@ -91,11 +91,11 @@ mod tests {
     use super::*;
 
     fn series(values: &[f64]) -> RunSeries {
-        let rate = |per_second: &f64| RunStats {
+        let to_stats = |per_second: &f64| RunStats {
             per_second: *per_second,
             ..RunStats::from_latencies(&mut [], Duration::from_secs(1))
         };
-        values.iter().map(rate).collect()
+        values.iter().map(to_stats).collect()
     }
 
     #[test]

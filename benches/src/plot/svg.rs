@@ -29,11 +29,11 @@ pub(crate) fn render(panels: &[ChartPanel]) -> Result<String> {
 }
 
 fn render_panel(area: &DrawingArea<SVGBackend<'_>, Shift>, panel: &ChartPanel) -> Result<()> {
-    let ms = |time: std::time::Duration| time.as_secs_f64() * 1e3;
+    let to_millis = |time: std::time::Duration| time.as_secs_f64() * 1e3;
     let points = || panel.curves.iter().flat_map(|curve| &curve.points);
     let max_rate = panel.curves.iter().map(LoadCurve::peak_rate).fold(1.0, f64::max);
-    let min_latency = points().map(|point| ms(point.p50)).fold(f64::MAX, f64::min);
-    let max_latency = points().map(|point| ms(point.p99)).fold(min_latency, f64::max);
+    let min_latency = points().map(|point| to_millis(point.p50)).fold(f64::MAX, f64::min);
+    let max_latency = points().map(|point| to_millis(point.p99)).fold(min_latency, f64::max);
     let mut chart = ChartBuilder::on(area)
         .caption(&panel.title, (FONT, 18))
         .margin(14)
@@ -52,19 +52,19 @@ fn render_panel(area: &DrawingArea<SVGBackend<'_>, Shift>, panel: &ChartPanel) -
         .draw()?;
     for (curve, colour) in panel.curves.iter().zip(COLOURS.into_iter().cycle()) {
         let line = colour.stroke_width(2);
-        let series = |time: fn(&LoadPoint) -> std::time::Duration| {
-            curve.points.iter().map(move |point| (point.per_second, ms(time(point)))).collect::<Vec<_>>()
+        let latency_series = |time: fn(&LoadPoint) -> std::time::Duration| {
+            curve.points.iter().map(move |point| (point.per_second, to_millis(time(point)))).collect::<Vec<_>>()
         };
         chart
-            .draw_series(LineSeries::new(series(|point| point.p50), line).point_size(3))?
+            .draw_series(LineSeries::new(latency_series(|point| point.p50), line).point_size(3))?
             .label(format!("{}, p50", curve.server))
             .legend(move |(x, y)| PathElement::new([(x, y), (x + 26, y)], line));
         chart
-            .draw_series(DashedLineSeries::new(series(|point| point.p99), 6, 4, line))?
+            .draw_series(DashedLineSeries::new(latency_series(|point| point.p99), 6, 4, line))?
             .label(format!("{}, p99", curve.server))
             .legend(move |(x, y)| DashedPathElement::new([(x, y), (x + 26, y)], 6, 4, line));
         chart.draw_series(curve.points.iter().map(|point| {
-            let position = (point.per_second, ms(point.p50));
+            let position = (point.per_second, to_millis(point.p50));
             EmptyElement::at(position)
                 + Text::new(point.in_flight.to_string(), 7, 4, (FONT, 11).into_font().color(&colour))
         }))?;
@@ -88,9 +88,10 @@ mod tests {
 
     #[test]
     fn chart_labels_its_axes_curves_and_points() {
-        let rate =
+        let build_stats =
             |millis| RunStats::from_latencies(&mut [Duration::from_millis(millis)], Duration::from_millis(millis));
-        let points = [(1, 2), (16, 5)].map(|(in_flight, millis)| LoadPoint::new(in_flight, &rate(millis))).to_vec();
+        let points =
+            [(1, 2), (16, 5)].map(|(in_flight, millis)| LoadPoint::new(in_flight, &build_stats(millis))).to_vec();
         let curves = vec![LoadCurve { server: "a < b".to_owned(), points }];
         let svg = render(&[ChartPanel { title: "Tokens".to_owned(), unit: "tokens", curves }]).unwrap();
         for part in ["Tokens", "tokens per second", "latency, ms", "a &lt; b, p99", "\n16\n", "</svg>"] {

@@ -49,7 +49,7 @@ impl ScimDriver {
 
     /// Builds a workload that gives users display names that they do not have yet.
     fn update_workload(&self) -> OnceWorkload {
-        let change = |user: &RequestSpec| {
+        let build_update = |user: &RequestSpec| {
             let name = format!("Changed {}", self.update_count.replace(self.update_count.get() + 1));
             let operations = json!([{"op": "replace", "path": "displayName", "value": name}]);
             let body = json!({
@@ -58,7 +58,10 @@ impl ScimDriver {
             });
             user.patch(Bytes::from(body.to_string()))
         };
-        OnceWorkload::new(self.user_requests.iter().cycle().take(USER_COUNT).map(change).collect(), StatusCode::OK)
+        OnceWorkload::new(
+            self.user_requests.iter().cycle().take(USER_COUNT).map(build_update).collect(),
+            StatusCode::OK,
+        )
     }
 
     async fn run(&self, operation: UserOperation) -> anyhow::Result<load::RunStats> {

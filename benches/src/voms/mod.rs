@@ -52,10 +52,10 @@ async fn start_vo_cluster(
     wrapper: ProcessWrapper,
     dir: &Path,
 ) -> anyhow::Result<(Cluster, Realm, TestUser)> {
-    let site = |port: &u16| {
+    let build_spec = |port: &u16| {
         Ok(NodeSpec { config_sections: vo.config_sections(*port), wrapper: wrapper.args(), ..NodeSpec::loopback()? })
     };
-    let sites = ports.iter().map(site).collect::<anyhow::Result<Vec<_>>>()?;
+    let sites = ports.iter().map(build_spec).collect::<anyhow::Result<Vec<_>>>()?;
     let mut cluster = Cluster::start_from_specs(sites, ports.len(), dir).await?;
     cluster.hide_info_logs();
     let realm = cluster.create_realm(0, json!({})).await?;

@@ -108,12 +108,13 @@ fn main() -> ExitCode {
             _ => anyhow::bail!(USAGE),
         };
         let dir = PathBuf::from(dir);
-        let port = |text: &str| text.parse::<u16>().context("invalid port");
+        let parse_port = |text: &str| text.parse::<u16>().context("invalid port");
         let provider = rustls::crypto::aws_lc_rs::default_provider();
         provider.install_default().map_err(|_| anyhow::anyhow!("a cryptography provider is already installed"))?;
         // As in the node, requests run on this runtime, and Raft on one of its own.
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("grpc").build()?;
-        let result = runtime.block_on(run(&dir, build_options(&dir, port(peer)?, delay), port(client)?, token));
+        let result =
+            runtime.block_on(run(&dir, build_options(&dir, parse_port(peer)?, delay), parse_port(client)?, token));
         runtime.shutdown_background();
         result
     };

@@ -58,12 +58,15 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
         if self.finished {
             return Ok(None);
         }
-        let call = || {
+        let build_page_call = || {
             let call = count.iter().fold((self.build_call)(), |call, count| call.query("count", &count.to_string()));
             self.after.iter().fold(call, |call, after| call.query("after", after))
         };
-        let response =
-            if self.retry { self.admin.call_with_retries(call).await } else { self.admin.call(call()).await };
+        let response = if self.retry {
+            self.admin.call_with_retries(build_page_call).await
+        } else {
+            self.admin.call(build_page_call()).await
+        };
         let mut response = response?;
         let Some(Value::Array(entries)) = response.get_mut(self.list_key).map(Value::take) else {
             return Err(CliError::InvalidResponse);

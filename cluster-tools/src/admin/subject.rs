@@ -91,8 +91,8 @@ impl RequestSubject {
 /// Returns the name in the body of a create request.
 fn name_from_body(body: Option<&Value>) -> Option<String> {
     let body = body?;
-    let client = || body.pointer("/client/client_name")?.as_str();
-    let name = NAME_FIELDS.iter().find_map(|name| body.get(*name)?.as_str()).or_else(client);
+    let client_name = || body.pointer("/client/client_name")?.as_str();
+    let name = NAME_FIELDS.iter().find_map(|name| body.get(*name)?.as_str()).or_else(client_name);
     let name = name.filter(|name| !name.is_empty())?;
     Some(name.to_owned())
 }
@@ -108,11 +108,11 @@ mod tests {
     fn error_names_the_object_of_the_request() {
         let member = ApiCall::new(&group::ADD_MEMBER, &["vo", "name:atlas/a b", "name:alice"]);
         let subject = RequestSubject::from_call(&member);
-        let missing = |kind: &str| subject.not_found_message(kind).unwrap_or_default();
-        assert!(missing("no-such-user").starts_with("there is no user alice in realm vo; "));
-        assert!(missing("no-such-group").starts_with("there is no group atlas/a b in realm vo; "));
-        assert!(missing("no-such-realm").starts_with("there is no realm vo; "));
-        assert_eq!((missing("exists"), missing("no-such-client")), (String::new(), String::new()));
+        let missing_message = |kind: &str| subject.not_found_message(kind).unwrap_or_default();
+        assert!(missing_message("no-such-user").starts_with("there is no user alice in realm vo; "));
+        assert!(missing_message("no-such-group").starts_with("there is no group atlas/a b in realm vo; "));
+        assert!(missing_message("no-such-realm").starts_with("there is no realm vo; "));
+        assert_eq!((missing_message("exists"), missing_message("no-such-client")), (String::new(), String::new()));
         assert_eq!(subject.innermost().as_deref(), Some("user alice"));
 
         let mut create = ApiCall::new(&user::CREATE, &["vo"]);

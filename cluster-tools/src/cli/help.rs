@@ -37,14 +37,14 @@ pub(super) fn with_grouped_commands(root: Command) -> Command {
 
 /// Renders one group as the help of a command of its own, so that clap wraps and styles it.
 fn render_group(root: &Command, heading: &'static str, names: &[&'static str]) -> String {
-    let summary =
+    let summary_command =
         |name: &&'static str| Some(Command::new(*name).about(root.find_subcommand(name)?.get_about()?.clone()));
     let mut group = Command::new("woadctl")
         .disable_help_flag(true)
         .disable_help_subcommand(true)
         .max_term_width(MAX_HELP_WIDTH)
         .subcommand_help_heading(heading)
-        .subcommands(names.iter().filter_map(summary))
+        .subcommands(names.iter().filter_map(summary_command))
         .help_template("{all-args}");
     group.render_help().ansi().to_string()
 }

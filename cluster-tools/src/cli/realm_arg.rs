@@ -78,17 +78,17 @@ pub(super) fn match_args(
     let (argv, command, slot) = locate_realm(root, normalise_word_order(root, argv));
     let argv = complete_approval_switch(command, argv);
     let parse = |argv: &[OsString]| root.clone().try_get_matches_from(argv);
-    let complete = |matches| MatchedLine { matches, pending: None, realm_hint: None };
-    let Some(slot) = slot else { return parse(&argv).map(complete) };
+    let complete_line = |matches| MatchedLine { matches, pending: None, realm_hint: None };
+    let Some(slot) = slot else { return parse(&argv).map(complete_line) };
     let has_realm_option =
         slot.option_args(&argv).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
     if has_realm_option && slot.is_positional {
         let matches = parse(&slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
         let realm = find_realm_option(&matches).unwrap_or_default();
-        return parse(&slot.insert_realm(&argv, &realm)?).map(complete);
+        return parse(&slot.insert_realm(&argv, &realm)?).map(complete_line);
     }
     let error = match parse(&argv) {
-        Ok(matches) => return Ok(MatchedLine { realm_hint: slot.hint(), ..complete(matches) }),
+        Ok(matches) => return Ok(MatchedLine { realm_hint: slot.hint(), ..complete_line(matches) }),
         Err(error) if has_realm_option || !error.use_stderr() => return Err(error),
         Err(error) => error,
     };
@@ -98,7 +98,7 @@ pub(super) fn match_args(
         return match parse(&slot.insert_realm(&rest, &realm)?) {
             // The word is more likely a misspelt subcommand than a realm.
             Err(other) if command.has_subcommands() && other.use_stderr() => Err(error),
-            parsed => parsed.map(complete),
+            parsed => parsed.map(complete_line),
         };
     }
     if error.kind() != ErrorKind::MissingRequiredArgument || !slot.is_required {
@@ -109,7 +109,7 @@ pub(super) fn match_args(
         Err(other) if other.kind() == ErrorKind::UnknownArgument => return Err(error),
         parsed => parsed?,
     };
-    Ok(MatchedLine { pending: default_realm.is_none().then_some((argv, slot)), ..complete(matches) })
+    Ok(MatchedLine { pending: default_realm.is_none().then_some((argv, slot)), ..complete_line(matches) })
 }
 
 impl PendingCli {
@@ -156,8 +156,8 @@ impl RealmSlot {
         if self.is_positional && self.other_positionals.is_empty() && self.has_optional_positional {
             return Some("The first argument is read as the realm, unless you specify one with --realm".to_owned());
         }
-        let one = |name: &String| format!("one {name}");
-        let others: Vec<String> = self.other_positionals.iter().map(one).collect();
+        let prefix_with_one = |name: &String| format!("one {name}");
+        let others: Vec<String> = self.other_positionals.iter().map(prefix_with_one).collect();
         let takes = others.join(" and ");
         (self.is_positional && !others.is_empty())
             .then(|| format!("This command takes {takes} at a time; an argument before that is read as the realm"))
@@ -222,11 +222,11 @@ fn normalise_word_order(root: &Command, mut argv: Vec<OsString>) -> Vec<OsString
         argv.insert(slot, "cluster".into());
         return argv;
     }
-    let text = |slot: usize| argv.get(slot).and_then(|word| word.to_str());
-    let (Some(verb), Some(noun)) = (text(slot), text(slot + 1)) else { return argv };
+    let arg_at = |slot: usize| argv.get(slot).and_then(|word| word.to_str());
+    let (Some(verb), Some(noun)) = (arg_at(slot), arg_at(slot + 1)) else { return argv };
     let is_verb = root.find_subcommand(verb).is_none();
     if is_verb && root.find_subcommand(noun).is_some_and(|noun| noun.find_subcommand(verb).is_some()) {
-        let has_no_name = text(slot + 2).is_none_or(|next| next.starts_with('-'));
+        let has_no_name = arg_at(slot + 2).is_none_or(|next| next.starts_with('-'));
         let has_list = root.find_subcommand(noun).is_some_and(|noun| noun.find_subcommand("list").is_some());
         let is_list = verb == "get" && has_no_name && has_list;
         argv.swap(slot, slot + 1);
@@ -358,7 +358,7 @@ mod tests {
 
     #[test]
     fn complete_command_line_ignores_the_default_realm() {
-        let subcommand = |text: &str, default_realm| {
+        let parse_tree_args = |text: &str, default_realm| {
             let Ok(ParsedCli::Complete(cli)) = parse_line(text, default_realm) else { panic!("{text}") };
             let cli::CliCommand::Group(crate::commands::group::GroupCommand::Tree(tree)) = cli.command else {
                 panic!("{text}")
@@ -366,10 +366,10 @@ mod tests {
             (tree.realm, tree.group)
         };
         let atlas = Some("atlas".to_owned());
-        assert_eq!(subcommand("group tree atlas", Some("vo")), ("atlas".to_owned(), None));
-        assert_eq!(subcommand("group tree vo atlas", Some("x")), ("vo".to_owned(), atlas.clone()));
-        assert_eq!(subcommand("group tree --realm vo atlas", Some("x")), ("vo".to_owned(), atlas));
-        assert_eq!(subcommand("group tree", Some("vo")), ("vo".to_owned(), None));
+        assert_eq!(parse_tree_args("group tree atlas", Some("vo")), ("atlas".to_owned(), None));
+        assert_eq!(parse_tree_args("group tree vo atlas", Some("x")), ("vo".to_owned(), atlas.clone()));
+        assert_eq!(parse_tree_args("group tree --realm vo atlas", Some("x")), ("vo".to_owned(), atlas));
+        assert_eq!(parse_tree_args("group tree", Some("vo")), ("vo".to_owned(), None));
         // Without --realm, an audit command applies to the cluster's own chain.
         let Ok(ParsedCli::Complete(cli)) = parse_line("audit list", Some("vo")) else { panic!("audit list") };
         assert!(matches!(cli.command, cli::CliCommand::Audit(_)));
@@ -403,14 +403,14 @@ mod tests {
 
     #[test]
     fn ambiguous_first_argument_gets_a_hint() {
-        let hint = |text: &str| match parse_line(text, None) {
+        let parse_hint = |text: &str| match parse_line(text, None) {
             Ok(ParsedCli::Complete(cli)) => cli.realm_hint,
             _ => panic!("{text}"),
         };
-        assert!(hint("user suspend alice bob").unwrap().contains("one user"));
-        assert!(hint("member add atlas alice bob").unwrap().contains("one group and one user"));
-        assert!(hint("group tree cms").unwrap().contains("--realm"));
-        assert_eq!((hint("user list vo"), hint("user show alice --realm vo")), (None, None));
+        assert!(parse_hint("user suspend alice bob").unwrap().contains("one user"));
+        assert!(parse_hint("member add atlas alice bob").unwrap().contains("one group and one user"));
+        assert!(parse_hint("group tree cms").unwrap().contains("--realm"));
+        assert_eq!((parse_hint("user list vo"), parse_hint("user show alice --realm vo")), (None, None));
     }
 
     #[test]

@@ -211,14 +211,19 @@ fn with_optional_realm(command: Command, path: &str) -> Command {
 /// Formats the usage line, with the required arguments and with the realm as optional.
 fn format_usage(command: &Command, path: &str) -> String {
     let is_required = |arg: &&Arg| arg.is_required_set() && arg.get_id() != REALM_ARG;
-    let option = |arg: &Arg| Some(format!("--{} <{}>", arg.get_long()?, value_name(arg)));
-    let positional = |arg: &Arg| {
+    let format_option = |arg: &Arg| Some(format!("--{} <{}>", arg.get_long()?, value_name(arg)));
+    let format_positional = |arg: &Arg| {
         let name = value_name(arg);
         if is_required(&arg) { format!("<{name}>") } else { format!("[{name}]") }
     };
     let start = ["woadctl".to_owned(), path.to_owned(), "[OPTIONS]".to_owned()];
-    let options = command.get_arguments().filter(is_required).filter_map(option);
-    start.into_iter().chain(options).chain(command.get_positionals().map(positional)).collect::<Vec<_>>().join(" ")
+    let options = command.get_arguments().filter(is_required).filter_map(format_option);
+    start
+        .into_iter()
+        .chain(options)
+        .chain(command.get_positionals().map(format_positional))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn value_name(arg: &Arg) -> String {
@@ -353,11 +358,11 @@ mod tests {
         collect_runnable(&build_command(), "", &mut commands);
         for (path, mut command) in commands {
             let help = command.render_help().to_string();
-            let position = |heading: &str| help.find(&format!("\n{heading}:\n"));
-            assert!(position("Options").is_some(), "{help}");
-            assert!(position("Connection").is_none_or(|at| Some(at) > position("Options")), "{help}");
+            let heading_position = |heading: &str| help.find(&format!("\n{heading}:\n"));
+            assert!(heading_position("Options").is_some(), "{help}");
+            assert!(heading_position("Connection").is_none_or(|at| Some(at) > heading_position("Options")), "{help}");
             assert_eq!(
-                position("Connection").is_none(),
+                heading_position("Connection").is_none(),
                 OFFLINE_COMMANDS.contains(&path.split(' ').next().unwrap()),
                 "{help}"
             );

@@ -134,12 +134,12 @@ fn format_held_counts(review: &Value) -> String {
 
 /// Renders a line for each held access review, with the commands that resolve it.
 fn render_held_notes(response: &Value) -> String {
-    let note = |review: &Value| {
+    let format_note = |review: &Value| {
         let id = format_cell(review, "id");
         let counts = format_held_counts(review);
         format!("access review {id} is held ({counts}): woadctl review approve, extend or cancel\n")
     };
-    held_reviews(response).map(note).collect()
+    held_reviews(response).map(format_note).collect()
 }
 
 async fn record_decision(
@@ -171,7 +171,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                 .map_err(|failure| failure.with_option_name("ends_ms", "--ends"))
         }
         ReviewCommand::List(ListReviewsArgs { realm }) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(
                     response,
                     "reviews",
@@ -180,7 +180,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                 render_columns(&["ID", "STATE", "CLIENT", "GROUP", "DEADLINE", "REVOKES UNANSWERED", "NAME"], &rows)
                     + &render_held_notes(response)
             };
-            operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), render_table).await
         }
         ReviewCommand::Show(ShowReviewArgs { campaign: ReviewArgs { realm, id }, report_format }) => {
             report::show(operator, report_format, || {

@@ -162,11 +162,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -
             })
         }
         AppPolicyCommand::List(target) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(response, "versions", &["version", "saved_ms", "policies", "tests", "files"]);
                 render_columns(&["VERSION", "SAVED", "POLICIES", "TESTS", "FILES"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&POLICY_VERSIONS, &[&target.realm, &target.client]), table).await
+            operator.call_and_show(ApiCall::new(&POLICY_VERSIONS, &[&target.realm, &target.client]), render_table).await
         }
         AppPolicyCommand::Rollback(RollbackAppPolicyArgs { target, to, simulation }) => {
             save_or_simulate(operator, &target, json!({ "from_version": to }), &simulation).await

@@ -215,11 +215,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
         AppRoleCommand::List(ListAppRolesArgs { realm, application }) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(response, "roles", &["role", "includes", "needs_approval", "description"]);
                 render_columns(&["ROLE", "INCLUDES", "NEEDS APPROVAL", "DESCRIPTION"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&ROLES, &[&realm]).query_opt("application", application), table).await
+            operator
+                .call_and_show(ApiCall::new(&ROLES, &[&realm]).query_opt("application", application), render_table)
+                .await
         }
         AppRoleCommand::Delete(DeleteAppRoleArgs { role: AppRoleArgs { realm, role }, confirmation }) => {
             confirmation.confirm(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
@@ -244,14 +246,14 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             operator.call_and_report(call, message).await
         }
         AppRoleCommand::Assignments(ListAssignmentsArgs { filter, role, report_format }) => {
-            let call = || {
+            let build_call = || {
                 ApiCall::new(&REPORT, &[&filter.realm, "assignments"])
                     .query_opt("application", filter.application.as_ref())
             };
-            report::show(operator, report_format, || call().query_opt("role", role.as_ref())).await
+            report::show(operator, report_format, || build_call().query_opt("role", role.as_ref())).await
         }
         AppRoleCommand::Proposals(ListProposalsArgs { realm }) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(
                     response,
                     "proposals",
@@ -259,7 +261,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
                 );
                 render_columns(&["ROLE", "USER", "PROPOSED BY", "STARTS", "EXPIRES", "DECIDE BY"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&PROPOSALS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&PROPOSALS, &[&realm]), render_table).await
         }
         AppRoleCommand::Approve(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
             let call = ApiCall::new(&APPROVE_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);

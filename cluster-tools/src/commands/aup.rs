@@ -159,15 +159,20 @@ fn render_signatures(signatures: &[Value]) -> String {
 
 /// Describes the effect of a change on users; `None` if it has none.
 fn describe_effect(response: &Value) -> Option<String> {
-    let number = |name: &str| response.get(name).and_then(Value::as_u64);
-    let users = |count: u64| units::pluralise(count, "user");
-    match (number("stopped"), number("to_sign")) {
+    let number_field = |name: &str| response.get(name).and_then(Value::as_u64);
+    let format_user_count = |count: u64| units::pluralise(count, "user");
+    match (number_field("stopped"), number_field("to_sign")) {
         (Some(0), Some(0)) => None,
         (Some(0), Some(to_sign)) => {
-            let deadline = number("sign_by_ms").and_then(units::format_timestamp).unwrap_or_default();
-            Some(format!("{} will have to sign by {deadline}; until then they keep their access.", users(to_sign)))
+            let deadline = number_field("sign_by_ms").and_then(units::format_timestamp).unwrap_or_default();
+            Some(format!(
+                "{} will have to sign by {deadline}; until then they keep their access.",
+                format_user_count(to_sign)
+            ))
         }
-        (Some(blocked), _) => Some(format!("{} cannot sign in or get tokens until they have signed.", users(blocked))),
+        (Some(blocked), _) => {
+            Some(format!("{} cannot sign in or get tokens until they have signed.", format_user_count(blocked)))
+        }
         _ => Some("The realm has too many users to count how many this change blocks.".to_owned()),
     }
 }
@@ -262,11 +267,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Resu
             operator.call_and_show(call, |entry| render_signatures(std::slice::from_ref(entry))).await
         }
         AupCommand::Signatures(ListSignaturesArgs { realm, unsigned }) => {
-            let call = || {
+            let build_call = || {
                 let call = ApiCall::new(&SIGNATURES, &[&realm]);
                 if unsigned { call.query("unsigned", "true") } else { call }
             };
-            let signatures = Paginator::new(&operator.admin, "signatures", call).fetch_all().await?;
+            let signatures = Paginator::new(&operator.admin, "signatures", build_call).fetch_all().await?;
             operator
                 .output
                 .print(&json!({ "signatures": signatures }), |view| render_signatures(array_field(view, "signatures")))

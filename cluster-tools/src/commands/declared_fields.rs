@@ -65,7 +65,7 @@ impl<D: DeclaredFields> FromArgMatches for DeclaredArgs<D> {
 fn build_arg(field: &'static FieldDescriptor) -> Arg {
     let help = field.help.strip_suffix('.').unwrap_or(field.help);
     let option = Arg::new(field.name).long(field.option).aliases(field.aliases).help(help);
-    let text = || StringValueParser::new().map(move |text: String| to_api_value(field, &text));
+    let string_parser = || StringValueParser::new().map(move |text: String| to_api_value(field, &text));
     match field.value {
         Kind::Switch => {
             let parser = BoolValueParser::new().map(Value::from);
@@ -78,8 +78,8 @@ fn build_arg(field: &'static FieldDescriptor) -> Arg {
         Kind::Milliseconds => {
             option.value_name("DURATION").value_parser(|text: &str| duration::parse_millis(text).map(Value::from))
         }
-        Kind::Text(name) => option.value_name(name).value_parser(text()),
-        Kind::Texts(name) => option.value_name(name).value_parser(text()).action(ArgAction::Append),
+        Kind::Text(name) => option.value_name(name).value_parser(string_parser()),
+        Kind::Texts(name) => option.value_name(name).value_parser(string_parser()).action(ArgAction::Append),
     }
 }
 

@@ -17,8 +17,8 @@ pub(super) fn parse_duration_up_to_week(text: &str) -> Result<Duration, String> 
 /// Parses a duration of whole seconds that is no longer than `max`.
 pub(super) fn parse_duration_up_to(max: Duration, text: &str) -> Result<Duration, String> {
     let time = parse_whole_seconds(text)?;
-    let limit = || format_duration(max.as_secs()).unwrap_or_default();
-    if time > max { Err(format!("must be at most {}", limit())) } else { Ok(time) }
+    let format_limit = || format_duration(max.as_secs()).unwrap_or_default();
+    if time > max { Err(format!("must be at most {}", format_limit())) } else { Ok(time) }
 }
 
 /// Parses a duration of whole seconds, at least one.

@@ -69,7 +69,7 @@ fn read_template(file: &std::path::Path) -> Result<EmailTemplateRequest, CliErro
 /// Renders one row for each email template.
 fn render_list(response: &Value) -> String {
     let templates = array_field(response, "letters");
-    let languages = |template_id: &str, only_customised: bool| {
+    let list_languages = |template_id: &str, only_customised: bool| {
         let texts = templates.iter().filter(|text| {
             format_cell(text, "letter") == template_id && (!only_customised || is_true(text, "replaced"))
         });
@@ -79,7 +79,12 @@ fn render_list(response: &Value) -> String {
     for text in templates {
         let name = format_cell(text, "letter");
         if rows.last().and_then(|row| row.first()) != Some(&name) {
-            rows.push(vec![name.clone(), languages(&name, false), languages(&name, true), format_cell(text, "when")]);
+            rows.push(vec![
+                name.clone(),
+                list_languages(&name, false),
+                list_languages(&name, true),
+                format_cell(text, "when"),
+            ]);
         }
     }
     render_columns(&["TEMPLATE", "LANGUAGES", "CUSTOMISED", "SENT WHEN"], &rows)

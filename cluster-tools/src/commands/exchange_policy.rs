@@ -187,12 +187,12 @@ pub(crate) struct DeleteExchangePolicyArgs {
 
 /// Returns a permit rule for each scope. One argument may contain several scopes.
 fn to_scope_rules(scopes: &[String]) -> Vec<ExchangeScopeRule> {
-    let rule = |scope: &str| ExchangeScopeRule {
+    let to_rule = |scope: &str| ExchangeScopeRule {
         rule: "PERMIT".to_owned(),
         matching: if scope.contains(":/") { "PATH" } else { "EQ" }.to_owned(),
         scope: scope.to_owned(),
     };
-    scopes.iter().flat_map(|word| word.split_whitespace()).map(rule).collect()
+    scopes.iter().flat_map(|word| word.split_whitespace()).map(to_rule).collect()
 }
 
 fn format_client_selector(policy: &Value, client: &str, scope: &str) -> String {
@@ -225,13 +225,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) ->
         ExchangeCommand::List(ListExchangePoliciesArgs { realm }) => {
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
             operator.output.print(&response, |response| {
-                let row = |policy: &Value| {
+                let build_row = |policy: &Value| {
                     let from = format_client_selector(policy, "from", "from_scope");
                     let to = format_client_selector(policy, "to", "to_scope");
                     let [id, rule, description] = ["id", "rule", "description"].map(|name| format_cell(policy, name));
                     vec![id, rule, from, to, format_scopes(policy), description]
                 };
-                let rows: Vec<_> = array_field(response, "exchange_policies").iter().map(row).collect();
+                let rows: Vec<_> = array_field(response, "exchange_policies").iter().map(build_row).collect();
                 render_columns(&["ID", "RULE", "TOKENS OF", "EXCHANGED BY", "SCOPES", "DESCRIPTION"], &rows)
             })
         }

@@ -117,8 +117,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) 
             let invitation = operator
                 .find_listed(list, "invitations", |entry| format_cell(entry, "id").eq_ignore_ascii_case(&id))
                 .await?;
-            let missing = || not_found_error(&format!("invitation {id} in realm {realm}"), "invitation list");
-            operator.output.print(&invitation.ok_or_else(missing)?, |entry| render_key_values(entry, &FIELDS))
+            let not_found = || not_found_error(&format!("invitation {id} in realm {realm}"), "invitation list");
+            operator.output.print(&invitation.ok_or_else(not_found)?, |entry| render_key_values(entry, &FIELDS))
         }
         InvitationCommand::Resend(args) => {
             operator

@@ -7,16 +7,16 @@ use crate::table::array_field;
 
 /// Formats the labels or attributes of an API object in command-line syntax.
 pub(crate) fn format_labels(object: &Value, list_key: &str) -> Vec<String> {
-    let text = |label: &Value, name: &str| label.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let pair = |label: &Value| {
-        let prefix = text(label, "prefix");
-        let name = text(label, "name");
-        let value = text(label, "value");
+    let text_field = |label: &Value, name: &str| label.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let format_label = |label: &Value| {
+        let prefix = text_field(label, "prefix");
+        let name = text_field(label, "name");
+        let value = text_field(label, "value");
         let prefix = if prefix.is_empty() { prefix } else { format!("{prefix}/") };
         let value = if value.is_empty() { value } else { format!("={value}") };
         format!("{prefix}{name}{value}")
     };
-    array_field(object, list_key).iter().map(pair).collect()
+    array_field(object, list_key).iter().map(format_label).collect()
 }
 
 /// Returns a label's name, with its prefix if it has one.

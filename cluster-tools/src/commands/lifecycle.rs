@@ -58,13 +58,13 @@ pub(crate) struct ExemptArgs {
 
 fn render_expiries(expiries: &[Value]) -> String {
     let needs_approval = |entry: &Value| entry.get("waits").and_then(Value::as_bool).unwrap_or_default();
-    let row = |entry: &Value| {
+    let build_row = |entry: &Value| {
         let name = if entry.get("kind").is_some_and(|kind| kind == "client") { "id" } else { "name" };
         let mut cells = [name, "kind", "cause", "stage", "until_ms"].map(|name| format_cell(entry, name)).to_vec();
         cells.push(if needs_approval(entry) { "your approval".to_owned() } else { String::new() });
         cells
     };
-    let rows: Vec<_> = expiries.iter().map(row).collect();
+    let rows: Vec<_> = expiries.iter().map(build_row).collect();
     let listed = render_columns(&["NAME", "KIND", "CAUSE", "STAGE", "UNTIL", "WAITING FOR"], &rows);
     match expiries.iter().filter(|entry| needs_approval(entry)).count() {
         0 => listed,

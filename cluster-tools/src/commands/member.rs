@@ -85,8 +85,8 @@ pub(crate) async fn run_member(operator: &OperatorContext, command: MemberComman
         MemberCommand::Add(args) => {
             let parts = args.pair.path_params();
             let parts = parts.each_ref().map(String::as_str);
-            let millis = |timestamp: Option<EpochMillis>| timestamp.map_or(0, |EpochMillis(millis)| millis);
-            let period = MembershipPeriod { starts_ms: millis(args.starts), ends_ms: millis(args.ends) };
+            let to_millis = |timestamp: Option<EpochMillis>| timestamp.map_or(0, |EpochMillis(millis)| millis);
+            let period = MembershipPeriod { starts_ms: to_millis(args.starts), ends_ms: to_millis(args.ends) };
             let has_period = args.starts.is_some() || args.ends.is_some();
             let call = if has_period {
                 ApiCall::with_body(&ADD_MEMBER, &parts, &period)

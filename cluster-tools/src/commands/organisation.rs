@@ -174,11 +174,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: OrganisationCommand
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
         OrganisationCommand::List(ListOrganisationsArgs { realm }) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(response, "organisations", &["group", "name", "domains", "identity_manager"]);
                 render_columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY SOURCE"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&ORGANISATIONS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&ORGANISATIONS, &[&realm]), render_table).await
         }
         OrganisationCommand::Delete(DeleteOrganisationArgs {
             target: OrganisationArgs { realm, group },

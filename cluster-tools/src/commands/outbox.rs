@@ -131,12 +131,12 @@ fn render_message(message: &Value) -> String {
         ("node", "node"),
     ];
     let mut out = render_key_values(message, &names);
-    let text = |path: &str| message.pointer(path).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let text_at = |path: &str| message.pointer(path).and_then(Value::as_str).unwrap_or_default().to_owned();
     for (label, text) in [
-        ("subject", text("/mail/subject")),
-        ("url", text("/webhook/url")),
-        ("", text("/mail/text")),
-        ("", text("/webhook/body")),
+        ("subject", text_at("/mail/subject")),
+        ("url", text_at("/webhook/url")),
+        ("", text_at("/mail/text")),
+        ("", text_at("/webhook/body")),
     ] {
         if !text.is_empty() {
             out.push_str(if label.is_empty() { "\n" } else { label });

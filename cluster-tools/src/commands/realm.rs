@@ -108,11 +108,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: RealmCommand) -> Re
     match command {
         RealmCommand::Create(args) => create(operator, args).await,
         RealmCommand::List => {
-            let list = |response: &Value| {
+            let render_table = |response: &Value| {
                 let rows = extract_rows(response, "realms", &["id", "issuer", "hosts", "created_ms"]);
                 render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&LIST, &[]), list).await
+            operator.call_and_show(ApiCall::new(&LIST, &[]), render_table).await
         }
         RealmCommand::Show(args) => operator.call_and_show(ApiCall::new(&SHOW, &[&args.realm]), render_realm).await,
         RealmCommand::Update(args) => update(operator, args).await,

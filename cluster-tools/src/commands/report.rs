@@ -106,10 +106,10 @@ pub(super) async fn fetch_all_pages(operator: &OperatorContext, call: impl Fn() 
     loop {
         let page = operator.call(call().query_opt("after", after)).await?;
         let names: Vec<String> = array_field(&page, "columns").iter().map(csv::value_to_text).collect();
-        let object = |row: &Value| {
+        let to_object = |row: &Value| {
             names.iter().cloned().zip(row.as_array().into_iter().flatten().cloned()).collect::<Map<_, _>>()
         };
-        rows.extend(array_field(&page, "rows").iter().map(object));
+        rows.extend(array_field(&page, "rows").iter().map(to_object));
         after = page.get("next").and_then(Value::as_str).map(str::to_owned);
         if after.is_none() {
             let complete = page.get("complete");
@@ -129,14 +129,14 @@ pub(super) async fn show(
 ) -> Result<(), CliError> {
     let report = fetch_all_pages(operator, call).await?;
     let names: Vec<String> = array_field(&report, "columns").iter().map(csv::value_to_text).collect();
-    let cells = |row: &Value| {
+    let to_cells = |row: &Value| {
         names.iter().map(|name| row.get(name).map(csv::value_to_text).unwrap_or_default()).collect::<Vec<_>>()
     };
     let rows = array_field(&report, "rows");
     if report_format.csv {
         write_stdout(
             &std::iter::once(csv::format_header(&names))
-                .chain(rows.iter().map(|row| csv::format_row(cells(row))))
+                .chain(rows.iter().map(|row| csv::format_row(to_cells(row))))
                 .collect::<String>(),
         )?;
     } else {
@@ -144,7 +144,7 @@ pub(super) async fn show(
             let headings: Vec<String> = names.iter().map(|name| column_heading(name)).collect();
             let format_cell = |text: String| if text.is_empty() { "-".to_owned() } else { sanitise_text(&text) };
             let rows: Vec<Vec<String>> =
-                rows.iter().map(|row| cells(row).into_iter().map(format_cell).collect()).collect();
+                rows.iter().map(|row| to_cells(row).into_iter().map(format_cell).collect()).collect();
             render_columns(&headings.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
         })?;
     }
@@ -160,12 +160,12 @@ pub(super) async fn show(
 pub(crate) async fn run_access(operator: &OperatorContext, args: AccessReportArgs) -> Result<(), CliError> {
     let AccessSubjectArgs { user, group, application, role, scope } = &args.subject;
     let filters = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
-    let call = || {
+    let build_call = || {
         let call = ApiCall::new(&REPORT, &[&args.realm, "access"])
             .query_opt("at_ms", args.at.map(|EpochMillis(ms)| ms.saturating_sub(1)));
         filters.iter().fold(call, |call, (name, value)| call.query_opt(name, value.as_ref()))
     };
-    show(operator, args.report_format, call).await
+    show(operator, args.report_format, build_call).await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ReportCommand) -> Result<(), CliError> {

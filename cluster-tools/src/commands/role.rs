@@ -69,9 +69,9 @@ pub(crate) struct ListRolesArgs {
 }
 
 fn render_assignments(response: &Value) -> String {
-    let row =
+    let build_row =
         |role: &Value| ["role", "of_name", "user_name", "group_name", "ends_ms"].map(|name| format_cell(role, name));
-    let rows: Vec<_> = array_field(response, "roles").iter().map(|role| row(role).to_vec()).collect();
+    let rows: Vec<_> = array_field(response, "roles").iter().map(|role| build_row(role).to_vec()).collect();
     render_columns(&["ROLE", "OF", "USER", "GROUP", "EXPIRES"], &rows)
 }
 

@@ -113,19 +113,19 @@ pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Re
             operator.output.print(&response, render_scope)
         }
         ScopeCommand::List(ListScopesArgs { realm }) => {
-            let table = |response: &Value| {
+            let render_table = |response: &Value| {
                 let rows =
                     extract_rows(response, "scopes", &["id", "scope", "restricted", "default", "path", "description"]);
                 render_columns(&["ID", "SCOPE", "RESTRICTED", "DEFAULT", "WITH PATHS", "DESCRIPTION"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&LIST, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_table).await
         }
         ScopeCommand::Show(ShowScopeArgs { realm, scope }) => {
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
             let find_by =
                 |field| array_field(&response, "scopes").iter().find(|entry| format_cell(entry, field) == scope);
-            let missing = || not_found_error(&format!("custom scope {scope} in realm {realm}"), "scope list");
-            operator.output.print(find_by("id").or_else(|| find_by("scope")).ok_or_else(missing)?, render_scope)
+            let not_found = || not_found_error(&format!("custom scope {scope} in realm {realm}"), "scope list");
+            operator.output.print(find_by("id").or_else(|| find_by("scope")).ok_or_else(not_found)?, render_scope)
         }
         ScopeCommand::Update(args) => update(operator, args).await,
         ScopeCommand::Delete(DeleteScopeArgs { realm, scope, confirmation }) => {
@@ -158,14 +158,14 @@ async fn update(operator: &OperatorContext, args: UpdateScopeArgs) -> Result<(),
     let items = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
     let current =
         array_field(&items, "scopes").iter().find(|scope| format_cell(scope, "id") == id).cloned().unwrap_or_default();
-    let flag = |name: &str| current.get(name).and_then(Value::as_bool).unwrap_or_default();
-    let text = |name: &str| current.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let current_flag = |name: &str| current.get(name).and_then(Value::as_bool).unwrap_or_default();
+    let current_text = |name: &str| current.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let body = RealmScope {
-        scope: text("scope"),
-        description: description.unwrap_or_else(|| text("description")),
-        restricted: restricted.unwrap_or_else(|| flag("restricted")),
-        default: default.unwrap_or_else(|| flag("default")),
-        path: path.unwrap_or_else(|| flag("path")),
+        scope: current_text("scope"),
+        description: description.unwrap_or_else(|| current_text("description")),
+        restricted: restricted.unwrap_or_else(|| current_flag("restricted")),
+        default: default.unwrap_or_else(|| current_flag("default")),
+        path: path.unwrap_or_else(|| current_flag("path")),
     };
     operator.call_and_show(ApiCall::with_body(&REPLACE, &[&realm, &id], &body), render_scope).await
 }

@@ -206,7 +206,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: PolicyCommand) -> R
             let response = operator.call(ApiCall::new(&LIST, &[&args.realm])).await?;
             let names = resolve_names(operator, &args.realm, array_field(&response, "scope_policies")).await;
             operator.output.print(&response, |response| {
-                let row = |policy: &Value| {
+                let build_row = |policy: &Value| {
                     let [rule, matching, scopes, description] =
                         ["rule", "matching", "scopes", "description"].map(|name| format_cell(policy, name));
                     let scopes = if scopes == "-" { "all".to_owned() } else { scopes };
@@ -214,7 +214,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: PolicyCommand) -> R
                     let matching = if blocks_parents { format!("{matching} and parents") } else { matching };
                     vec![format_cell(policy, "id"), rule, format_subject(policy, &names), scopes, matching, description]
                 };
-                let rows: Vec<_> = array_field(response, "scope_policies").iter().map(row).collect();
+                let rows: Vec<_> = array_field(response, "scope_policies").iter().map(build_row).collect();
                 render_columns(&["ID", "RULE", "FOR", "SCOPES", "MATCHING", "DESCRIPTION"], &rows)
             })
         }

@@ -40,11 +40,12 @@ impl SearchArgs {
     /// Filters the entries by the fields in `keys`, sorts them by the first of those, and returns the requested
     /// page.
     pub(super) fn apply(&self, mut entries: Vec<Value>, keys: &[&str]) -> SearchResults {
-        let text = |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
-        let sort_key = |entry: &Value| keys.first().map(|key| text(entry, key));
+        let lowercase_field =
+            |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
+        let sort_key = |entry: &Value| keys.first().map(|key| lowercase_field(entry, key));
         let search = self.search.as_deref().unwrap_or_default().to_lowercase();
         for word in search.split_whitespace() {
-            entries.retain(|entry| keys.iter().any(|key| text(entry, key).contains(word)));
+            entries.retain(|entry| keys.iter().any(|key| lowercase_field(entry, key).contains(word)));
         }
         entries.sort_by_cached_key(sort_key);
         let total = entries.len();
@@ -99,10 +100,10 @@ mod tests {
 
     #[test]
     fn all_words_must_match_in_any_case() {
-        let results = |text: Option<&str>| matching_names(&search_args(text, None, None)).0;
-        assert_eq!(results(None), ["A", "b", "jobs of b"]);
-        assert_eq!(results(Some("JOBS b")), ["b", "jobs of b"]);
-        assert_eq!(results(Some("none")), [""; 0]);
+        let search_names = |text: Option<&str>| matching_names(&search_args(text, None, None)).0;
+        assert_eq!(search_names(None), ["A", "b", "jobs of b"]);
+        assert_eq!(search_names(Some("JOBS b")), ["b", "jobs of b"]);
+        assert_eq!(search_names(Some("none")), [""; 0]);
     }
 
     #[test]

@@ -241,7 +241,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
             operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
         SubscriptionCommand::List(ListSubscriptionsArgs { realm }) => {
-            let table = |response: &_| {
+            let render_table = |response: &_| {
                 let rows = extract_rows(
                     response,
                     "receivers",
@@ -249,7 +249,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
                 );
                 render_columns(&["ID", "KIND", "STATE", "POSITION", "BEHIND", "DELIVERED", "URL", "LAST ERROR"], &rows)
             };
-            operator.call_and_show(ApiCall::new(&SUBSCRIPTIONS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&SUBSCRIPTIONS, &[&realm]), render_table).await
         }
         SubscriptionCommand::Enable(EnableSubscriptionArgs {
             subscription: SubscriptionArgs { realm, id },

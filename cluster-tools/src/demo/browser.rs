@@ -76,12 +76,12 @@ impl<'a> Browser<'a> {
 
     fn fill_form(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
         let fields = fields.into_iter().filter(|(name, _)| name != DENY_BUTTON);
-        let value = |name: &str, value: String| match name {
+        let fill_field = |name: &str, value: String| match name {
             "username" => self.user.name.clone(),
             "password" => self.user.password.clone(),
             _ => value,
         };
-        fields.map(|(name, default_value)| (name.clone(), value(&name, default_value))).collect()
+        fields.map(|(name, default_value)| (name.clone(), fill_field(&name, default_value))).collect()
     }
 
     async fn send(
@@ -112,9 +112,9 @@ impl<'a> Browser<'a> {
         };
         let response = request.send().await.map_err(|error| request_error(&error))?;
         let status = response.status();
-        let text = |value: &reqwest::header::HeaderValue| value.to_str().unwrap_or_default().to_owned();
-        let location = response.headers().get(LOCATION).map(text);
-        let set_cookies: Vec<String> = response.headers().get_all(SET_COOKIE).iter().map(text).collect();
+        let header_text = |value: &reqwest::header::HeaderValue| value.to_str().unwrap_or_default().to_owned();
+        let location = response.headers().get(LOCATION).map(header_text);
+        let set_cookies: Vec<String> = response.headers().get_all(SET_COOKIE).iter().map(header_text).collect();
         let page = response.text().await.map_err(|error| request_error(&error))?;
         for cookie in set_cookies {
             self.store_cookie(&cookie);

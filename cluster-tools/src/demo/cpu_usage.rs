@@ -82,8 +82,8 @@ mod tests {
 
     #[test]
     fn process_that_waits_longer_than_it_runs_is_starved() {
-        let usage = |text| parse_schedstat(text).unwrap();
-        assert!(usage("1000 2000 3").is_starved() && !usage("2000 2000 3").is_starved());
+        let parse_usage = |text| parse_schedstat(text).unwrap();
+        assert!(parse_usage("1000 2000 3").is_starved() && !parse_usage("2000 2000 3").is_starved());
         assert_eq!(parse_schedstat("not counted"), None);
     }
 

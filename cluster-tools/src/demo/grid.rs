@@ -117,9 +117,10 @@ impl GridFiles {
     pub(super) fn write_vomses<'a>(&self, nodes: impl IntoIterator<Item = &'a DemoNode>) -> Result<(), DemoError> {
         let signer =
             X500Name::parse(&format!("/CN={HOST}")).map_err(|error| DemoError::CheckFailed(error.to_string()))?;
-        let line = |node: &DemoNode| format_vomses_line(VO, &node.https_address.ip().to_string(), self.port, &signer);
+        let format_line =
+            |node: &DemoNode| format_vomses_line(VO, &node.https_address.ip().to_string(), self.port, &signer);
         let path = self.vomses();
-        let text = nodes.into_iter().map(line).collect::<String>();
+        let text = nodes.into_iter().map(format_line).collect::<String>();
         map_file_error(&path, fs::write(&path, text))
     }
 }

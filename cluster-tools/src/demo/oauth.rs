@@ -43,8 +43,8 @@ pub(super) fn format_error_chain(error: &reqwest::Error) -> String {
 /// Describes a response without including anything that may be secret.
 pub(super) fn describe_response(status: StatusCode, body: &[u8]) -> String {
     let body: Value = serde_json::from_slice(body).unwrap_or_default();
-    let field = |name: &str| body.get(name).and_then(Value::as_str).map(str::to_owned);
-    match (field("error"), field("error_description")) {
+    let body_field = |name: &str| body.get(name).and_then(Value::as_str).map(str::to_owned);
+    match (body_field("error"), body_field("error_description")) {
         (Some(error), Some(description)) => format!("{} {error}: {description}", status.as_u16()),
         (Some(error), None) => format!("{} {error}", status.as_u16()),
         _ => status.to_string(),
@@ -88,12 +88,12 @@ fn is_connection_closed(error: &reqwest::Error) -> bool {
 async fn read_json(node: &DemoNode, request_label: &'static str, response: Response) -> Result<Value, DemoError> {
     let status = response.status();
     let body = response.bytes().await.map_err(|error| no_response_error(node, request_label, &error))?;
-    let unexpected =
+    let unexpected_response =
         |detail: String| DemoError::UnexpectedResponse { number: node.number, request: request_label, detail };
     if status != StatusCode::OK {
-        return Err(unexpected(describe_response(status, &body)));
+        return Err(unexpected_response(describe_response(status, &body)));
     }
-    serde_json::from_slice(&body).map_err(|_| unexpected("200 without a JSON body".to_owned()))
+    serde_json::from_slice(&body).map_err(|_| unexpected_response("200 without a JSON body".to_owned()))
 }
 
 /// An access token issued to a client.
@@ -123,9 +123,9 @@ pub(super) async fn request_token_for_scope(
     let fields = [("grant_type", "client_credentials"), ("scope", scope)];
     let response = read_json(node, PATH, post_form(node, credentials, PATH, &fields).await?).await?;
     let elapsed = started.elapsed();
-    let text = |name: &str| response.get(name).and_then(Value::as_str);
+    let text_field = |name: &str| response.get(name).and_then(Value::as_str);
     let lifetime = response.get("expires_in").and_then(Value::as_u64);
-    match (text("access_token"), text("token_type"), text("scope"), lifetime) {
+    match (text_field("access_token"), text_field("token_type"), text_field("scope"), lifetime) {
         (Some(token), Some("Bearer"), Some(granted), Some(lifetime)) if granted == scope => {
             Ok(TimedResponse { value: IssuedToken { token: token.to_owned(), lifetime_seconds: lifetime }, elapsed })
         }
@@ -157,7 +157,7 @@ pub(super) async fn check_active(
 ) -> Result<TimedResponse<bool>, DemoError> {
     const PATH: &str = "/introspect";
     let TimedResponse { value: response, elapsed } = introspect(node, credentials, token).await?;
-    let unexpected =
+    let unexpected_response =
         |detail: &str| DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: detail.to_owned() };
     match response.get("active") {
         Some(Value::Bool(true)) => {
@@ -165,14 +165,16 @@ pub(super) async fn check_active(
             if client == Some(&credentials.client_id) {
                 Ok(TimedResponse { value: true, elapsed })
             } else {
-                Err(unexpected("200, but for another client"))
+                Err(unexpected_response("200, but for another client"))
             }
         }
         Some(Value::Bool(false)) if response.as_object().is_some_and(|object| object.len() == 1) => {
             Ok(TimedResponse { value: false, elapsed })
         }
-        Some(Value::Bool(false)) => Err(unexpected("200 and inactive, but with further details about the token")),
-        _ => Err(unexpected("200 without a boolean active field")),
+        Some(Value::Bool(false)) => {
+            Err(unexpected_response("200 and inactive, but with further details about the token"))
+        }
+        _ => Err(unexpected_response("200 without a boolean active field")),
     }
 }
 

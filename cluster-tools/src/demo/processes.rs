@@ -111,13 +111,13 @@ impl NodeProcesses {
         let output = child.wait_with_output().await;
         self.watchdog.unregister_process(pid);
         let output = output?;
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_end().to_owned();
+        let to_text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_end().to_owned();
         if !output.status.success() {
             let number = node.number;
             let status = output.status.to_string();
-            return Err(DemoError::CommandFailed { number, name, status, stderr: text(&output.stderr) });
+            return Err(DemoError::CommandFailed { number, name, status, stderr: to_text(&output.stderr) });
         }
-        Ok(text(&output.stdout))
+        Ok(to_text(&output.stdout))
     }
 
     /// Returns a node's process ID, if it is running.

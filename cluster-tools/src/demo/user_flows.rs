@@ -43,7 +43,7 @@ pub(super) async fn sign_in(
 ) -> Result<TimedResponse<(String, String, Vec<String>)>, DemoError> {
     const REQUEST_LABEL: &str = "GET /authorize";
     let started = Instant::now();
-    let unexpected = |detail: &str| DemoError::UnexpectedResponse {
+    let unexpected_response = |detail: &str| DemoError::UnexpectedResponse {
         number: node.number,
         request: REQUEST_LABEL,
         detail: detail.to_owned(),
@@ -63,18 +63,18 @@ pub(super) async fn sign_in(
         ("code_challenge_method", "S256"),
     ];
     let start = Url::parse_with_params(&format!("{}/authorize", node.url), parameters)
-        .map_err(|_| unexpected("invalid URL"))?;
+        .map_err(|_| unexpected_response("invalid URL"))?;
     let mut browser = Browser::new(node, user);
     let callback = browser.navigate_until(start, REDIRECT_URI).await?;
-    let response =
+    let callback_parameter =
         |name: &str| callback.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned());
-    if let Some(error) = response("error") {
-        return Err(unexpected(&format!("the client receives the error {error}")));
+    if let Some(error) = callback_parameter("error") {
+        return Err(unexpected_response(&format!("the client receives the error {error}")));
     }
-    if response("state").as_deref() != Some(&state) || response("iss").is_none() {
-        return Err(unexpected("the client receives a different state, or no issuer"));
+    if callback_parameter("state").as_deref() != Some(&state) || callback_parameter("iss").is_none() {
+        return Err(unexpected_response("the client receives a different state, or no issuer"));
     }
-    let code = response("code").ok_or_else(|| unexpected("the client receives no code"))?;
+    let code = callback_parameter("code").ok_or_else(|| unexpected_response("the client receives no code"))?;
     Ok(TimedResponse { value: (code, verifier, browser.visited), elapsed: started.elapsed() })
 }
 
@@ -124,8 +124,10 @@ async fn post_token_request(node: &DemoNode, form: &[(&str, &str)]) -> Result<(S
 
 /// Extracts the tokens from a token response.
 fn parse_tokens(node: &DemoNode, status: StatusCode, response: &Value) -> Result<UserTokens, DemoError> {
-    let text = |name: &str| response.get(name).and_then(Value::as_str).map(str::to_owned);
-    if let (Some(access), Some(refresh), Some(_)) = (text("access_token"), text("refresh_token"), text("id_token")) {
+    let text_field = |name: &str| response.get(name).and_then(Value::as_str).map(str::to_owned);
+    if let (Some(access), Some(refresh), Some(_)) =
+        (text_field("access_token"), text_field("refresh_token"), text_field("id_token"))
+    {
         return Ok(UserTokens { access, refresh });
     }
     let detail = describe_response(status, response.to_string().as_bytes());

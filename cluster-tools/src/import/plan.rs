@@ -200,17 +200,21 @@ impl ImportPlan {
     /// first user.
     pub(crate) fn resolve_duplicates(&mut self, unique_emails: bool) {
         let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
-        let names = |item: &PlanItem| match &item.record.thing {
+        let subject_and_issuer = |item: &PlanItem| match &item.record.thing {
             ImportRecordKind::Certificate { certificate, .. } if !certificate.subject.is_empty() => {
                 Some((certificate.subject.clone(), certificate.issuer.clone()))
             }
             _ => None,
         };
-        self.stages.values().flatten().filter_map(names).for_each(|names| *holders.entry(names).or_default() += 1);
+        self.stages
+            .values()
+            .flatten()
+            .filter_map(subject_and_issuer)
+            .for_each(|names| *holders.entry(names).or_default() += 1);
         let is_shared = |names: &(String, String)| holders.get(names).is_some_and(|count| *count > 1);
         let mut first_holders: BTreeMap<String, String> = BTreeMap::new();
         for items in self.stages.values_mut() {
-            for item in items.extract_if(.., |item| names(item).is_some_and(|names| is_shared(&names))) {
+            for item in items.extract_if(.., |item| subject_and_issuer(item).is_some_and(|names| is_shared(&names))) {
                 self.report.add_line(
                     RowVerdict::NotCarried,
                     &item.location,

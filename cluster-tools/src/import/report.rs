@@ -115,10 +115,10 @@ impl ImportReport {
 
     /// Renders the JSON report as text.
     pub(crate) fn render(report: &Value) -> String {
-        let rows = |name, keys: &[&str]| crate::table::extract_rows(report, name, keys);
+        let report_rows = |name, keys: &[&str]| crate::table::extract_rows(report, name, keys);
         let mut out = String::new();
         // One entry per line, never truncated, because operators work through these.
-        for line in rows("lines", &["verdict", "place", "what", "why"]) {
+        for line in report_rows("lines", &["verdict", "place", "what", "why"]) {
             let [verdict, location, label, reason] = line.as_slice() else { continue };
             let identifiers = [location, label].into_iter().filter(|text| !["", "-"].contains(&text.as_str()));
             out.extend([
@@ -131,7 +131,7 @@ impl ImportReport {
             ]);
         }
         let imported = if crate::table::is_true(report, "dry_run") { "WOULD BE IMPORTED" } else { "IMPORTED" };
-        let mut counts = rows("counts", &["kind", "carried", "there", "kept", "not_carried"]);
+        let mut counts = report_rows("counts", &["kind", "carried", "there", "kept", "not_carried"]);
         for kind in counts.iter_mut().filter_map(|row| row.first_mut()) {
             *kind = label_for(kind).to_owned();
         }

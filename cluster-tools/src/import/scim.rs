@@ -59,11 +59,11 @@ fn get_bool(object: &Value, name: &str) -> Option<bool> {
 }
 
 fn get_timestamp_ms(object: &Value, name: &str) -> Option<u64> {
-    let ms = |timestamp: jiff::Timestamp| u64::try_from(timestamp.as_millisecond()).ok();
+    let to_millis = |timestamp: jiff::Timestamp| u64::try_from(timestamp.as_millisecond()).ok();
     // An invalid time is treated as one in the past.
     Some(get_str(object, name))
         .filter(|text| !text.is_empty())
-        .map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
+        .map(|text| text.parse().ok().and_then(to_millis).unwrap_or(1).max(1))
 }
 
 /// Fetches all resources of a type. Fails if the server returns fewer than it counts, because users would otherwise be
@@ -113,7 +113,7 @@ async fn fetch_all(
 
 /// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
 fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
-    let entry = |item: &Value| {
+    let map_entry = |item: &Value| {
         let mut entry: serde_json::Map<_, _> = mapping
             .iter()
             .map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(item, source_name).into()))
@@ -125,7 +125,7 @@ fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
         );
         Value::Object(entry)
     };
-    iter_array(object, name).map(entry).collect()
+    iter_array(object, name).map(map_entry).collect()
 }
 
 fn map_fields(user: &Value) -> Value {
@@ -133,7 +133,7 @@ fn map_fields(user: &Value) -> Value {
     let enterprise = get_attribute(user, ENTERPRISE_SCHEMA);
     let indigo = get_attribute(user, INDIGO_SCHEMA);
     let id = get_str(user, "id");
-    let multi_valued = |name| map_entries(user, name, &[("value", "value"), ("kind", "type")]);
+    let map_multi_valued = |name| map_entries(user, name, &[("value", "value"), ("kind", "type")]);
     let address = [
         ("formatted", "formatted"),
         ("street", "streetAddress"),
@@ -152,8 +152,8 @@ fn map_fields(user: &Value) -> Value {
         },
         "display_name": get_str(user, "displayName"), "nick_name": get_str(user, "nickName"), "profile_url": get_str(user, "profileUrl"),
         "title": get_str(user, "title"), "user_type": get_str(user, "userType"), "preferred_language": get_str(user, "preferredLanguage"),
-        "locale": get_str(user, "locale"), "timezone": get_str(user, "timezone"), "emails": multi_valued("emails"), "phones": multi_valued("phoneNumbers"),
-        "photos": multi_valued("photos"), "roles": multi_valued("roles"), "entitlements": multi_valued("entitlements"), "addresses": map_entries(user, "addresses", &address),
+        "locale": get_str(user, "locale"), "timezone": get_str(user, "timezone"), "emails": map_multi_valued("emails"), "phones": map_multi_valued("phoneNumbers"),
+        "photos": map_multi_valued("photos"), "roles": map_multi_valued("roles"), "entitlements": map_multi_valued("entitlements"), "addresses": map_entries(user, "addresses", &address),
         "enterprise": {
             "employee_number": get_str(enterprise, "employeeNumber"), "cost_center": get_str(enterprise, "costCenter"),
             "organization": get_str(enterprise, "organization"), "division": get_str(enterprise, "division"),
@@ -167,23 +167,27 @@ fn map_fields(user: &Value) -> Value {
 
 /// Adds a user's certificates, SSH keys and linked accounts from INDIGO IAM's schema extension.
 fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo: &Value) {
-    let owned = |item: &Value, name| get_str(item, name).to_owned();
-    let primary = |item| get_bool(item, "primary") == Some(true);
+    let owned_field = |item: &Value, name| get_str(item, name).to_owned();
+    let is_primary = |item| get_bool(item, "primary") == Some(true);
     for item in iter_array(indigo, "certificates") {
-        let subject = owned(item, "subjectDn");
-        let issuer = owned(item, "issuerDn");
-        let pem = owned(item, "pemEncodedCertificate");
+        let subject = owned_field(item, "subjectDn");
+        let issuer = owned_field(item, "issuerDn");
+        let pem = owned_field(item, "pemEncodedCertificate");
         plan.add_certificate(
             row_ref,
             key,
-            Certificate { subject, issuer, pem, label: owned(item, "display"), primary: primary(item) },
+            Certificate { subject, issuer, pem, label: owned_field(item, "display"), primary: is_primary(item) },
         );
     }
     for item in iter_array(indigo, "sshKeys") {
         plan.add_ssh_key(
             row_ref,
             key,
-            SshKey { value: owned(item, "value"), label: owned(item, "display"), primary: primary(item) },
+            SshKey {
+                value: owned_field(item, "value"),
+                label: owned_field(item, "display"),
+                primary: is_primary(item),
+            },
         );
     }
     for item in iter_array(indigo, "oidcIds") {
@@ -192,8 +196,8 @@ fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo:
             key,
             LinkedAccount {
                 kind: ProviderProtocol::Oidc,
-                issuer: owned(item, "issuer"),
-                subject: owned(item, "subject"),
+                issuer: owned_field(item, "issuer"),
+                subject: owned_field(item, "subject"),
             },
         );
     }
@@ -202,30 +206,31 @@ fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo:
         plan.add_linked_account(
             row_ref,
             key,
-            LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned(item, "idpId"), subject },
+            LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned_field(item, "idpId"), subject },
         );
     }
 }
 
 /// Adds the groups, whose names are paths, and any parent groups that the server does not have.
 fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &str) -> String) {
-    let path = |group| get_str(group, "displayName").trim_matches('/');
-    let by_path: BTreeMap<&str, &str> = resources.iter().map(|group| (path(group), get_str(group, "id"))).collect();
-    let key_of = |path: &str| {
+    let group_path = |group| get_str(group, "displayName").trim_matches('/');
+    let by_path: BTreeMap<&str, &str> =
+        resources.iter().map(|group| (group_path(group), get_str(group, "id"))).collect();
+    let key_for_path = |path: &str| {
         by_path.get(path).map_or_else(|| format!("group:name:{}", path.to_lowercase()), |id| key("group", id))
     };
     for group in resources {
-        let full = path(group);
+        let full = group_path(group);
         let id = get_str(group, "id");
         let ancestor = full
             .match_indices('/')
             .filter_map(|(timestamp, _)| full.get(..timestamp))
             .filter(|ancestor| !by_path.contains_key(ancestor));
         for (name, own_id, id) in
-            ancestor.map(|ancestor| (ancestor, key_of(ancestor), "")).chain([(full, key("group", id), id)])
+            ancestor.map(|ancestor| (ancestor, key_for_path(ancestor), "")).chain([(full, key("group", id), id)])
         {
             let (parent, leaf) =
-                name.rsplit_once('/').map_or((None, name), |(parent, leaf)| (Some(key_of(parent)), leaf));
+                name.rsplit_once('/').map_or((None, name), |(parent, leaf)| (Some(key_for_path(parent)), leaf));
             let former = ImportedGroup {
                 id: is_uuid(id).then(|| id.to_owned()),
                 parent,
@@ -249,13 +254,13 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
     let users = fetch_all(&client, args, token.trim(), "Users").await?;
     let group_resources = fetch_all(&client, args, token.trim(), "Groups").await?;
     // IDs that are not UUIDs are unique only within one server.
-    let key =
+    let build_key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };
     let mut plan = ImportPlan::default();
-    add_groups(&mut plan, &group_resources, key);
+    add_groups(&mut plan, &group_resources, build_key);
     for user in &users {
         let row_ref = ("Users", get_str(user, "userName"));
-        let own_id = key("person", get_str(user, "id"));
+        let own_id = build_key("person", get_str(user, "id"));
         if !is_uuid(get_str(user, "id")) {
             plan.report_row(RowVerdict::Altered, row_ref, "gets a new id, because the old one is not a UUID");
         }
@@ -272,7 +277,7 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
             plan.add_membership(
                 ("Users", &format!("{}: {}", row_ref.1, get_str(group, "display"))),
                 &own_id,
-                &key("group", get_str(group, "value")),
+                &build_key("group", get_str(group, "value")),
             );
         }
     }
@@ -280,8 +285,12 @@ pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliE
         for member in array_field(group, "members") {
             let id = get_str(member, "value");
             let label = format!("{}: {}", get_str(group, "displayName"), get_str(member, "value"));
-            if !plan.contains(&key("group", id)) {
-                plan.add_membership(("Groups", &label), &key("person", id), &key("group", get_str(group, "id")));
+            if !plan.contains(&build_key("group", id)) {
+                plan.add_membership(
+                    ("Groups", &label),
+                    &build_key("person", id),
+                    &build_key("group", get_str(group, "id")),
+                );
             }
         }
     }

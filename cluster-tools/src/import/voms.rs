@@ -256,10 +256,10 @@ fn add_users(
         let row_label = format!("{}: {}", vo.user_label(row_id), row.text("subject_string"));
         // VOMS Admin suspends a user's certificates together with the user, with the same reason code. These become
         // valid again when the user is resumed.
-        let suspended_with_user = |user: DumpRow<'_>| {
+        let is_suspended_with_user = |user: DumpRow<'_>| {
             user.is_true("suspended") && user.text("suspension_reason_code") == row.text("suspension_reason_code")
         };
-        if row.is_true("suspended") && !vo.users.find_first(row_id).is_some_and(suspended_with_user) {
+        if row.is_true("suspended") && !vo.users.find_first(row_id).is_some_and(is_suspended_with_user) {
             plan.reject(
                 (&location, &row_label),
                 format!("the certificate is suspended: {}", row.text("suspended_reason")),
@@ -315,10 +315,10 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 }
 
 fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
-    let by_request = |table| vo.dump.index_by(table, "request_id");
-    let joins = by_request("vo_membership_req");
-    let groups = by_request("group_membership_req");
-    let roles = by_request("role_membership_req");
+    let index_by_request = |table| vo.dump.index_by(table, "request_id");
+    let joins = index_by_request("vo_membership_req");
+    let groups = index_by_request("group_membership_req");
+    let roles = index_by_request("role_membership_req");
     let requesters = vo.dump.index_by("requester_info", "id");
     let (decided, pending): (Vec<_>, Vec<_>) =
         vo.dump.rows("req").partition(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
@@ -326,14 +326,14 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
     for row in pending {
         let id = row.text("request_id");
         let requester = requesters.find_first(row.text("requester_info_id"));
-        let text = |column| requester.map_or("", |requester| requester.text(column));
+        let requester_text = |column| requester.map_or("", |requester| requester.text(column));
         let location = row.location("request_id");
         let key = format!("request:voms:{}:{id}", vo.name);
-        let row_ref = (location.as_str(), text("certificatesubject"));
+        let row_ref = (location.as_str(), requester_text("certificatesubject"));
         let role_fqan =
             roles.find_first(id).map(|entry| format!("{}/Role={}", entry.text("groupname"), entry.text("rolename")));
         let group = groups.find_first(id).map(|entry| entry.text("groupname").to_owned()).or(role_fqan);
-        if let Some((group, user)) = group.zip(vo.find_holder(row_ref.1, text("certificateissuer"))) {
+        if let Some((group, user)) = group.zip(vo.find_holder(row_ref.1, requester_text("certificateissuer"))) {
             plan.add_record(
                 row_ref,
                 key,
@@ -346,13 +346,13 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
         } else if joins.find_first(id).is_some() && row.text("status") != "SUBMITTED" {
             let registration = ImportedRegistration {
                 user_name: format!("voms.applicant{id}"),
-                given: text("name").to_owned(),
-                family: text("surname").to_owned(),
-                email: text("emailaddress").to_owned(),
-                affiliation: text("institution").to_owned(),
+                given: requester_text("name").to_owned(),
+                family: requester_text("surname").to_owned(),
+                email: requester_text("emailaddress").to_owned(),
+                affiliation: requester_text("institution").to_owned(),
                 certificate: Some(Certificate {
                     subject: row_ref.1.to_owned(),
-                    issuer: text("certificateissuer").to_owned(),
+                    issuer: requester_text("certificateissuer").to_owned(),
                     ..Certificate::default()
                 }),
                 created_ms: row.timestamp_ms("creationdate"),

@@ -149,11 +149,11 @@ fn select_branch(groups: Vec<Value>, root: &str) -> (Vec<Value>, Vec<Value>) {
 /// the original dates.
 async fn fetch_held_end_dates(admin: &AdminClient, realm: &str) -> Result<EndDates, CliError> {
     let held = Paginator::new(admin, "held", || ApiCall::new(&user::HELD_END_DATES, &[realm])).fetch_all().await?;
-    let date = |held: &Value| {
+    let parse_end_date = |held: &Value| {
         let group = held.get("group").and_then(Value::as_str).map(str::to_owned);
         Some(((str_field(held, "user").to_owned(), group), held.get("end_ms")?.as_u64()?))
     };
-    Ok(held.iter().filter(|held| held.get("role").is_none()).filter_map(date).collect())
+    Ok(held.iter().filter(|held| held.get("role").is_none()).filter_map(parse_end_date).collect())
 }
 
 fn write_user(out: &mut impl Write, mut user: Value, held_ends: &EndDates) -> std::io::Result<()> {

@@ -80,12 +80,12 @@ mod tests {
 
     #[test]
     fn source_is_an_ipv4_address_or_an_ipv6_64_prefix() {
-        let source = |text: &str| SourceAddress::from_ip(text.parse().unwrap());
-        assert_eq!(source("192.0.2.7"), source("::ffff:192.0.2.7"));
-        assert_ne!(source("192.0.2.7"), source("192.0.2.8"));
-        assert_eq!(source("2001:db8:1:2::1"), source("2001:db8:1:2:ffff::9"));
-        assert_ne!(source("2001:db8:1:2::1"), source("2001:db8:1:3::1"));
-        assert_eq!(source("2001:db8:1:2::1").to_string(), "2001:db8:1:2::/64");
+        let parse_source = |text: &str| SourceAddress::from_ip(text.parse().unwrap());
+        assert_eq!(parse_source("192.0.2.7"), parse_source("::ffff:192.0.2.7"));
+        assert_ne!(parse_source("192.0.2.7"), parse_source("192.0.2.8"));
+        assert_eq!(parse_source("2001:db8:1:2::1"), parse_source("2001:db8:1:2:ffff::9"));
+        assert_ne!(parse_source("2001:db8:1:2::1"), parse_source("2001:db8:1:3::1"));
+        assert_eq!(parse_source("2001:db8:1:2::1").to_string(), "2001:db8:1:2::/64");
     }
 
     #[test]

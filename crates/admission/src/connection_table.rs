@@ -105,9 +105,9 @@ impl ConnectionTable {
     /// Returns the oldest fresh connection of the source that has the most fresh connections. A privileged connection
     /// is selected only for another privileged one, and only if there is no other candidate.
     fn oldest_fresh(&self, privileged: bool) -> Option<u64> {
-        let oldest_of = |source: &SourceAddress| self.by_source.get(source)?.fresh.first().copied();
+        let oldest_connection = |source: &SourceAddress| self.by_source.get(source)?.fresh.first().copied();
         if let Some((_, source)) = self.fresh_by_source.last() {
-            return oldest_of(source);
+            return oldest_connection(source);
         }
         if self.fresh == 0 || !privileged {
             return None;

@@ -63,17 +63,17 @@ impl KeyUsage {
         let (now, previous) = self.totals(minute);
         let limit = u64::from(self.limit);
         // Sliding window: the previous minute is weighted by the part of it that falls within the last 60 s.
-        let used = |ms: u64| now * MINUTE_MS + previous * MINUTE_MS.saturating_sub(ms);
-        if limit == 0 || used(ms) + MINUTE_MS <= limit * MINUTE_MS {
+        let weighted_usage = |ms: u64| now * MINUTE_MS + previous * MINUTE_MS.saturating_sub(ms);
+        if limit == 0 || weighted_usage(ms) + MINUTE_MS <= limit * MINUTE_MS {
             return None;
         }
         let room = limit - 1;
-        let later =
+        let time_until_room =
             |count: u64, room: u64| MINUTE_MS - (room * MINUTE_MS).checked_div(count).unwrap_or(0).min(MINUTE_MS);
         let wait = if now <= room {
-            later(previous, room - now).saturating_sub(ms)
+            time_until_room(previous, room - now).saturating_sub(ms)
         } else {
-            MINUTE_MS - ms + later(now, room)
+            MINUTE_MS - ms + time_until_room(now, room)
         };
         Some(Duration::from_millis(wait.max(1)))
     }
@@ -176,13 +176,15 @@ impl RateLimiter {
         for line in exported.lines().take(MAX_SHARED_KEYS) {
             let mut fields = line.split(' ');
             let key = fields.next().and_then(|field| u128::from_str_radix(field, 16).ok()).map(RateKey);
-            let mut number = || fields.next()?.parse::<u64>().ok();
-            let (Some(key), Some(minute), Some(now), Some(previous)) = (key, number(), number(), number()) else {
+            let mut next_number = || fields.next()?.parse::<u64>().ok();
+            let (Some(key), Some(minute), Some(now), Some(previous)) =
+                (key, next_number(), next_number(), next_number())
+            else {
                 continue;
             };
             let Some(usage) = usages.get_mut(&key) else { continue };
-            let narrow = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
-            let counts = MinuteCounts { minute, current: narrow(now), previous: narrow(previous) };
+            let saturate_u32 = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
+            let counts = MinuteCounts { minute, current: saturate_u32(now), previous: saturate_u32(previous) };
             usage.remote.retain(|(peer, _)| *peer != node);
             usage.remote.push((node, counts));
         }

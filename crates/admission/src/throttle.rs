@@ -114,10 +114,10 @@ impl Throttle {
         }
         let over = {
             let failures = self.failures.lock();
-            let weight = |bucket_key| {
+            let failure_weight = |bucket_key| {
                 failures.get(&(source, bucket_key)).map_or(0, |failures| self.remaining_weight(failures, now))
             };
-            [(weight(Some(principal)), false), (weight(None), true)]
+            [(failure_weight(Some(principal)), false), (failure_weight(None), true)]
                 .into_iter()
                 .find(|(weight, _)| weight + FAILURE_WEIGHT > max_weight)
         };
@@ -196,21 +196,21 @@ mod tests {
         let source = SourceAddress::V6(1);
         let other_source = SourceAddress::V6(2);
         let principal = throttle.hash_principal(b"unknown");
-        let guess = |n: u8| throttle.hash_credential(b"client", &[n]);
+        let hash_guess = |n: u8| throttle.hash_credential(b"client", &[n]);
         for n in 0..3 {
-            assert_eq!(throttle.admit_at(source, principal, guess(n), start), Ok(()));
+            assert_eq!(throttle.admit_at(source, principal, hash_guess(n), start), Ok(()));
             throttle.record_failure_at(source, None, start);
         }
         assert_eq!(
-            throttle.admit_at(source, principal, guess(3), start),
+            throttle.admit_at(source, principal, hash_guess(3), start),
             Err(ThrottledError { retry_after: Duration::from_secs(10), unknown_principals_only: true })
         );
-        assert_eq!(throttle.admit_at(other_source, principal, guess(3), start), Ok(()));
+        assert_eq!(throttle.admit_at(other_source, principal, hash_guess(3), start), Ok(()));
         let later = start + Duration::from_secs(10);
-        assert_eq!(throttle.admit_at(source, principal, guess(3), later), Ok(()));
+        assert_eq!(throttle.admit_at(source, principal, hash_guess(3), later), Ok(()));
         throttle.record_failure_at(source, None, later);
-        assert!(throttle.admit_at(source, principal, guess(4), later).is_err());
-        assert_eq!(throttle.admit_at(source, principal, guess(4), start + Duration::from_secs(600)), Ok(()));
+        assert!(throttle.admit_at(source, principal, hash_guess(4), later).is_err());
+        assert_eq!(throttle.admit_at(source, principal, hash_guess(4), start + Duration::from_secs(600)), Ok(()));
     }
 
     /// One client uses an outdated secret from an address that a whole institution shares.

@@ -61,7 +61,7 @@ impl ProxyCertificate<'_> {
     ) -> Result<Vec<u8>, ProxyCertificateError> {
         let (_, issuer) = X509Certificate::from_der(self.issuer).map_err(|_| DerError)?;
         let not_after = self.not_after.min(issuer.validity().not_after.timestamp());
-        let time = |at| certificate_time(at).ok_or(ProxyCertificateError::TimeOutOfRange);
+        let encode_time = |at| certificate_time(at).ok_or(ProxyCertificateError::TimeOutOfRange);
         // Other software writes the serial number in decimal here.
         let number = u128::from_be_bytes(self.serial.0).to_string();
         let subject = X500Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);
@@ -72,7 +72,7 @@ impl ProxyCertificate<'_> {
             &element(INTEGER, &[&self.serial.0]),
             algorithm,
             issuer.subject().as_raw(),
-            &sequence(&[&time(self.not_before)?, &time(not_after)?]),
+            &sequence(&[&encode_time(self.not_before)?, &encode_time(not_after)?]),
             &subject.to_der(),
             &sequence(&[RSA_KEY, &bit_string(self.key.public_key())]),
             &element(CONTEXT_3, &[&sequence(&[&self.encode_extensions()])]),
@@ -83,11 +83,12 @@ impl ProxyCertificate<'_> {
     fn encode_extensions(&self) -> Vec<u8> {
         // The "inherit all" policy: the proxy has all permissions of its issuer.
         let policy = sequence(&[&sequence(&[&object_id(id::INHERIT_ALL)])]);
-        let critical =
+        let critical_extension =
             |oid, value: &[u8]| sequence(&[&object_id(oid), &element(BOOLEAN, &[&[0xff]]), &octet_string(value)]);
         // Digital signature and key encipherment. The leading 5 is the number of unused bits.
         let usage = element(BIT_STRING, &[&[5, 0b1010_0000]]);
-        let mut extensions = [critical(id::PROXY, &policy), critical(id::KEY_USAGE, &usage)].concat();
+        let mut extensions =
+            [critical_extension(id::PROXY, &policy), critical_extension(id::KEY_USAGE, &usage)].concat();
         if !self.attribute_certificates.is_empty() {
             let list = sequence(&[&sequence(self.attribute_certificates)]);
             extensions.extend(sequence(&[&object_id(id::CERTIFICATES_IN_PROXY), &octet_string(&list)]));

@@ -22,9 +22,9 @@ mod tests {
 
     #[test]
     fn files_have_the_format_that_sites_use() {
-        let name = |text| X500Name::parse(text).unwrap();
-        let subject = name("/C=IT/O=Lab/CN=voms.lab.example");
-        let issuer = name("/C=IT/O=Lab/CN=Lab CA");
+        let parse_name = |text| X500Name::parse(text).unwrap();
+        let subject = parse_name("/C=IT/O=Lab/CN=voms.lab.example");
+        let issuer = parse_name("/C=IT/O=Lab/CN=Lab CA");
         assert_eq!(format_lsc(&subject, &issuer), "/C=IT/O=Lab/CN=voms.lab.example\n/C=IT/O=Lab/CN=Lab CA\n");
         assert_eq!(
             format_vomses_line("lab", "node-2.lab.example", 15000, &subject),

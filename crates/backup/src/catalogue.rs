@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     fn incarnation_with_segments(segments: &[(u64, u64)]) -> IncarnationBackups {
-        let segment = |(first_index, last_index): &(u64, u64)| LogSegment {
+        let to_segment = |(first_index, last_index): &(u64, u64)| LogSegment {
             cluster: "c".to_owned(),
             name: format!("{first_index}-{last_index}"),
             first_index: *first_index,
@@ -169,7 +169,7 @@ mod tests {
             last_ms: last_index * 1000,
             sealed_bytes: 1,
         };
-        IncarnationBackups { segments: segments.iter().map(segment).collect(), ..IncarnationBackups::default() }
+        IncarnationBackups { segments: segments.iter().map(to_segment).collect(), ..IncarnationBackups::default() }
     }
 
     #[test]

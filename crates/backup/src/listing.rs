@@ -121,9 +121,9 @@ impl BackupTarget {
                     Err(BackupProblem::Unreadable(format!("its manifest cannot be read: {kind}")))
                 }
             };
-            let complete =
+            let ensure_complete =
                 |manifest| check_completeness(cluster, &name, &objects, manifest).map_err(BackupProblem::Corrupt);
-            match backup.and_then(complete) {
+            match backup.and_then(ensure_complete) {
                 Ok(backup) => incarnation.backups.push(backup),
                 Err(problem) => {
                     // The name always parses: other names were not collected as backups.

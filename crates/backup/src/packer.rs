@@ -124,12 +124,12 @@ impl BackupPacker {
         if size > MAX_PLAINTEXT_BYTES {
             return Err(PackError::InputTooLarge(size));
         }
-        let fits = |open: &OpenPart| {
+        let has_room = |open: &OpenPart| {
             open.section == section
                 && open.sealer.sealed_len() < TARGET_PART_BYTES
                 && open.plain_bytes.saturating_add(size) <= MAX_PLAINTEXT_BYTES
         };
-        let finished = if self.open_part.as_ref().is_some_and(fits) { None } else { self.close_part()? };
+        let finished = if self.open_part.as_ref().is_some_and(has_room) { None } else { self.close_part()? };
         let open = match &mut self.open_part {
             Some(open) => open,
             none => {

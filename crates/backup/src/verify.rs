@@ -71,8 +71,9 @@ pub async fn verify(
     keys: &BackupKeyRing,
     mut progress: impl FnMut(u64, u64),
 ) -> Result<VerifiedManifest, VerifyError> {
-    let name = || backup.manifest.name.clone();
-    let manifest = backup.manifest.verify(keys).map_err(|error| VerifyError::Manifest { backup: name(), error })?;
+    let backup_name = || backup.manifest.name.clone();
+    let manifest =
+        backup.manifest.verify(keys).map_err(|error| VerifyError::Manifest { backup: backup_name(), error })?;
     let total = manifest.sealed_bytes();
     let mut hasher = Context::new(&SHA256);
     let mut bytes_done = 0;
@@ -83,7 +84,7 @@ pub async fn verify(
         let owned_part = part.clone();
         let hashed = tokio::task::spawn_blocking(move || hash_part(hasher, &keys, &owned_part, sealed)).await;
         let hashed = hashed.unwrap_or_else(|error| Err(PartError::Decompress(std::io::Error::other(error))));
-        let to_error = |error| VerifyError::Part { backup: name(), part: part.name.clone(), error };
+        let to_error = |error| VerifyError::Part { backup: backup_name(), part: part.name.clone(), error };
         hasher = hashed.map_err(to_error)?;
         bytes_done += part.sealed_bytes;
         progress(bytes_done, total);
@@ -91,7 +92,7 @@ pub async fn verify(
     if Sha256::finish(hasher) == manifest.sha256 {
         Ok(manifest)
     } else {
-        Err(VerifyError::DigestMismatch { backup: name() })
+        Err(VerifyError::DigestMismatch { backup: backup_name() })
     }
 }
 

@@ -236,10 +236,10 @@ impl CertificateValidationError {
         issuer: &Certificate,
         error: SignatureError,
     ) -> Self {
-        let name = || issuer.subject.clone();
+        let issuer_name = || issuer.subject.clone();
         match error {
-            SignatureError::Mismatch => Self::InvalidSignature { role, issuer: name() },
-            SignatureError::UnsupportedAlgorithm => Self::WeakAlgorithm { role, issuer: name() },
+            SignatureError::Mismatch => Self::InvalidSignature { role, issuer: issuer_name() },
+            SignatureError::UnsupportedAlgorithm => Self::WeakAlgorithm { role, issuer: issuer_name() },
             // Attribute the error to the owner of the key, which is the signer.
             SignatureError::UnusableKey(error) if certificate.proxy.is_some() && issuer.proxy.is_some() => {
                 Self::UnusableKey { role: CertificateRole::Proxy, cause: error }
@@ -247,7 +247,9 @@ impl CertificateValidationError {
             SignatureError::UnusableKey(error) if certificate.proxy.is_some() => {
                 Self::UnusableKey { role: CertificateRole::EndEntity, cause: error }
             }
-            SignatureError::UnusableKey(error) => Self::UnusableKey { role: CertificateRole::Ca(name()), cause: error },
+            SignatureError::UnusableKey(error) => {
+                Self::UnusableKey { role: CertificateRole::Ca(issuer_name()), cause: error }
+            }
         }
     }
 }

@@ -71,14 +71,14 @@ enum AttributeValue {
 
 impl CertificateName {
     pub(crate) fn from_x509(name: &X509Name<'_>) -> Self {
-        let part = |attributes: &mut dyn Iterator<Item = NameAttribute>| {
+        let collect_rdn = |attributes: &mut dyn Iterator<Item = NameAttribute>| {
             let mut part: Vec<_> = attributes.collect();
             // The attributes of an RDN are a set, so their order is irrelevant.
             part.sort();
             part
         };
         let rdns = name.iter_rdn().map(|rdn| {
-            part(&mut rdn.iter().map(|attribute| NameAttribute {
+            collect_rdn(&mut rdn.iter().map(|attribute| NameAttribute {
                 oid: attribute.attr_type().to_id_string(),
                 value: match decode_text(attribute.attr_value()) {
                     Some(text) => AttributeValue::Text(normalise(&text)),
@@ -195,7 +195,7 @@ pub(crate) fn write_sanitised(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Re
 
 /// Decodes a value as text, if it has a string type.
 fn decode_text(value: &Any<'_>) -> Option<String> {
-    let units = |size: usize| Some(value.data.chunks_exact(size)).filter(|units| units.remainder().is_empty());
+    let code_units = |size: usize| Some(value.data.chunks_exact(size)).filter(|units| units.remainder().is_empty());
     match value.tag() {
         Tag::Utf8String | Tag::PrintableString | Tag::Ia5String | Tag::NumericString | Tag::VisibleString => {
             std::str::from_utf8(value.data).ok().map(str::to_owned)
@@ -203,11 +203,11 @@ fn decode_text(value: &Any<'_>) -> Option<String> {
         // CAs store Latin-1 as T.61, where each byte equals its code point.
         Tag::T61String => Some(value.data.iter().copied().map(char::from).collect()),
         Tag::BmpString => {
-            let pairs = units(2)?.filter_map(|pair| <[u8; 2]>::try_from(pair).ok()).map(u16::from_be_bytes);
+            let pairs = code_units(2)?.filter_map(|pair| <[u8; 2]>::try_from(pair).ok()).map(u16::from_be_bytes);
             decode_utf16(pairs).collect::<Result<_, _>>().ok()
         }
         Tag::UniversalString => {
-            let fours = units(4)?.filter_map(|four| <[u8; 4]>::try_from(four).ok()).map(u32::from_be_bytes);
+            let fours = code_units(4)?.filter_map(|four| <[u8; 4]>::try_from(four).ok()).map(u32::from_be_bytes);
             fours.map(char::from_u32).collect()
         }
         _ => None,

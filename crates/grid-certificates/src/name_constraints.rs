@@ -86,10 +86,13 @@ impl GeneralName {
 
 impl SubtreeConstraints {
     pub(crate) fn new(constraints: &NameConstraints<'_>) -> Self {
-        let names = |trees: &Option<Vec<GeneralSubtree<'_>>>| {
+        let subtree_names = |trees: &Option<Vec<GeneralSubtree<'_>>>| {
             trees.iter().flatten().map(|tree| GeneralName::new(&tree.base)).collect()
         };
-        Self { permitted: names(&constraints.permitted_subtrees), excluded: names(&constraints.excluded_subtrees) }
+        Self {
+            permitted: subtree_names(&constraints.permitted_subtrees),
+            excluded: subtree_names(&constraints.excluded_subtrees),
+        }
     }
 
     /// Returns whether a CA with these constraints may issue `certificate`, directly or through the CAs below it.

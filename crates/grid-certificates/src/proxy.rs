@@ -100,22 +100,23 @@ pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyCha
     let mut proxy_chain = ProxyChain { end_entity_index: 0, proxy_indexes: Vec::new(), limited: false };
     while let Some(info) = &current.proxy {
         let below = proxy_chain.proxy_indexes.len();
-        let error = |error| CertificateValidationError::InvalidProxy { subject: current.subject.clone(), cause: error };
+        let invalid_proxy =
+            |error| CertificateValidationError::InvalidProxy { subject: current.subject.clone(), cause: error };
         if below == MAX_PROXIES {
-            return Err(error(InvalidProxyError::TooMany));
+            return Err(invalid_proxy(InvalidProxyError::TooMany));
         }
         current.check_validity(CertificateRole::Proxy, now)?;
         if let Some(error) = current.key.unusable_reason() {
             return Err(CertificateValidationError::UnusableKey { role: CertificateRole::Proxy, cause: error });
         }
-        check_form(current, info).map_err(error)?;
+        check_form(current, info).map_err(invalid_proxy)?;
         if info.path_length.is_some_and(|max| (below as u64) > max) {
-            return Err(error(InvalidProxyError::PathTooLong));
+            return Err(invalid_proxy(InvalidProxyError::PathTooLong));
         }
         let (index, issuer) = find_issuer(chain, current, &proxy_chain.proxy_indexes)?;
-        check_issuer(issuer).map_err(error)?;
+        check_issuer(issuer).map_err(invalid_proxy)?;
         if !is_proxy_subject(&current.subject, &issuer.subject) {
-            return Err(error(InvalidProxyError::SubjectMismatch { issuer: issuer.subject.clone() }));
+            return Err(invalid_proxy(InvalidProxyError::SubjectMismatch { issuer: issuer.subject.clone() }));
         }
         proxy_chain.limited |= info.language == PolicyLanguage::Limited;
         proxy_chain.proxy_indexes.push(proxy_chain.end_entity_index);
@@ -167,13 +168,13 @@ fn find_issuer<'c>(
     proxy: &Certificate,
     below: &[usize],
 ) -> Result<(usize, &'c Certificate), CertificateValidationError> {
-    let others = || {
+    let other_certificates = || {
         let is_other =
             |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
         chain.iter().enumerate().filter(is_other)
     };
     let mut rejection = None;
-    for (index, candidate) in others().filter(|(_, certificate)| proxy.has_issuer_name_of(certificate)) {
+    for (index, candidate) in other_certificates().filter(|(_, certificate)| proxy.has_issuer_name_of(certificate)) {
         match proxy.verify_signed_by(candidate) {
             Ok(()) => return Ok((index, candidate)),
             Err(error) => {
@@ -186,10 +187,10 @@ fn find_issuer<'c>(
             }
         }
     }
-    let error = || {
+    let diagnose_issuer = || {
         // The proxy may have been signed by a certificate other than its stated issuer. Reporting both names shows what
         // went wrong.
-        let signer = others().find(|(_, certificate)| proxy.verify_signed_by(certificate).is_ok());
+        let signer = other_certificates().find(|(_, certificate)| proxy.verify_signed_by(certificate).is_ok());
         match signer {
             Some((_, signer)) => {
                 InvalidProxyError::IssuerMismatch { stated: proxy.issuer.clone(), signer: signer.subject.clone() }
@@ -197,8 +198,10 @@ fn find_issuer<'c>(
             None => InvalidProxyError::IssuerNotSent { stated: proxy.issuer.clone() },
         }
     };
-    Err(rejection
-        .unwrap_or_else(|| CertificateValidationError::InvalidProxy { subject: proxy.subject.clone(), cause: error() }))
+    Err(rejection.unwrap_or_else(|| CertificateValidationError::InvalidProxy {
+        subject: proxy.subject.clone(),
+        cause: diagnose_issuer(),
+    }))
 }
 
 /// Returns whether `proxy` equals `issuer` with one common name appended.

@@ -52,27 +52,29 @@ impl RevocationList {
         let mut inner = DerReader::lenient(signed.content);
         let issuer = read_issuer(&mut inner).map_err(|DerError| CrlLoadError::Unreadable)?;
         let invalid = |error| CrlLoadError::Invalid(issuer.clone(), error);
-        let unreadable = |DerError| invalid("it cannot be parsed or is truncated");
+        let unreadable_error = |DerError| invalid("it cannot be parsed or is truncated");
 
         let cas: Vec<_> = cas.filter(|ca| ca.subject == issuer).collect();
         if cas.is_empty() {
             return Err(CrlLoadError::UnknownIssuer(issuer));
         }
-        let algorithm = list.read_tagged(tag::SEQUENCE).map_err(unreadable)?;
-        let signature = list.read_tagged(tag::BIT_STRING).map_err(unreadable)?;
-        let (_, algorithm) = AlgorithmIdentifier::from_der(algorithm.encoded).map_err(|_| unreadable(DerError))?;
-        let signature = signature.content.strip_prefix(&[0]).ok_or(DerError).map_err(unreadable)?;
+        let algorithm = list.read_tagged(tag::SEQUENCE).map_err(unreadable_error)?;
+        let signature = list.read_tagged(tag::BIT_STRING).map_err(unreadable_error)?;
+        let (_, algorithm) =
+            AlgorithmIdentifier::from_der(algorithm.encoded).map_err(|_| unreadable_error(DerError))?;
+        let signature = signature.content.strip_prefix(&[0]).ok_or(DerError).map_err(unreadable_error)?;
         let signed = SignedData::new(signed.encoded, &algorithm, signature);
         let signer = cas.iter().find(|ca| ca.key.verify_allowing_sha1(signed).is_ok());
         let signer = signer.ok_or_else(|| invalid("it was not signed by the CA"))?.key.clone();
 
-        let this_update = read_time(&mut inner).map_err(unreadable)?;
+        let this_update = read_time(&mut inner).map_err(unreadable_error)?;
         let has_next_update = matches!(inner.next_tag(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
-        let next_update = has_next_update.then(|| read_time(&mut inner)).transpose().map_err(unreadable)?;
-        let entries = inner.read_optional(tag::SEQUENCE).map_err(unreadable)?;
+        let next_update = has_next_update.then(|| read_time(&mut inner)).transpose().map_err(unreadable_error)?;
+        let entries = inner.read_optional(tag::SEQUENCE).map_err(unreadable_error)?;
         let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::lenient(entries)));
-        let revoked = revoked.map_err(unreadable)?.ok_or_else(|| invalid("it covers certificates of other CAs"))?;
-        if !is_complete(inner).map_err(unreadable)? {
+        let revoked =
+            revoked.map_err(unreadable_error)?.ok_or_else(|| invalid("it covers certificates of other CAs"))?;
+        if !is_complete(inner).map_err(unreadable_error)? {
             return Err(invalid("it covers only some certificates"));
         }
         Ok(Self { issuer, signer, this_update, next_update, revoked_serials: revoked })

@@ -90,19 +90,19 @@ mod tests {
         copy("pki/ca.cert.pem", "ca.pem");
         copy("pki/crl-revokes-user2.pem", "ca.r0");
         let trust = CaTrustStore::open(dir.path(), ExpiredCrlPolicy::Use, now).unwrap();
-        let list = || trust.trusted_cas().last_good.crls.values().next().cloned();
-        let first = list().unwrap();
+        let loaded_crl = || trust.trusted_cas().last_good.crls.values().next().cloned();
+        let first = loaded_crl().unwrap();
 
         copy("openssl/sha1-ca.pem", "other.pem");
         assert!(trust.refresh(now).unwrap().is_some());
-        assert!(Arc::ptr_eq(&first, &list().unwrap()));
+        assert!(Arc::ptr_eq(&first, &loaded_crl().unwrap()));
 
         copy("pki/crl-revokes-user2.pem", "ca.r0");
         assert!(trust.refresh(now).unwrap().is_some());
-        assert!(!Arc::ptr_eq(&first, &list().unwrap()));
+        assert!(!Arc::ptr_eq(&first, &loaded_crl().unwrap()));
 
         fs::remove_file(dir.path().join("ca.pem")).unwrap();
         assert!(trust.refresh(now).unwrap().is_some());
-        assert!(list().is_none(), "no trusted CA signed it");
+        assert!(loaded_crl().is_none(), "no trusted CA signed it");
     }
 }

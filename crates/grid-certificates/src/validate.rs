@@ -272,10 +272,10 @@ fn check_intermediate_ca(
             CertificateValidationError::IssuerNotCa { subject, issuer }
         });
     }
-    let role = || CertificateRole::Ca(ca.subject.clone());
-    ca.check_validity(role(), now)?;
-    check_extensions(ca, role())?;
-    if has_purpose(ca, caller_kind) { Ok(()) } else { Err(CertificateValidationError::WrongPurpose(role())) }
+    let ca_role = || CertificateRole::Ca(ca.subject.clone());
+    ca.check_validity(ca_role(), now)?;
+    check_extensions(ca, ca_role())?;
+    if has_purpose(ca, caller_kind) { Ok(()) } else { Err(CertificateValidationError::WrongPurpose(ca_role())) }
 }
 
 fn check_extensions(certificate: &Certificate, role: CertificateRole) -> Result<(), CertificateValidationError> {
@@ -295,13 +295,14 @@ fn has_purpose(certificate: &Certificate, caller_kind: CallerKind) -> bool {
 /// last.
 fn check_ca_constraints(ca: &Certificate, under: &[&Certificate]) -> Result<(), CertificateValidationError> {
     // Self-issued intermediate certificates are exempt from both constraints.
-    let counted = |index: usize, item: &&Certificate| index == 0 || !item.is_self_issued();
-    let under = || under.iter().enumerate().filter(|(index, item)| counted(*index, item)).map(|(_, item)| *item);
-    if ca.path_length.is_some_and(|max| under().count().saturating_sub(1) > max as usize) {
+    let is_constrained = |index: usize, item: &&Certificate| index == 0 || !item.is_self_issued();
+    let constrained_certificates =
+        || under.iter().enumerate().filter(|(index, item)| is_constrained(*index, item)).map(|(_, item)| *item);
+    if ca.path_length.is_some_and(|max| constrained_certificates().count().saturating_sub(1) > max as usize) {
         return Err(CertificateValidationError::PathTooLong(ca.subject.clone()));
     }
     let Some(constraints) = &ca.constraints else { return Ok(()) };
-    match under().find(|item| !constraints.allows(item)) {
+    match constrained_certificates().find(|item| !constraints.allows(item)) {
         Some(item) => Err(CertificateValidationError::NameConstraintViolation {
             subject: item.subject.clone(),
             ca: ca.subject.clone(),

@@ -262,7 +262,7 @@ impl OutgoingClient {
             Host::Ipv4(address) => vec![(*address, port).into()],
             Host::Ipv6(address) => vec![(*address, port).into()],
             Host::Domain(name) => {
-                let unknown = |error| FetchError::UnresolvedHost { host: (*name).to_owned(), error };
+                let unresolved_host = |error| FetchError::UnresolvedHost { host: (*name).to_owned(), error };
                 let slot = self.slots.acquire_lookup(requester).await?;
                 let target = ((*name).to_owned(), port);
                 // A timeout does not stop the thread, so the thread holds the slot.
@@ -270,7 +270,7 @@ impl OutgoingClient {
                     let _slot = slot;
                     target.to_socket_addrs()
                 });
-                resolved.await.map_err(io::Error::other)?.map_err(unknown)?.collect()
+                resolved.await.map_err(io::Error::other)?.map_err(unresolved_host)?.collect()
             }
         };
         let mut first_error = None;

@@ -97,16 +97,19 @@ async fn email_arrives_unchanged() {
 
 #[tokio::test]
 async fn each_rejection_indicates_whether_to_retry() {
-    let server = |text: &str| EmailDeliveryError::ServerUnavailable(text.to_owned());
-    let rejected = |text: &str| EmailDeliveryError::Rejected(text.to_owned());
-    assert_eq!(send_with_replies(&[("EHLO", "421 busy")]).await, Err(server("421 busy")));
-    assert_eq!(send_with_replies(&[("MAIL", "550 not you")]).await, Err(server("550 not you")));
-    assert_eq!(send_with_replies(&[("RCPT", "550 5.1.1 unknown user")]).await, Err(rejected("550 5.1.1 unknown user")));
+    let server_error = |text: &str| EmailDeliveryError::ServerUnavailable(text.to_owned());
+    let rejection = |text: &str| EmailDeliveryError::Rejected(text.to_owned());
+    assert_eq!(send_with_replies(&[("EHLO", "421 busy")]).await, Err(server_error("421 busy")));
+    assert_eq!(send_with_replies(&[("MAIL", "550 not you")]).await, Err(server_error("550 not you")));
+    assert_eq!(
+        send_with_replies(&[("RCPT", "550 5.1.1 unknown user")]).await,
+        Err(rejection("550 5.1.1 unknown user"))
+    );
     assert_eq!(
         send_with_replies(&[("RCPT", "451 greylisted")]).await,
         Err(EmailDeliveryError::Deferred("451 greylisted".to_owned()))
     );
-    assert_eq!(send_with_replies(&[(".", "554 spam")]).await, Err(rejected("554 spam")));
+    assert_eq!(send_with_replies(&[(".", "554 spam")]).await, Err(rejection("554 spam")));
     assert!(
         matches!(send_with_replies(&[]).await, Err(EmailDeliveryError::Unconfirmed(_))),
         "delivery is unconfirmed if the server receives the email but does not respond"

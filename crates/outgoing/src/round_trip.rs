@@ -137,11 +137,11 @@ pub(crate) async fn load_client_config(file: Option<PathBuf>) -> Result<Arc<Clie
         let native_roots = rustls_native_certs::load_native_certs();
         roots.add_parsable_certificates(native_roots.certs);
         if let Some(path) = file {
-            let failed = |reason: String| FetchError::CaCertificates(format!("{}: {reason}", path.display()));
-            let extra = CertificateDer::pem_file_iter(&path).map_err(|error| failed(error.to_string()))?;
+            let ca_error = |reason: String| FetchError::CaCertificates(format!("{}: {reason}", path.display()));
+            let extra = CertificateDer::pem_file_iter(&path).map_err(|error| ca_error(error.to_string()))?;
             for certificate in extra {
-                let certificate = certificate.map_err(|error| failed(error.to_string()))?;
-                roots.add(certificate).map_err(|error| failed(error.to_string()))?;
+                let certificate = certificate.map_err(|error| ca_error(error.to_string()))?;
+                roots.add(certificate).map_err(|error| ca_error(error.to_string()))?;
             }
         }
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());

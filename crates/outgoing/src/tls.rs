@@ -35,11 +35,11 @@ impl TlsOverrides<'_> {
         // Disable resumption, because a resumed session is not verified again.
         config.resumption = Resumption::disabled();
         if !self.identity.is_empty() {
-            let unusable =
+            let identity_error =
                 || FetchError::CaCertificates("the client certificate and its key cannot be used".to_owned());
-            let key = PrivateKeyDer::from_pem_slice(self.identity.as_bytes()).map_err(|_| unusable())?;
-            let certificate =
-                CertifiedKey::from_der(parse_certificates(self.identity)?, key, &provider).map_err(|_| unusable())?;
+            let key = PrivateKeyDer::from_pem_slice(self.identity.as_bytes()).map_err(|_| identity_error())?;
+            let certificate = CertifiedKey::from_der(parse_certificates(self.identity)?, key, &provider)
+                .map_err(|_| identity_error())?;
             config.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(certificate));
         }
         if !self.certificates.is_empty() {

@@ -14,9 +14,9 @@ pub fn parse_pem(pem: &str) -> Vec<Vec<u8>> {
 /// Returns the latest expiry time among the certificates.
 #[must_use]
 pub fn latest_expiry(certificates: &[Vec<u8>]) -> Option<u64> {
-    let expiry =
+    let parse_expiry =
         |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
-    certificates.iter().filter_map(expiry).max()
+    certificates.iter().filter_map(parse_expiry).max()
 }
 
 pub(crate) fn public_key(der: &[u8]) -> Option<Vec<u8>> {

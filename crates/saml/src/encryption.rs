@@ -113,19 +113,19 @@ pub(crate) fn encrypt(element: &ElementBuilder, certificate: &[u8]) -> Option<El
     let sealing = aead::RandomizedNonceKey::new(&aead::AES_256_GCM, key.as_ref()).ok()?;
     let nonce = sealing.seal_in_place_append_tag(aead::Aad::empty(), &mut sealed).ok()?;
     let wrapped = recipient.encrypt(&rsa::OAEP_SHA1_MGF1SHA1, key.as_ref(), &mut buffer, None).ok()?;
-    let begin = |name, algorithm| {
+    let encrypted_element = |name, algorithm| {
         ElementBuilder::new(name).child(ElementBuilder::new("xenc:EncryptionMethod").attribute("Algorithm", algorithm))
     };
-    let data = |bytes: &[u8]| {
+    let cipher_data = |bytes: &[u8]| {
         ElementBuilder::new("xenc:CipherData")
             .child(ElementBuilder::new("xenc:CipherValue").text(&BASE64_STANDARD.encode(bytes)))
     };
-    let key = begin("xenc:EncryptedKey", OAEP_MGF1P).child(data(wrapped));
+    let key = encrypted_element("xenc:EncryptedKey", OAEP_MGF1P).child(cipher_data(wrapped));
     Some(
-        begin("xenc:EncryptedData", AES256_GCM)
+        encrypted_element("xenc:EncryptedData", AES256_GCM)
             .attribute("xmlns:xenc", ENCRYPTION)
             .attribute("Type", "http://www.w3.org/2001/04/xmlenc#Element")
             .child(ElementBuilder::new("ds:KeyInfo").attribute("xmlns:ds", SIGNATURE).child(key))
-            .child(data(&[nonce.as_ref().as_slice(), &sealed].concat())),
+            .child(cipher_data(&[nonce.as_ref().as_slice(), &sealed].concat())),
     )
 }

@@ -154,15 +154,15 @@ impl LocalIdp {
         id: &str,
         now: u64,
     ) -> Result<String, SamlError> {
-        let failure = |code| vec![message::build_status("Responder", Some(code))];
+        let failure_status = |code| vec![message::build_status("Responder", Some(code))];
         let rest = match content {
             Ok(content) => {
                 vec![message::build_status("Success", None), self.build_assertion(request, content, id, now)?]
             }
-            Err(FailureStatus::RequestDenied) => failure("RequestDenied"),
-            Err(FailureStatus::NoPassive) => failure("NoPassive"),
-            Err(FailureStatus::NoAuthnContext) => failure("NoAuthnContext"),
-            Err(FailureStatus::InvalidNameIdPolicy) => failure("InvalidNameIDPolicy"),
+            Err(FailureStatus::RequestDenied) => failure_status("RequestDenied"),
+            Err(FailureStatus::NoPassive) => failure_status("NoPassive"),
+            Err(FailureStatus::NoAuthnContext) => failure_status("NoAuthnContext"),
+            Err(FailureStatus::InvalidNameIdPolicy) => failure_status("InvalidNameIDPolicy"),
         };
         let head = message::begin("samlp:Response", id, &self.entity_id, &request.consumer, now);
         Ok(BASE64_STANDARD

@@ -62,10 +62,10 @@ impl LocalSp<'_> {
     /// the attributes that it requests.
     #[must_use]
     pub fn render_metadata(&self, name: &str, privacy_url: &str, attributes: &[&KnownAttribute]) -> String {
-        let english = |tag, text| ElementBuilder::new(tag).attribute("xml:lang", "en").text(text);
+        let english_element = |tag, text| ElementBuilder::new(tag).attribute("xml:lang", "en").text(text);
         let ui_info = ElementBuilder::new("mdui:UIInfo")
-            .child(english("mdui:DisplayName", name))
-            .children((!privacy_url.is_empty()).then(|| english("mdui:PrivacyStatementURL", privacy_url)));
+            .child(english_element("mdui:DisplayName", name))
+            .children((!privacy_url.is_empty()).then(|| english_element("mdui:PrivacyStatementURL", privacy_url)));
         let keys = ["signing", "encryption"]
             .into_iter()
             .flat_map(|purpose| self.keys.certificates().map(move |der| build_key_descriptor(purpose, der)));
@@ -77,7 +77,7 @@ impl LocalSp<'_> {
         });
         let requested = ElementBuilder::new("md:AttributeConsumingService")
             .attribute("index", "0")
-            .child(english("md:ServiceName", name))
+            .child(english_element("md:ServiceName", name))
             .children(requested);
         let role = ElementBuilder::new("md:SPSSODescriptor")
             .attribute("protocolSupportEnumeration", PROTOCOL)

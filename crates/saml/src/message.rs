@@ -18,9 +18,9 @@ pub(crate) fn begin(name: &'static str, id: &str, issuer: &str, destination: &st
 
 /// Builds a `Status` from the last segments of its top-level and second-level status codes.
 pub(crate) fn build_status(first: &str, second: Option<&str>) -> ElementBuilder {
-    let code = |word| {
+    let status_code = |word| {
         ElementBuilder::new("samlp:StatusCode")
             .attribute("Value", &format!("urn:oasis:names:tc:SAML:2.0:status:{word}"))
     };
-    ElementBuilder::new("samlp:Status").child(code(first).children(second.map(code)))
+    ElementBuilder::new("samlp:Status").child(status_code(first).children(second.map(status_code)))
 }

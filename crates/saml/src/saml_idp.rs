@@ -102,7 +102,7 @@ impl SamlIdp {
     }
 
     fn parse(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, SamlError> {
-        let service = |name| {
+        let find_service = |name| {
             role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == REDIRECT)
         };
         let ui_elements =
@@ -127,9 +127,9 @@ impl SamlIdp {
             names,
             keywords: ui_elements("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
             certificates: read_certificates(role, "signing"),
-            sign_in_url: endpoint_url(service("SingleSignOnService"), "Location"),
-            logout_url: endpoint_url(service("SingleLogoutService"), "Location"),
-            logout_response_url: endpoint_url(service("SingleLogoutService"), "ResponseLocation"),
+            sign_in_url: endpoint_url(find_service("SingleSignOnService"), "Location"),
+            logout_url: endpoint_url(find_service("SingleLogoutService"), "Location"),
+            logout_response_url: endpoint_url(find_service("SingleLogoutService"), "ResponseLocation"),
             scopes: [entity, role]
                 .into_iter()
                 .flat_map(|parent| find_extensions(parent, SHIBBOLETH, "Scope"))

@@ -93,7 +93,7 @@ impl SamlSp {
         };
         let default = consumers().find(|element| is_true(element, "isDefault")).or_else(|| consumers().next());
         let location = |service: &Element| service.attribute_or_empty("Location").trim().to_owned();
-        let logout = |binding| {
+        let find_logout = |binding| {
             role.children_named(METADATA, "SingleLogoutService")
                 .find(|element| element.attribute_or_empty("Binding") == binding)
         };
@@ -108,9 +108,9 @@ impl SamlSp {
                 .find(|der| encryption::parse_encryption_key(der).is_some())
                 .unwrap_or_default(),
             signs_requests: is_true(role, "AuthnRequestsSigned"),
-            logout_url: endpoint_url(logout(REDIRECT), "Location"),
-            logout_response_url: endpoint_url(logout(REDIRECT), "ResponseLocation"),
-            soap_logout_url: endpoint_url(logout(SOAP), "Location"),
+            logout_url: endpoint_url(find_logout(REDIRECT), "Location"),
+            logout_response_url: endpoint_url(find_logout(REDIRECT), "ResponseLocation"),
+            soap_logout_url: endpoint_url(find_logout(SOAP), "Location"),
         };
         if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
             Err("must have an entityID of at most 1024 bytes")

@@ -60,8 +60,8 @@ fn parse_prefixes(method: &Element) -> Result<InclusivePrefixes, SamlError> {
     if list.split_ascii_whitespace().count() > MAX_PREFIXES {
         return Err(SamlError::TooLarge("32 inclusive prefixes"));
     }
-    let prefix = |word: &str| if word == "#default" { String::new() } else { word.to_owned() };
-    Ok(InclusivePrefixes::Listed(list.split_ascii_whitespace().map(prefix).collect()))
+    let parse_prefix = |word: &str| if word == "#default" { String::new() } else { word.to_owned() };
+    Ok(InclusivePrefixes::Listed(list.split_ascii_whitespace().map(parse_prefix).collect()))
 }
 
 /// The digest of an element's canonical form, as signed by a known key.
@@ -164,21 +164,21 @@ pub(crate) fn sign_element(
     keys: &SamlKeyPairs,
 ) -> Result<ElementBuilder, SamlError> {
     let (element, form) = canonicalize(&head.clone().children(rest.clone()))?;
-    let method = |name, algorithm| ElementBuilder::new(name).attribute("Algorithm", algorithm);
+    let algorithm_element = |name, algorithm| ElementBuilder::new(name).attribute("Algorithm", algorithm);
     let reference = ElementBuilder::new("ds:Reference")
         .attribute("URI", &format!("#{}", element.attribute_or_empty("ID")))
         .child(
             ElementBuilder::new("ds:Transforms")
-                .children([ENVELOPED, EXCLUSIVE].map(|transform| method("ds:Transform", transform))),
+                .children([ENVELOPED, EXCLUSIVE].map(|transform| algorithm_element("ds:Transform", transform))),
         )
-        .child(method("ds:DigestMethod", SHA256))
+        .child(algorithm_element("ds:DigestMethod", SHA256))
         .child(
             ElementBuilder::new("ds:DigestValue")
                 .text(&BASE64_STANDARD.encode(digest::digest(&digest::SHA256, form.as_bytes()))),
         );
     let info = ElementBuilder::new("ds:SignedInfo")
-        .child(method("ds:CanonicalizationMethod", EXCLUSIVE))
-        .child(method("ds:SignatureMethod", RSA_SHA256))
+        .child(algorithm_element("ds:CanonicalizationMethod", EXCLUSIVE))
+        .child(algorithm_element("ds:SignatureMethod", RSA_SHA256))
         .child(reference);
     let value = keys.sign(canonicalize(&info.clone().attribute("xmlns:ds", SIGNATURE))?.1.as_bytes());
     let signature = ElementBuilder::new("ds:Signature")

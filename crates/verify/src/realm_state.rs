@@ -69,13 +69,13 @@ async fn send_request(request: RequestBuilder) -> Result<reqwest::Response, NotR
 impl KeySet {
     async fn fetch(http: &Client, address: &str) -> Result<Self, NotRead> {
         let set: Value = send_request(http.get(format!("{address}/jwk"))).await?.json().await?;
-        let key = |entry: &Value| {
+        let parse_key = |entry: &Value| {
             Some((
                 entry.get("kid")?.as_str()?.to_owned(),
                 VerificationKey::new(&Deserialize::deserialize(entry).ok()?, entry.get("alg")?)?,
             ))
         };
-        Ok(Self(set.get("keys").and_then(Value::as_array).into_iter().flatten().filter_map(key).collect()))
+        Ok(Self(set.get("keys").and_then(Value::as_array).into_iter().flatten().filter_map(parse_key).collect()))
     }
 
     /// Returns the claims of a JWT that the realm signed and whose type is one of `types`.

@@ -127,8 +127,9 @@ impl Verifier {
         let token =
             claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
         let (revision, lookup_keys) = revocation_keys(&token).ok_or(Refused::Invalid)?;
-        let time = |claim| token.0.get(claim).map(Value::as_u64);
-        let (Some(Some(expires_at)), Some(not_before)) = (time("exp"), time("nbf").unwrap_or(Some(0))) else {
+        let time_claim = |claim| token.0.get(claim).map(Value::as_u64);
+        let (Some(Some(expires_at)), Some(not_before)) = (time_claim("exp"), time_claim("nbf").unwrap_or(Some(0)))
+        else {
             return Err(Refused::Invalid);
         };
         if now >= expires_at || not_before > now + CLOCK_SKEW_SECS {

@@ -59,13 +59,13 @@ impl BackupMetrics {
     }
 
     pub(super) fn update(&self, status: Option<&BackupStatus>) {
-        let seconds = |ms: Option<u64>| i64::try_from(ms.unwrap_or_default() / 1000).unwrap_or(i64::MAX);
-        self.verified.set(seconds(status.and_then(|status| status.verified_ms)));
-        self.saved.set(seconds(status.and_then(|status| status.complete_ms)));
-        self.drilled.set(seconds(status.and_then(|status| status.drilled_ms)));
-        let fails = |error_of: fn(&BackupStatus) -> &str| status.is_some_and(|status| !error_of(status).is_empty());
-        self.failing.with_label_values(&["backup"]).set(fails(|status| &status.backup_fault).into());
-        self.not_proven.set(fails(|status| &status.drill_fault).into());
-        self.failing.with_label_values(&["log"]).set(fails(|status| &status.log_fault).into());
+        let to_seconds = |ms: Option<u64>| i64::try_from(ms.unwrap_or_default() / 1000).unwrap_or(i64::MAX);
+        self.verified.set(to_seconds(status.and_then(|status| status.verified_ms)));
+        self.saved.set(to_seconds(status.and_then(|status| status.complete_ms)));
+        self.drilled.set(to_seconds(status.and_then(|status| status.drilled_ms)));
+        let has_error = |error_of: fn(&BackupStatus) -> &str| status.is_some_and(|status| !error_of(status).is_empty());
+        self.failing.with_label_values(&["backup"]).set(has_error(|status| &status.backup_fault).into());
+        self.not_proven.set(has_error(|status| &status.drill_fault).into());
+        self.failing.with_label_values(&["log"]).set(has_error(|status| &status.log_fault).into());
     }
 }

@@ -103,7 +103,7 @@ type ReadAheadResult = io::Result<(Option<StateBatch>, u64)>;
 /// priority.
 fn spawn_reader(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAheadResult>> {
     let (sender, receiver) = queue::sync_channel(READ_AHEAD);
-    let work = move || {
+    let read_batches = move || {
         loop {
             let piece = state.next_batch().map(|piece| (piece, state.progress().0));
             let more = matches!(piece, Ok((Some(_), _)));
@@ -113,7 +113,7 @@ fn spawn_reader(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAheadRes
             }
         }
     };
-    thread::Builder::new().name("backup-read".to_owned()).spawn(work)?;
+    thread::Builder::new().name("backup-read".to_owned()).spawn(read_batches)?;
     Ok(receiver)
 }
 
@@ -131,8 +131,8 @@ fn pack_state(
     let pieces = spawn_reader(state)?;
     loop {
         // A reader thread that panics sends nothing. Without the end of the state, the backup is incomplete.
-        let ended_early = |_| io::Error::other("the reader thread exited unexpectedly");
-        let (piece, records_read) = pieces.recv().map_err(ended_early)??;
+        let reader_exited_error = |_| io::Error::other("the reader thread exited unexpectedly");
+        let (piece, records_read) = pieces.recv().map_err(reader_exited_error)??;
         let Some(piece) = piece else {
             return packer.finish()?.into_iter().try_for_each(|object| emit(BackupFrame::Object(object, records_read)));
         };
@@ -148,7 +148,7 @@ pub(super) type FrameReceiver = mpsc::Receiver<Result<BackupFrame, CopyError>>;
 /// Starts packing a copy of the state, as fast as the consumer takes the objects.
 pub(super) fn start(state: StateCopy, keys: BackupKeyRing, recipients: Vec<AgeRecipient>) -> FrameReceiver {
     let (sender, receiver) = mpsc::channel(MAX_QUEUED_OBJECTS);
-    let work = move || {
+    let run_packer = move || {
         lower_thread_priority();
         let emit = |frame| sender.blocking_send(Ok(frame)).map_err(|_| CopyError::ReceiverDropped);
         if let Err(error) = pack_state(state, &keys, &recipients, emit) {
@@ -157,7 +157,7 @@ pub(super) fn start(state: StateCopy, keys: BackupKeyRing, recipients: Vec<AgeRe
             let _ = sender.blocking_send(Err(error));
         }
     };
-    if let Err(error) = thread::Builder::new().name("backup".to_owned()).spawn(work) {
+    if let Err(error) = thread::Builder::new().name("backup".to_owned()).spawn(run_packer) {
         tracing::error!(target: LOG_TARGET, %error, "cannot spawn the backup thread");
     }
     receiver

@@ -39,12 +39,12 @@ impl From<TargetError> for BackupTargetError {
 /// Returns the remedy if systemd's sandbox denies the service access to a directory that other programs can write to.
 fn systemd_sandbox_hint(error: &TargetError) -> Option<String> {
     let path = Path::new(&error.location);
-    let within = |dirs: &[&str]| dirs.iter().any(|dir| path.starts_with(dir));
+    let is_under = |dirs: &[&str]| dirs.iter().any(|dir| path.starts_with(dir));
     match &error.kind {
-        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if within(&["/tmp", "/var/tmp"]) => {
+        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if is_under(&["/tmp", "/var/tmp"]) => {
             Some("; the service has a private /tmp: use another directory, such as one in /srv".to_owned())
         }
-        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if within(&["/home", "/root"]) => Some(
+        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if is_under(&["/home", "/root"]) => Some(
             "; the service has no access to home directories: use another directory, such as one in /srv".to_owned(),
         ),
         TargetErrorKind::Io(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => {

@@ -101,14 +101,14 @@ fn validate_advertised(text: &str) -> Result<(), &'static str> {
 
 /// Returns whether `host` is a valid host name (RFC 1123 §2.1).
 fn is_hostname(host: &str) -> bool {
-    let label = |label: &str| {
+    let is_valid_label = |label: &str| {
         (1..=63).contains(&label.len())
             && !label.starts_with('-')
             && !label.ends_with('-')
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
     let numeric = host.rsplit('.').next().is_some_and(|last| last.bytes().all(|byte| byte.is_ascii_digit()));
-    host.len() <= MAX_HOST_LEN && !numeric && host.split('.').all(label)
+    host.len() <= MAX_HOST_LEN && !numeric && host.split('.').all(is_valid_label)
 }
 
 #[cfg(test)]

@@ -68,11 +68,11 @@ impl EnvFile {
     /// it finds both complete.
     pub(super) fn write(&mut self, settings: &DevSettings) -> Result<(), DevError> {
         let variables = build_variables(settings)?;
-        let lines = |line: fn(&(&str, String)) -> String| variables.iter().map(line).collect::<String>();
+        let format_lines = |line: fn(&(&str, String)) -> String| variables.iter().map(line).collect::<String>();
         // Single quotes mean the same to shells and to `.env` loaders.
-        let text = lines(|(name, value)| format!("export {name}='{}'\n", value.replace('\'', r"'\''")));
+        let text = format_lines(|(name, value)| format!("export {name}='{}'\n", value.replace('\'', r"'\''")));
         self.text = format!("{HEADER_LINE}{text}");
-        write_atomically(&self.container_path, &lines(|(name, value)| format!("{name}={value}\n")))?;
+        write_atomically(&self.container_path, &format_lines(|(name, value)| format!("{name}={value}\n")))?;
         write_atomically(&self.path, &self.text)
     }
 }

@@ -62,11 +62,11 @@ pub(super) struct KeysAndPassword {
 
 impl KeysAndPassword {
     fn generate(password: &str) -> Result<Self, DevError> {
-        let key = |alg: SigningAlg| {
+        let generate_key = |alg: SigningAlg| {
             let kid = format!("{}-{:016x}", alg.name().to_ascii_lowercase(), u64::from_be_bytes(random_bytes()?));
             Ok::<_, DevError>(generate(alg, Kid::parse(&kid)?)?)
         };
-        let keys = SigningAlg::REQUIRED.into_iter().map(key).collect::<Result<_, _>>()?;
+        let keys = SigningAlg::REQUIRED.into_iter().map(generate_key).collect::<Result<_, _>>()?;
         let password = hash(HashParams::default(), random_bytes()?, password).map_err(DomainError::from)?;
         Ok(Self { keys, password })
     }
@@ -189,8 +189,11 @@ impl SeedData {
     }
 
     fn build_realm(&self, id: RealmId) -> Result<NewRealm, DevError> {
-        let host = |name| HostName::parse(&self.settings.host(name));
-        let hosts = [host("localhost"), host("127.0.0.1"), host("[::1]")].into_iter().filter_map(Result::ok).collect();
+        let parse_host = |name| HostName::parse(&self.settings.host(name));
+        let hosts = [parse_host("localhost"), parse_host("127.0.0.1"), parse_host("[::1]")]
+            .into_iter()
+            .filter_map(Result::ok)
+            .collect();
         let issuer = Issuer::parse(&self.settings.issuer())?;
         // Allows testing clients that use dynamic registration.
         let settings = Settings { client_registration: ClientRegistrationPolicy::Anyone, ..Settings::default() };

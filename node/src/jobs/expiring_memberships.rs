@@ -69,11 +69,11 @@ impl Job for ExpiringMembershipsJob {
 async fn notify_realm(ctx: &JobContext, realm: &RealmId) -> Result<NotifyOutcome, StoreError> {
     let mut after = None;
     loop {
-        let page = |view: &View<'_>| match realm::get(view, realm)? {
+        let list_page = |view: &View<'_>| match realm::get(view, realm)? {
             Some(realm) => membership_expiry::list_groups(view, &realm, after, PAGE_SIZE),
             None => Ok(Vec::new()),
         };
-        let groups = ctx.store().view(&ctx.request(), Freshness::Local, page).await?.value;
+        let groups = ctx.store().view(&ctx.request(), Freshness::Local, list_page).await?.value;
         let Some(last) = groups.last() else { return Ok(NotifyOutcome::Complete) };
         after = Some(*last);
         for group in groups {
@@ -87,13 +87,13 @@ async fn notify_realm(ctx: &JobContext, realm: &RealmId) -> Result<NotifyOutcome
 
 async fn notify_group(ctx: &JobContext, realm: &RealmId, group: GroupId) -> Result<NotifyOutcome, StoreError> {
     while !ctx.is_cancelled() {
-        let next = |view: &View<'_>| -> Result<_, AbortError> {
+        let read_batch = |view: &View<'_>| -> Result<_, AbortError> {
             let Some(realm) = realm::get(view, realm)? else { return Ok(None) };
             let Some(step) = membership_expiry::next_batch(view, &realm.key, group)? else { return Ok(None) };
             let has_room = outbox::has_room_for_email(view, &realm.key, Priority::Bulk)?;
             Ok(Some((realm, step, has_room)))
         };
-        let result = ctx.store().view(&ctx.request(), Freshness::Local, next).await?.value;
+        let result = ctx.store().view(&ctx.request(), Freshness::Local, read_batch).await?.value;
         let Some((realm, step, has_room)) = result else { return Ok(NotifyOutcome::Complete) };
         let Ok(random) = ctx.services.random() else { return Ok(NotifyOutcome::Deferred) };
         let notify = |tx: &mut Tx<'_>| membership_expiry::send_notices(tx, &realm, &step, random);

@@ -25,8 +25,8 @@ impl Job for GroupDeletionJob {
     const INTERVAL: Duration = Duration::from_secs(2);
 
     async fn run_round(&mut self, ctx: &JobContext) {
-        let pending = |view: &View<'_>| group::list_being_removed(view, MAX_GROUPS_PER_ROUND);
-        let groups = ctx.store().view(&ctx.request(), Freshness::Local, pending).await;
+        let list_pending = |view: &View<'_>| group::list_being_removed(view, MAX_GROUPS_PER_ROUND);
+        let groups = ctx.store().view(&ctx.request(), Freshness::Local, list_pending).await;
         let Ok(groups) = groups else { return ctx.record_failure() };
         for (realm, id) in groups.value {
             for _ in 0..MAX_STEPS_PER_TURN {

@@ -64,7 +64,8 @@ mod tests {
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
-        let last = |subject| memory.with_view(|view| last_use::get(view, &realm, TimestampKey::Used(subject))).unwrap();
+        let last_used_at =
+            |subject| memory.with_view(|view| last_use::get(view, &realm, TimestampKey::Used(subject))).unwrap();
         let revision = || memory.with_view(|view| Ok(view.revision())).unwrap();
         for hours in [0, 23, 1] {
             let now = memory.with_view(|view| Ok(view.now())).unwrap().plus_ms(hours * 3_600_000);
@@ -76,8 +77,8 @@ mod tests {
             services.activity.record(&realm, LifecycleSubject::User(unknown_user));
             flush(&services).await.unwrap();
             assert_eq!(revision() != before, hours != 23);
-            assert_eq!(last(mira) == Some(now), hours != 23);
+            assert_eq!(last_used_at(mira) == Some(now), hours != 23);
         }
-        assert_eq!(last(unknown_user), None, "no activity is recorded for an unknown user");
+        assert_eq!(last_used_at(unknown_user), None, "no activity is recorded for an unknown user");
     }
 }

@@ -22,8 +22,9 @@ impl Job for ReferenceMigrationJob {
     const INTERVAL: Duration = Duration::from_secs(5);
 
     async fn run_round(&mut self, ctx: &JobContext) {
-        let list = |view: &View<'_>| if view.level() < BINDINGS_SINCE { Ok(Vec::new()) } else { realm::list(view) };
-        let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, list).await else {
+        let list_realms =
+            |view: &View<'_>| if view.level() < BINDINGS_SINCE { Ok(Vec::new()) } else { realm::list(view) };
+        let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, list_realms).await else {
             return ctx.record_failure();
         };
         for realm in realms.value.into_iter().map(|realm| realm.key) {

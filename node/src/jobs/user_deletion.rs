@@ -98,14 +98,14 @@ mod tests {
         let mut two = UserDeletionJob;
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
 
-        let left = |id: UserId| {
+        let remaining_rows = |id: UserId| {
             let user_key = (realm.clone(), id);
             memory.with_view(|view| {
                 Ok((view.get::<Users>(&user_key)?.is_some(), view.scan::<Memberships>(&user_key, None, 500)?.len()))
             })
         };
-        assert_eq!(left(deleted).unwrap(), (false, 0));
-        assert_eq!(left(kept).unwrap(), (true, usize::from(MEMBERSHIPS)));
+        assert_eq!(remaining_rows(deleted).unwrap(), (false, 0));
+        assert_eq!(remaining_rows(kept).unwrap(), (true, usize::from(MEMBERSHIPS)));
         assert_eq!(ctx.metrics.pending_deletions.get(), 0);
         assert!(ctx.metrics.steps(UserDeletionJob::NAME, "done") >= 2);
         assert_eq!(ctx.metrics.steps(UserDeletionJob::NAME, "failed"), 0);

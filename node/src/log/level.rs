@@ -33,14 +33,14 @@ pub fn parse_filter(text: &str) -> Result<EnvFilter, LogLevelError> {
     let mut default_level = None;
     let mut targets: Vec<(String, LevelFilter)> = Vec::new();
     for directive in text.split(',').map(str::trim).filter(|directive| !directive.is_empty()) {
-        let unknown = || LogLevelError::Unknown(directive.escape_debug().to_string());
+        let unknown_level = || LogLevelError::Unknown(directive.escape_debug().to_string());
         match directive.split_once('=') {
-            None => default_level = Some(parse_level(directive).ok_or_else(unknown)?),
+            None => default_level = Some(parse_level(directive).ok_or_else(unknown_level)?),
             Some((name, text)) if is_target_name(name.trim()) => {
                 // Crate names are written with hyphens, but log targets use underscores.
-                targets.push((name.trim().replace('-', "_"), parse_level(text.trim()).ok_or_else(unknown)?));
+                targets.push((name.trim().replace('-', "_"), parse_level(text.trim()).ok_or_else(unknown_level)?));
             }
-            Some(_) => return Err(unknown()),
+            Some(_) => return Err(unknown_level()),
         }
     }
     if default_level.is_none() && targets.is_empty() {

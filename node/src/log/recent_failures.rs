@@ -130,7 +130,7 @@ pub(super) struct FailedRequestsLayer;
 impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequestsLayer {
     fn on_event(&self, event: &Event<'_>, context: Context<'_, S>) {
         let metadata = event.metadata();
-        let request = || context.event_scope(event)?.find(|span| span.name() == "request");
+        let request_span = || context.event_scope(event)?.find(|span| span.name() == "request");
         if metadata.target() == "woad::access" {
             let mut status = StatusVisitor::default();
             event.record(&mut status);
@@ -139,10 +139,10 @@ impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequestsLayer {
             }
             let mut access = AccessLogVisitor { status: status.0, ..AccessLogVisitor::default() };
             event.record(&mut access);
-            let reasons = request().and_then(|span| span.extensions_mut().remove::<LoggedReasons>());
+            let reasons = request_span().and_then(|span| span.extensions_mut().remove::<LoggedReasons>());
             record_failure(access, reasons.map(|LoggedReasons(texts)| texts).unwrap_or_default());
         } else if (metadata.fields().field("reason").is_some() || *metadata.level() <= Level::WARN)
-            && let Some(span) = request()
+            && let Some(span) = request_span()
         {
             let mut text = EventTextVisitor::default();
             event.record(&mut text);

@@ -434,15 +434,19 @@ fn client_key_limits() -> Vec<LimitRow> {
     use woad_identity::clients::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
     let keys = woad_outgoing::RequestPurpose::ClientKeys;
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
-    let seconds = |seconds| format_duration(Duration::from_secs(seconds));
+    let format_seconds = |seconds| format_duration(Duration::from_secs(seconds));
     vec![
         ("Bytes of a client assertion", MAX_ASSERTION_BYTES.to_string(), "the same as for an access token"),
         (
             "Remaining lifetime of a client assertion",
-            seconds(MAX_LIFETIME_SECONDS),
+            format_seconds(MAX_LIFETIME_SECONDS),
             "its ID is remembered for that long",
         ),
-        ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clients' clocks are not exactly synchronised"),
+        (
+            "Allowed clock skew of a client",
+            format_seconds(LEEWAY_SECONDS),
+            "clients' clocks are not exactly synchronised",
+        ),
         ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
         ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "key sets are cached in memory"),
         (

@@ -57,14 +57,15 @@ mod tests {
 
     #[test]
     fn limit_may_come_from_the_cgroup_or_any_ancestor() {
-        let paths = |groups| limit_files(groups).iter().map(|file| file.display().to_string()).collect::<Vec<_>>();
+        let limit_paths =
+            |groups| limit_files(groups).iter().map(|file| file.display().to_string()).collect::<Vec<_>>();
         assert_eq!(
-            paths("5:cpu:/\n4:memory:/a/b\n"),
+            limit_paths("5:cpu:/\n4:memory:/a/b\n"),
             ["/sys/fs/cgroup/memory/a/b", "/sys/fs/cgroup/memory/a", "/sys/fs/cgroup/memory"]
                 .map(|dir| format!("{dir}/memory.limit_in_bytes"))
         );
-        assert_eq!(paths("0::/a\n").first().map(String::as_str), Some("/sys/fs/cgroup/a/memory.max"));
-        assert!(paths("garbage\n\n:::").iter().all(|file| file.starts_with("/sys/fs/cgroup")));
+        assert_eq!(limit_paths("0::/a\n").first().map(String::as_str), Some("/sys/fs/cgroup/a/memory.max"));
+        assert!(limit_paths("garbage\n\n:::").iter().all(|file| file.starts_with("/sys/fs/cgroup")));
     }
 
     #[test]

@@ -53,13 +53,13 @@ impl ResourcePlan {
         let requests = u64::from(limits.requests).min(available / 4 / MEMORY_PER_REQUEST);
         let bytes = (available / 4).clamp(MIN_BODY_BYTES, MAX_BODY_BYTES);
         let deliveries = ((https_share(files) - connections) / 2).min(available / 16 / MEMORY_PER_CONNECTION);
-        let size = |value: u64| usize::try_from(value).unwrap_or(usize::MAX);
+        let to_usize = |value: u64| usize::try_from(value).unwrap_or(usize::MAX);
         Self {
             memory,
-            connections: size(connections),
-            connections_per_source: size(connections.min(u64::from(limits.connections_per_source))),
-            delivery_connections: size(deliveries).clamp(MIN_DELIVERY_CONNECTIONS, MAX_DELIVERY_CONNECTIONS),
-            load: LoadLimits { requests: size(requests), bytes: size(bytes) },
+            connections: to_usize(connections),
+            connections_per_source: to_usize(connections.min(u64::from(limits.connections_per_source))),
+            delivery_connections: to_usize(deliveries).clamp(MIN_DELIVERY_CONNECTIONS, MAX_DELIVERY_CONNECTIONS),
+            load: LoadLimits { requests: to_usize(requests), bytes: to_usize(bytes) },
         }
     }
 }
@@ -85,11 +85,11 @@ mod tests {
 
     #[test]
     fn deliveries_get_the_file_descriptors_that_https_leaves() {
-        let deliveries = |(files, mib): (u64, u64)| {
+        let delivery_limit = |(files, mib): (u64, u64)| {
             ResourcePlan::from_limits(&LimitsConfig::default(), files, mib * MIB).delivery_connections
         };
         assert_eq!(
-            [(8192, 1024), (6000, 1024), (MIN_OPEN_FILES, 1024), (8192, 256)].map(deliveries),
+            [(8192, 1024), (6000, 1024), (MIN_OPEN_FILES, 1024), (8192, 256)].map(delivery_limit),
             [1024, 248, 32, 120]
         );
     }

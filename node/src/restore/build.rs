@@ -248,8 +248,8 @@ impl RebuiltStates {
             operator: Caller::system(),
         };
         let finished = last.view(|latest| {
-            let steps = |past: &View<'_>| restore_steps(past, latest, &restored, changes, args);
-            Ok(restoring.finish(point, &last, bundle, &steps))
+            let build_steps = |past: &View<'_>| restore_steps(past, latest, &restored, changes, args);
+            Ok(restoring.finish(point, &last, bundle, &build_steps))
         });
         Ok(finished??)
     }

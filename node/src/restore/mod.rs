@@ -158,9 +158,9 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     let plan = plan::build_plan(incarnation, args.until, &keys)?;
 
     let mut out = io::stdout();
-    let stdout = || RestoreCommandError::io("standard output");
-    plan.write_summary(&mut out).map_err(stdout())?;
-    messages::write_config_problems(config, &mut out).map_err(stdout())?;
+    let stdout_error = || RestoreCommandError::io("standard output");
+    plan.write_summary(&mut out).map_err(stdout_error())?;
+    messages::write_config_problems(config, &mut out).map_err(stdout_error())?;
     let report = ReportFile::create(args.copy.report.as_ref())?;
     let proof = if args.copy.prove {
         verify_replay::verify_replay(
@@ -187,7 +187,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     for author in &args.leave_out {
         let excluded = revocations.without_author(author)?;
         writeln!(out, "excluded: the changes by {author} after the restore point (revocations: {excluded})")
-            .map_err(stdout())?;
+            .map_err(stdout_error())?;
     }
     let changes = build::RestoreChanges {
         plan: states.compare(|past, last| RestorePlan::new(past, last, revocations))?,
@@ -195,18 +195,18 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     };
     if scrubbing.is_some() {
         scrub::write_preview(&states.at_restore_point.view(summarise_scrub)?, password.is_some(), &mut out)
-            .map_err(stdout())?;
+            .map_err(stdout_error())?;
     } else {
         let (index, time) = changes.point;
-        preview::write_plan(&changes.plan, index, time, args, &mut out).map_err(stdout())?;
+        preview::write_plan(&changes.plan, index, time, args, &mut out).map_err(stdout_error())?;
     }
-    preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout())?;
-    preview::write_level(states.at_restore_point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
+    preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout_error())?;
+    preview::write_level(states.at_restore_point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout_error())?;
     let contents =
         report.is_requested().then(|| states.inspect_contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = read_start.elapsed().as_secs_f64();
     if !confirm(args)? {
-        writeln!(out, "\nNothing was changed. To continue, pass --yes").map_err(stdout())?;
+        writeln!(out, "\nNothing was changed. To continue, pass --yes").map_err(stdout_error())?;
         return Ok(ExitCode::FAILURE);
     }
     // Created before the restore: the new bundle is given out only once, so its file must be writable.
@@ -231,7 +231,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
             let _ = std::fs::remove_file(path);
         }
     })?;
-    messages::write_restored(&restored, file.as_mut(), &args.copy, &mut out).map_err(stdout())?;
+    messages::write_restored(&restored, file.as_mut(), &args.copy, &mut out).map_err(stdout_error())?;
     messages::chown_to_dir_owner(&config.node.data_dir, config.cluster.key_file.as_deref())
         .map_err(RestoreCommandError::io("file owner"))?;
     let write_seconds = write_start.elapsed().as_secs_f64();

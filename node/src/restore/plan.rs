@@ -166,18 +166,22 @@ pub(super) fn build_plan<'a>(
     keys: &BackupKeyRing,
 ) -> Result<ReplayPlan<'a>, ReplayPlanError> {
     let newest = incarnation.backups.last().ok_or_else(|| no_backup_error(incarnation))?;
-    let before = |index: u64, time_ms: u64| match until {
+    let is_within_target = |index: u64, time_ms: u64| match until {
         None => true,
         Some(RestorePoint::Index(requested)) => index <= requested,
         Some(RestorePoint::Time(requested)) => time_ms <= requested,
     };
     let metadata = |backup: &'a Backup| &backup.manifest.about;
-    let backup =
-        incarnation.backups.iter().rev().find(|backup| before(metadata(backup).index, metadata(backup).time_ms));
+    let backup = incarnation
+        .backups
+        .iter()
+        .rev()
+        .find(|backup| is_within_target(metadata(backup).index, metadata(backup).time_ms));
     // An older backup would work only if the log since then still exists, so the operator must decide.
     let after = backup.map(|backup| metadata(backup).index);
     let needed = incarnation.damaged.iter().rev().find(|damaged| {
-        let is_next = after.is_none_or(|after| damaged.index > after) && before(damaged.index, damaged.time_ms);
+        let is_next =
+            after.is_none_or(|after| damaged.index > after) && is_within_target(damaged.index, damaged.time_ms);
         is_next || damaged.index > metadata(newest).index
     });
     if let Some(damaged) = needed {
@@ -256,12 +260,12 @@ impl ReplayPlan<'_> {
 
 /// Returns the highest log index that each cluster has saved, including in damaged backups.
 pub(super) fn saved_indexes(catalogue: &BackupCatalogue) -> Vec<u64> {
-    let highest = |incarnation: &IncarnationBackups| {
+    let highest_index = |incarnation: &IncarnationBackups| {
         let backups = incarnation.backups.iter().map(|backup| backup.manifest.about.index);
         let damaged = incarnation.damaged.iter().map(|backup| backup.index);
         incarnation.segments.iter().map(|segment| segment.last_index).chain(backups).chain(damaged).max()
     };
-    catalogue.lives.iter().filter_map(highest).collect()
+    catalogue.lives.iter().filter_map(highest_index).collect()
 }
 
 #[cfg(test)]

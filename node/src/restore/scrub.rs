@@ -136,12 +136,12 @@ fn rewrite_records(
     let newest = last.view(keyring::next_key_id)?;
     let scrubbed = Cell::new(ScrubCounts::default());
     let finished = last.view(|latest| {
-        let steps = |past: &View<'_>| {
+        let build_steps = |past: &View<'_>| {
             let (steps, counts) = scrub_steps(past, latest)?;
             scrubbed.set(counts);
             Ok(steps)
         };
-        Ok(tokio::task::block_in_place(|| restoring.finish(point, &last, bundle, &steps)))
+        Ok(tokio::task::block_in_place(|| restoring.finish(point, &last, bundle, &build_steps)))
     });
     Ok((finished??.bundle, newest, scrubbed.get()))
 }
@@ -219,7 +219,7 @@ fn create_second_incarnation(
     let secrets = secrets.map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
     let users = if password.is_some() { state.view(list_password_batches)? } else { Vec::new() };
     let last = state.branch()?;
-    let steps = |_: &View<'_>| {
+    let build_steps = |_: &View<'_>| {
         let mut scrub_steps = vec![boxed_step(|tx| audit_scrub(tx, backup, scrubbed))];
         scrub_steps.extend(secrets.iter().map(|fresh| boxed_step(move |tx| store_realm_secrets(tx, fresh))));
         if let Some(hash) = password {
@@ -227,7 +227,7 @@ fn create_second_incarnation(
         }
         Ok(scrub_steps)
     };
-    Ok(restoring.finish(state, &last, bundle, &steps)?)
+    Ok(restoring.finish(state, &last, bundle, &build_steps)?)
 }
 
 /// Hashes the password in a file, without a trailing newline.

@@ -105,7 +105,7 @@ pub(super) fn open_operations(
     let admin = AdminState { lifecycle, operator_token: load_operator_token(config)? };
     let router = woad_admin::router(admin, shared.http_metrics.clone()).merge(probes::detailed_router(shared.probes()));
     let max = OPERATIONS_CONNECTIONS;
-    let limiter = || {
+    let new_limiter = || {
         ConnectionLimiter::new(
             ConnectionCaps { total: max, per_source: max, fresh_per_source: max },
             [],
@@ -121,18 +121,30 @@ pub(super) fn open_operations(
     let to_error = |source| RunError::Listen { key: "operations.socket", source };
     let listener = UnixListener::from_std(listener).map_err(to_error)?;
     let mut tasks = JoinSet::new();
-    let limits = || ListenerConfig {
-        connection_limiter: limiter(),
+    let listener_config = || ListenerConfig {
+        connection_limiter: new_limiter(),
         drain_timeout: OPERATIONS_DRAIN_TIMEOUT,
         load: None,
         proxies: None,
         proxy_protocol: None,
     };
-    tasks.spawn(serve(ListenSocket::Unix(listener), None, router.clone(), stop.clone().cancelled_owned(), limits()));
+    tasks.spawn(serve(
+        ListenSocket::Unix(listener),
+        None,
+        router.clone(),
+        stop.clone().cancelled_owned(),
+        listener_config(),
+    ));
     if let Some(address) = config.operations.listen {
         let listener = bind("operations.listen", address)?;
         // It has its own limiter, so that other local users cannot exhaust the socket's connection slots.
-        tasks.spawn(serve(ListenSocket::Tcp(listener), None, router, stop.clone().cancelled_owned(), limits()));
+        tasks.spawn(serve(
+            ListenSocket::Tcp(listener),
+            None,
+            router,
+            stop.clone().cancelled_owned(),
+            listener_config(),
+        ));
     }
     tracing::info!(socket = %path.display(), "operations listener open");
     Ok(ListenerTasks { tasks, socket: Some(socket) })
@@ -145,9 +157,9 @@ pub(super) fn open_https(
     reload: &Arc<Notify>,
 ) -> Result<HttpsListeners, RunError> {
     let certificate = load_certificate(config, shared, reload)?;
-    let provide = |server: Arc<ServerConfig>| Arc::new(move || Arc::clone(&server)) as TlsProvider;
-    let tls = certificate.as_ref().map(tls::server_config).transpose()?.map(provide);
-    let client_auth_tls = certificate.as_ref().map(tls::client_auth_server_config).transpose()?.map(provide);
+    let to_provider = |server: Arc<ServerConfig>| Arc::new(move || Arc::clone(&server)) as TlsProvider;
+    let tls = certificate.as_ref().map(tls::server_config).transpose()?.map(to_provider);
+    let client_auth_tls = certificate.as_ref().map(tls::client_auth_server_config).transpose()?.map(to_provider);
     let mut sockets = Vec::new();
     for address in &config.https.listen {
         sockets.push((*address, bind("https.listen", *address)?, tls.clone()));

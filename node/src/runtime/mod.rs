@@ -314,6 +314,7 @@ fn start_jobs(
 }
 
 fn load_join_token(config: &Config) -> Result<Option<crate::config::SecretText>, RunError> {
-    let failed = |error: io::Error| RunError::File { key: "cluster.join_token_file", reason: error.to_string() };
-    config.cluster.load_join_token().map_err(failed)
+    let token_file_error =
+        |error: io::Error| RunError::File { key: "cluster.join_token_file", reason: error.to_string() };
+    config.cluster.load_join_token().map_err(token_file_error)
 }

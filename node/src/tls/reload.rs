@@ -130,9 +130,9 @@ impl ResolvesServerCert for CertificateReloader {
 }
 
 fn load_certificate(files: &CertificateFiles) -> Result<LoadedCertificate, CertificateLoadError> {
-    let bytes =
+    let read_file =
         |path: &Path| read_bounded(path).map_err(|source| CertificateLoadError::Read { path: path.to_owned(), source });
-    Ok(pem::parse_certified_key(&bytes(&files.certificate)?, &bytes(&files.key)?)?)
+    Ok(pem::parse_certified_key(&read_file(&files.certificate)?, &read_file(&files.key)?)?)
 }
 
 fn file_versions(files: &CertificateFiles) -> [Option<FileVersion>; 2] {

@@ -183,13 +183,13 @@ mod tests {
     }
 
     fn voters_with_hashes(voters: &[Option<StateHash>]) -> Vec<RoundParticipant> {
-        let participants = |(at, hash): (usize, &Option<StateHash>)| RoundParticipant {
+        let to_participant = |(at, hash): (usize, &Option<StateHash>)| RoundParticipant {
             node: NodeId(at as u64 + 1),
             voter: true,
             hash: hash.clone(),
             took_ms: 0,
         };
-        voters.iter().enumerate().map(participants).collect()
+        voters.iter().enumerate().map(to_participant).collect()
     }
 
     #[test]

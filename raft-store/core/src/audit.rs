@@ -195,11 +195,11 @@ impl StoredEvent {
     /// # Errors
     /// When the bytes are not a stored event.
     pub fn parse(number: u64, value: &[u8]) -> Result<Self, AbortError> {
-        let corrupt = || AbortError::corrupt("audit event");
-        let (index, rest) = value.split_first_chunk::<8>().ok_or_else(corrupt)?;
-        let (stamp, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt)?;
-        let (body_digest, rest) = rest.split_first_chunk::<32>().ok_or_else(corrupt)?;
-        let (head, body) = rest.split_first_chunk::<32>().ok_or_else(corrupt)?;
+        let corrupt_error = || AbortError::corrupt("audit event");
+        let (index, rest) = value.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
+        let (stamp, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
+        let (body_digest, rest) = rest.split_first_chunk::<32>().ok_or_else(corrupt_error)?;
+        let (head, body) = rest.split_first_chunk::<32>().ok_or_else(corrupt_error)?;
         Ok(Self {
             number,
             index: Revision(u64::from_be_bytes(*index)),

@@ -119,9 +119,9 @@ mod tests {
     const USERS: TableId = TableId(7);
 
     fn batch(revision: u64, keys: &[&[u8]]) -> Batch {
-        let set = |key: &&[u8]| WriteOp::Set(Keyspace::State, layout::row_key(USERS, key), None);
+        let to_write = |key: &&[u8]| WriteOp::Set(Keyspace::State, layout::row_key(USERS, key), None);
         let position = ApplyPosition { applied: Revision(revision), ..ApplyPosition::default() };
-        Batch { writes: keys.iter().map(set).chain([position.to_write_op()]).collect() }
+        Batch { writes: keys.iter().map(to_write).chain([position.to_write_op()]).collect() }
     }
 
     fn between(changed: &ChangedKeys, since: u64, until: u64) -> Option<Vec<Vec<u8>>> {

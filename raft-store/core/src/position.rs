@@ -27,10 +27,10 @@ impl ApplyPosition {
         let Some(bytes) = kv.get(Keyspace::State, &POSITION_KEY)? else {
             return Ok(Self { level: ClusterLevel::FIRST, ..Self::default() });
         };
-        let corrupt = || AbortError::corrupt("position");
-        let (applied, rest) = bytes.split_first_chunk::<8>().ok_or_else(corrupt)?;
-        let (clock, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt)?;
-        let level: [u8; 4] = rest.try_into().map_err(|_| corrupt())?;
+        let corrupt_error = || AbortError::corrupt("position");
+        let (applied, rest) = bytes.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
+        let (clock, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt_error)?;
+        let level: [u8; 4] = rest.try_into().map_err(|_| corrupt_error())?;
         Ok(Self {
             applied: Revision(u64::from_be_bytes(*applied)),
             clock: Timestamp(u64::from_be_bytes(*clock)),

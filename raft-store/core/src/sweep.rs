@@ -33,10 +33,10 @@ pub fn build_next_entry(
         let row = key.get(9..).unwrap_or_default().to_vec();
         // An expiry entry without a record must be an error: the sweep cannot remove it and would silently get stuck on
         // it.
-        let orphan = || AbortError::corrupt("expiry index without record");
-        let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan)?;
+        let orphan_error = || AbortError::corrupt("expiry index without record");
+        let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan_error)?;
         let parsed = RowValue::parse(&value)?;
-        let expires = parsed.expires.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan)?;
+        let expires = parsed.expires.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan_error)?;
         let table = layout::parse_id(&row).unwrap_or_default();
         let descriptor = tables.iter().find(|descriptor| descriptor.id.0 == table);
         let descriptor = descriptor.ok_or_else(|| AbortError::corrupt("expired record of an unknown table"))?;

@@ -115,34 +115,40 @@ mod tests {
     #[test]
     fn only_entries_that_apply_supports_are_valid() {
         let row = layout::row_key(TableId(7), b"k");
-        let guard = || Some(guard::Kind::Absent(row.clone()));
+        let absent_guard = || Some(guard::Kind::Absent(row.clone()));
         let put = |key: &[u8]| Some(mutation::Kind::Put(Put { key: key.to_vec(), fields: Vec::new(), expires_ms: 0 }));
-        assert_eq!(validate_single(guard(), put(&row)), Ok(()));
+        assert_eq!(validate_single(absent_guard(), put(&row)), Ok(()));
         assert_eq!(validate_single(None, put(&row)), Err(MalformedEntryError::Guard));
-        assert_eq!(validate_single(guard(), None), Err(MalformedEntryError::Mutation));
+        assert_eq!(validate_single(absent_guard(), None), Err(MalformedEntryError::Mutation));
         assert_eq!(validate_single(Some(guard::Kind::Absent(Vec::new())), put(&row)), Err(MalformedEntryError::Guard));
         assert_eq!(
             validate_single(Some(guard::Kind::Absent(layout::meta_key("position"))), put(&row)),
             Err(MalformedEntryError::Guard)
         );
-        assert_eq!(validate_single(guard(), put(&layout::meta_key("position"))), Err(MalformedEntryError::Mutation));
-        assert_eq!(validate_single(guard(), put(&[1, 0])), Err(MalformedEntryError::Mutation));
-        let foreign = layout::row_key(TableId(8), b"k");
-        assert_eq!(validate_single(guard(), put(&foreign)), Err(MalformedEntryError::Table(TableId(8))));
         assert_eq!(
-            validate_single(guard(), Some(mutation::Kind::Delete(foreign))),
+            validate_single(absent_guard(), put(&layout::meta_key("position"))),
+            Err(MalformedEntryError::Mutation)
+        );
+        assert_eq!(validate_single(absent_guard(), put(&[1, 0])), Err(MalformedEntryError::Mutation));
+        let foreign = layout::row_key(TableId(8), b"k");
+        assert_eq!(validate_single(absent_guard(), put(&foreign)), Err(MalformedEntryError::Table(TableId(8))));
+        assert_eq!(
+            validate_single(absent_guard(), Some(mutation::Kind::Delete(foreign))),
             Err(MalformedEntryError::Table(TableId(8)))
         );
         assert_eq!(
-            validate_single(guard(), Some(mutation::Kind::Touch(row.clone()))),
+            validate_single(absent_guard(), Some(mutation::Kind::Touch(row.clone()))),
             Err(MalformedEntryError::Mutation)
         );
         assert_eq!(
-            validate_single(guard(), Some(mutation::Kind::Forget(row.clone()))),
+            validate_single(absent_guard(), Some(mutation::Kind::Forget(row.clone()))),
             Err(MalformedEntryError::Mutation)
         );
         let above = ClusterLevel::SUPPORTED.0 + 1;
-        assert_eq!(validate_single(guard(), Some(mutation::Kind::Level(above))), Err(MalformedEntryError::Mutation));
+        assert_eq!(
+            validate_single(absent_guard(), Some(mutation::Kind::Level(above))),
+            Err(MalformedEntryError::Mutation)
+        );
     }
 
     #[test]

@@ -242,8 +242,11 @@ impl<'a> View<'a> {
         let first = layout::marker_key(M::ID, &prefix.to_bytes());
         let from = after.map(|key| [layout::marker_key(M::ID, key), vec![0]].concat()).filter(|from| *from > first);
         let pairs = self.kv.range(Keyspace::State, from.as_ref().unwrap_or(&first), &prefix_end(&first), limit)?;
-        let revision = |value: &[u8]| layout::parse_revision(value).ok_or_else(|| AbortError::corrupt("marker"));
-        pairs.iter().map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, revision(value)?))).collect()
+        let parse_marker = |value: &[u8]| layout::parse_revision(value).ok_or_else(|| AbortError::corrupt("marker"));
+        pairs
+            .iter()
+            .map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, parse_marker(value)?)))
+            .collect()
     }
 
     /// Counts the records of a table, including expired ones that are not swept yet. Scans the whole table.
@@ -282,8 +285,8 @@ impl<'a> View<'a> {
         let start = audit::event_key(chain, from);
         let end = prefix_end(&audit::events_prefix(chain));
         let pairs = self.kv.range(Keyspace::State, &start, &end, limit)?;
-        let number = |key: &[u8]| key.last_chunk::<8>().map_or(0, |bytes| u64::from_be_bytes(*bytes));
-        pairs.iter().map(|(key, value)| StoredEvent::parse(number(key), value)).collect()
+        let event_number = |key: &[u8]| key.last_chunk::<8>().map_or(0, |bytes| u64::from_be_bytes(*bytes));
+        pairs.iter().map(|(key, value)| StoredEvent::parse(event_number(key), value)).collect()
     }
 }
 

@@ -70,11 +70,11 @@ impl StateHasher {
                 should_continue: || shared.hasher.should_continue(index),
                 slice_started_at: Instant::now(),
             };
-            let snapshot_taken = || {
+            let signal_snapshot = || {
                 // An error means that apply is no longer waiting.
                 let _ = snapshot_taken.send(());
             };
-            Self::hash(&shared, index, snapshot_taken, &mut pace);
+            Self::hash(&shared, index, signal_snapshot, &mut pace);
         });
         match thread {
             Ok(thread) => {

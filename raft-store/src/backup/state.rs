@@ -44,8 +44,8 @@ impl StateCopy {
         };
         let database = &shared.database;
         let generation = database.generation.load();
-        let estimate = |family: &str| database.engine.property(family, "rocksdb.estimate-num-keys");
-        let records = generation.families().into_iter().filter_map(estimate).sum();
+        let estimate_keys = |family: &str| database.engine.property(family, "rocksdb.estimate-num-keys");
+        let records = generation.families().into_iter().filter_map(estimate_keys).sum();
         Ok(Self { chunks: ChunkReader::open(&snapshot.snapshot, &heading)?, position, records })
     }
 

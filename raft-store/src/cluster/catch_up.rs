@@ -59,12 +59,12 @@ impl CatchUpTracker {
     /// member's matched log ID, which only the leader knows.
     pub(crate) fn purgeable_index(&self, replicated: Option<&BTreeMap<u64, Option<LogId>>>, last: u64) -> u64 {
         let mut sent = self.0.lock();
-        let matched = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
+        let matched_index = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
         // A former member needs no log, and a node that is no longer the leader retains it for no member.
         sent.retain(|member, sent| {
-            matched(member).is_some_and(|index| index < **sent || index + MAX_CAUGHT_UP_LAG < last)
+            matched_index(member).is_some_and(|index| index < **sent || index + MAX_CAUGHT_UP_LAG < last)
         });
-        let needed = sent.iter().map(|(member, sent)| matched(member).unwrap_or_default().max(**sent));
+        let needed = sent.iter().map(|(member, sent)| matched_index(member).unwrap_or_default().max(**sent));
         needed.min().unwrap_or(u64::MAX)
     }
 }
@@ -77,28 +77,28 @@ mod tests {
     use crate::types::LeaderId;
 
     fn replicated(members: &[(u64, u64)]) -> BTreeMap<u64, Option<LogId>> {
-        let id = |index| (index > 0).then(|| LogId::new(LeaderId::new(1, 1), index));
-        members.iter().map(|(member, index)| (*member, id(*index))).collect()
+        let log_id = |index| (index > 0).then(|| LogId::new(LeaderId::new(1, 1), index));
+        members.iter().map(|(member, index)| (*member, log_id(*index))).collect()
     }
 
     #[test]
     fn log_after_a_snapshot_is_retained_until_its_receiver_has_caught_up() {
         let tracker = Arc::new(CatchUpTracker::default());
-        let purgeable = |members: &[(u64, u64)], last| tracker.purgeable_index(Some(&replicated(members)), last);
-        assert_eq!(purgeable(&[(1, 900), (2, 0)], 900), u64::MAX, "no snapshot was sent");
+        let purgeable_index = |members: &[(u64, u64)], last| tracker.purgeable_index(Some(&replicated(members)), last);
+        assert_eq!(purgeable_index(&[(1, 900), (2, 0)], 900), u64::MAX, "no snapshot was sent");
         tracker.start_transfer(2, 500).complete();
         let replaced = tracker.start_transfer(3, 700);
         let _in_progress = tracker.start_transfer(3, 700);
         drop(replaced);
         assert!(tracker.0.lock().contains_key(&3));
         assert_eq!(
-            purgeable(&[(1, 700), (2, 0), (3, 650)], 700),
+            purgeable_index(&[(1, 700), (2, 0), (3, 650)], 700),
             500,
             "node 3 is only slightly behind, but has no snapshot yet"
         );
-        assert_eq!(purgeable(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both nodes have their snapshots");
-        assert_eq!(purgeable(&[(1, 900), (2, 780), (3, 850)], 900), 780, "node 3 has caught up");
-        assert_eq!(purgeable(&[(1, 900), (2, 800)], 900), u64::MAX);
+        assert_eq!(purgeable_index(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both nodes have their snapshots");
+        assert_eq!(purgeable_index(&[(1, 900), (2, 780), (3, 850)], 900), 780, "node 3 has caught up");
+        assert_eq!(purgeable_index(&[(1, 900), (2, 800)], 900), u64::MAX);
     }
 
     #[test]

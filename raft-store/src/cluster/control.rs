@@ -49,13 +49,13 @@ impl Cluster {
         self.wait_for_ca_rotation(cx.timeout).await?;
         let addresses: Vec<PeerAddress> =
             self.members().into_iter().filter_map(|(_, peer)| peer.address.parse().ok()).collect();
-        let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
+        let fill_random = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let shared = self.store.view(cx, raft_store_core::Freshness::Linearizable, |view| {
             // The issuing CA comes first.
             Ok(rotation::trusted_cas(view)?.first().and_then(crate::trust::CaPin::from_certificate))
         });
         let pin = shared.await?.value.ok_or(StoreError::Stopped)?;
-        let token = JoinToken::generate(pin, addresses, &fill).ok_or(StoreError::Stopped)?;
+        let token = JoinToken::generate(pin, addresses, &fill_random).ok_or(StoreError::Stopped)?;
         let created = self.store.transact(cx, |tx| {
             if join_options != JoinOptions::default() && tx.level() < ClusterLevel::READ_REPLICAS {
                 return Ok(TxDecision::NoWrite(Err(LEVEL_TOO_LOW_MESSAGE.to_owned())));
@@ -89,12 +89,12 @@ pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeC
 impl Cluster {
     /// Returns whether an operator has confirmed custody of the recovery bundle, according to this replica.
     fn is_custody_confirmed(&self) -> bool {
-        let confirmed = || -> Option<bool> {
+        let is_confirmed = || -> Option<bool> {
             let kv = self.shared.view().ok()?;
             let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
             Some(cluster_record::get(&view).ok()??.custody_confirmed)
         };
-        confirmed().unwrap_or(false)
+        is_confirmed().unwrap_or(false)
     }
 
     /// Returns the records of all nodes, according to this replica.
@@ -114,7 +114,7 @@ impl ClusterControl for Cluster {
         // Operators act on a promotion or removal that they see, so it is shown only once it is committed.
         let configs = metrics.committed_membership_config.membership().get_joint_config();
         let nodes = members_until_removal(&metrics);
-        let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
+        let to_index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
         let disk_usage = self.disk_monitor.usage();
         let now = self.env.boot_time();
         let records = self.node_records();
@@ -167,9 +167,9 @@ impl ClusterControl for Cluster {
             term: metrics.current_term,
             leader: metrics.current_leader.map(NodeId),
             last_log: metrics.last_log_index.unwrap_or_default(),
-            applied: index(metrics.last_applied),
-            purged: index(metrics.purged),
-            snapshot: index(metrics.snapshot),
+            applied: to_index(metrics.last_applied),
+            purged: to_index(metrics.purged),
+            snapshot: to_index(metrics.snapshot),
             level: position.level.0,
             clock: self.shared.clock.now(),
             sealed: self.sealer.is_sealed(),

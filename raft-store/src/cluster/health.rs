@@ -41,11 +41,11 @@ impl HealthReports {
 
     fn latest(&self, now: Duration) -> BTreeMap<u64, MemberReport> {
         let reports = self.latest.lock();
-        let aged = |(created_at, report): &(Duration, MemberReport)| MemberReport {
+        let with_current_age = |(created_at, report): &(Duration, MemberReport)| MemberReport {
             age: now.saturating_sub(*created_at),
             ..report.clone()
         };
-        reports.iter().map(|(node, entry)| (*node, aged(entry))).collect()
+        reports.iter().map(|(node, entry)| (*node, with_current_age(entry))).collect()
     }
 }
 

@@ -163,12 +163,12 @@ pub(crate) async fn request_join(
     address: &PeerAddress,
     clock: &WallClock,
 ) -> Result<proto::JoinResponse, JoinClusterError> {
-    let crypto = |error: &dyn std::fmt::Display| JoinClusterError::Crypto(error.to_string());
-    let tls = join_tls::join_client_config(token.pin, clock).map_err(|error| crypto(&error))?;
+    let crypto_error = |error: &dyn std::fmt::Display| JoinClusterError::Crypto(error.to_string());
+    let tls = join_tls::join_client_config(token.pin, clock).map_err(|error| crypto_error(&error))?;
     let request = proto::JoinRequest {
         token_id: token.id.to_string(),
         secret: token.secret.expose().to_vec(),
-        csr_der: key.create_csr().map_err(|error| crypto(&error))?,
+        csr_der: key.create_csr().map_err(|error| crypto_error(&error))?,
         peer_address: address.to_string(),
         supported_level: ClusterLevel::SUPPORTED.0,
     };

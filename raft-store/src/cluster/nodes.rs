@@ -195,7 +195,7 @@ mod tests {
     #[test]
     fn joining_node_demoted_meanwhile_stays_a_read_replica() {
         let store = MemoryStore::new(Timestamp(1_000), [TableDescriptor::for_table::<Nodes>()]);
-        let record = |tx: &mut Tx<'_>| {
+        let register_and_demote = |tx: &mut Tx<'_>| {
             let replaces = Some(NodeId(7));
             let node = register_node(tx, "a:1", JoinOptions { replaces, ..JoinOptions::default() })?;
             set_state(tx, node, NodeState::ReadReplica)?;
@@ -205,7 +205,7 @@ mod tests {
             set_address(tx, node, "b:1")?;
             Ok(TxDecision::Commit(()))
         };
-        store.run(record).unwrap();
+        store.run(register_and_demote).unwrap();
         let recorded = store.with_view(|view| list_nodes(view)).unwrap();
         let replaces = Some(NodeId(7));
         assert_eq!(recorded, [NodeRecord { id: 1, address: "b:1".to_owned(), state: NodeState::Active, replaces }]);

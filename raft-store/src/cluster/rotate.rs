@@ -254,18 +254,19 @@ impl Cluster {
     /// As the leader, takes the next step if all nodes are ready for it.
     async fn advance_rotation(&self, state: &RotationState) {
         let request = Self::trust_request();
-        let commit = |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
+        let commit_if_changed =
+            |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
         let step_result = if state.ca.is_some() && state.ready {
             let advance = self.internal_store.transact(&request, |tx| {
                 let nodes = nodes::current_node_ids(tx)?;
-                rotation::advance_ca_rotation(tx, &nodes).map(commit)
+                rotation::advance_ca_rotation(tx, &nodes).map(commit_if_changed)
             });
             advance.await
         } else if state.key.is_some() && state.ready {
             let Some((number, wrapping)) = self.generate_data_key() else { return };
             let end = self.internal_store.transact(&request, |tx| {
                 let nodes = nodes::current_node_ids(tx)?;
-                rotation::finish_key_rotation(tx, &nodes, number, &wrapping).map(commit)
+                rotation::finish_key_rotation(tx, &nodes, number, &wrapping).map(commit_if_changed)
             });
             end.await
         } else if state.needs_reseal {
@@ -285,12 +286,12 @@ impl Cluster {
     }
 
     fn generate_data_key(&self) -> Option<(u32, keyring::WrappedKey)> {
-        let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
+        let fill_random = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let kv = self.shared.view().ok()?;
         let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
         let number = keyring::next_key_id(&view).ok()?;
-        let key = DataKey::generate(number, &fill);
-        keyring::wrap_key(&key, &*self.sealer.cluster_key()?, &fill).ok().map(|wrapping| (number, wrapping))
+        let key = DataKey::generate(number, &fill_random);
+        keyring::wrap_key(&key, &*self.sealer.cluster_key()?, &fill_random).ok().map(|wrapping| (number, wrapping))
     }
 
     /// Generates new key material. The new cluster key is stored in this node's key file when this returns.
@@ -299,14 +300,14 @@ impl Cluster {
         cx: &StoreRequest,
         with_key: bool,
     ) -> Result<RotationMaterial, ClusterError> {
-        let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
+        let fill_random = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let current_key = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
         let now = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
         let ca = ClusterCa::generate(self.id, now, self.env.random_id()).map_err(rotation_error)?;
-        let key = if with_key { ClusterKey::generate(&fill) } else { (*current_key).clone() };
+        let key = if with_key { ClusterKey::generate(&fill_random) } else { (*current_key).clone() };
         let read = self.store.view(cx, Freshness::Linearizable, |view| {
             let wrappings =
-                if with_key { keyring::rewrap_all(view, &current_key, &key, &fill)? } else { Ok(Vec::new()) };
+                if with_key { keyring::rewrap_all(view, &current_key, &key, &fill_random)? } else { Ok(Vec::new()) };
             Ok((earlier_keys::list(view)?, wrappings, rotation::find_in_progress(view, RotationTarget::ClusterKey)?))
         });
         let (mut previous_keys, wrappings, running) = read.await?.value;

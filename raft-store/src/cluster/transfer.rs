@@ -107,10 +107,10 @@ impl Cluster {
         // next election.
         let _paused = self.proposer.pause();
         self.wait_until_drained(to).await?;
-        let failed = |_| ClusterError::Store(raft_store_core::StoreError::Stopped);
+        let stopped_error = |_| ClusterError::Store(raft_store_core::StoreError::Stopped);
         let mut votes = self.raft.watch_vote_progress();
         let term = self.raft.metrics().borrow_watched().current_term;
-        self.raft.trigger().transfer_leader(to).await.map_err(failed)?;
+        self.raft.trigger().transfer_leader(to).await.map_err(stopped_error)?;
         // A leader whose transfer expires stands for election. If it wins, proposals must not stay paused.
         let is_reelection =
             |vote: Vote| vote.committed && vote.leader_id.node_id == self.node && vote.leader_id.term > term;

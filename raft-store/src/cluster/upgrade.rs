@@ -60,8 +60,10 @@ impl Cluster {
         let since = self.env.boot_time();
         loop {
             self.broadcast_hello().await;
-            let info = |(id, _)| id == self.node || self.peers.get_since(id, since).is_some();
-            if self.members().into_iter().all(info) || self.env.boot_time().saturating_sub(since) >= SILENCE_TIMEOUT {
+            let has_responded = |(id, _)| id == self.node || self.peers.get_since(id, since).is_some();
+            if self.members().into_iter().all(has_responded)
+                || self.env.boot_time().saturating_sub(since) >= SILENCE_TIMEOUT
+            {
                 return since;
             }
             tokio::time::sleep(RETRY_INTERVAL).await;

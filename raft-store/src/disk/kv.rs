@@ -150,8 +150,8 @@ impl ReadKv for StateView<'_> {
             return Ok(Vec::new());
         }
         let pairs = self.snapshot.scan(family_slot(space), from, Some(to)).take(limit);
-        let plain = |(key, value): RawPair| (key.into_vec(), value.into_vec());
-        pairs.map(|pair| pair.map(plain).map_err(|error| self.report_read_error(&error))).collect()
+        let to_vec_pair = |(key, value): RawPair| (key.into_vec(), value.into_vec());
+        pairs.map(|pair| pair.map(to_vec_pair).map_err(|error| self.report_read_error(&error))).collect()
     }
 
     fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {

@@ -126,11 +126,11 @@ async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
     let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 101).await;
     disk.log.purge(id(1, 100)).await.unwrap();
-    let again = |disk: &TestStorage| disk.database.engine.scan(LOG_FAMILY, &[], None).unwrap().count();
+    let count_entries = |disk: &TestStorage| disk.database.engine.scan(LOG_FAMILY, &[], None).unwrap().count();
     let mut batch = disk.database.log_batch().unwrap();
     batch.put(FamilySlot::First, &60_u64.to_be_bytes(), &entry_to_proto(&entry(1, 60)).encode_to_vec());
     batch.commit(true).unwrap();
-    assert_eq!(again(&disk), 1);
+    assert_eq!(count_entries(&disk), 1);
     disk.close();
 
     let mut disk = TestStorage::open(dir.path()).unwrap();
@@ -140,7 +140,7 @@ async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
     assert_eq!(disk.entries().await, []);
     disk.append(1, 101, 103).await;
     disk.log.purge(id(1, 102)).await.unwrap();
-    assert_eq!(again(&disk), 0, "the next purge removes the leftover entries");
+    assert_eq!(count_entries(&disk), 0, "the next purge removes the leftover entries");
     disk.close();
 }
 

@@ -59,10 +59,10 @@ struct Thresholds {
 
 impl Thresholds {
     fn for_disk(disk: u64, watermarks: &Watermarks) -> Self {
-        let part = |percent: u8, bytes: u64| (disk / 100 * u64::from(percent)).min(bytes);
+        let watermark_bytes = |percent: u8, bytes: u64| (disk / 100 * u64::from(percent)).min(bytes);
         Self {
-            soft: part(watermarks.soft_percent, watermarks.soft_bytes),
-            hard: part(watermarks.hard_percent, watermarks.hard_bytes),
+            soft: watermark_bytes(watermarks.soft_percent, watermarks.soft_bytes),
+            hard: watermark_bytes(watermarks.hard_percent, watermarks.hard_bytes),
             reserve: watermarks.reserve_bytes.min(disk / RESERVE_DIVISOR),
         }
     }

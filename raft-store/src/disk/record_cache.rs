@@ -57,10 +57,10 @@ pub(crate) struct RecordCacheStats {
 
 impl RecordCacheStats {
     pub(crate) fn new() -> prometheus::Result<Self> {
-        let count = |name: &str, help: &str| IntCounter::new(name, help);
+        let counter = |name: &str, help: &str| IntCounter::new(name, help);
         Ok(Self {
-            hits: count("woad_record_cache_hits_total", "Point reads served from the record cache.")?,
-            misses: count(
+            hits: counter("woad_record_cache_hits_total", "Point reads served from the record cache.")?,
+            misses: counter(
                 "woad_record_cache_misses_total",
                 "Point reads that missed the record cache and were served by RocksDB.",
             )?,

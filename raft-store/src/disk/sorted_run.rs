@@ -97,11 +97,11 @@ mod tests {
         }
         let handle = rocks.db.cf_handle(family).unwrap();
         let tables = rocks.db.property_value_cf(&handle, "rocksdb.aggregated-table-properties").unwrap().unwrap();
-        let figure = |name: &str| -> f64 {
+        let parse_stat = |name: &str| -> f64 {
             let (_, after) = tables.split_once(&format!("{name}=")).unwrap_or_else(|| panic!("{name}: {tables}"));
             after.split(';').next().unwrap().trim().parse().unwrap()
         };
-        assert!(figure("filter block size") > 50_000.0, "{tables}");
-        assert!(figure("# index partitions") > 2.0, "{tables}");
+        assert!(parse_stat("filter block size") > 50_000.0, "{tables}");
+        assert!(parse_stat("# index partitions") > 2.0, "{tables}");
     }
 }

@@ -87,13 +87,14 @@ pub(crate) struct StateMachine(pub(crate) Arc<SharedState>);
 pub(crate) fn load_progress(view: &dyn ReadKv) -> io::Result<ApplyProgress> {
     use prost::Message;
     let to_io_error = |error: &dyn std::error::Error| io::Error::other(error.to_string());
-    let meta = |name: &str| view.get(Keyspace::State, &layout::meta_key(name)).map_err(|error| to_io_error(&error));
-    let log_id = meta("log_id")?
+    let read_meta =
+        |name: &str| view.get(Keyspace::State, &layout::meta_key(name)).map_err(|error| to_io_error(&error));
+    let log_id = read_meta("log_id")?
         .map(|bytes| {
             log_id_from_proto(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("applied log id"))?)
         })
         .transpose()?;
-    let membership = meta("membership")?
+    let membership = read_meta("membership")?
         .map(|bytes| {
             let stored = proto::StoredMembership::decode(bytes.as_slice());
             stored_membership_from_proto(stored.map_err(|_| malformed("membership"))?)

@@ -45,15 +45,15 @@ enum TestStep {
 }
 
 fn step_strategy() -> impl Strategy<Value = TestStep> {
-    let key = || 0..KEYS;
+    let writable_key = || 0..KEYS;
     let any_key = || 0..2 * KEYS;
     let guard = prop_oneof![
         3 => (any_key(), any::<prop::sample::Index>()).prop_map(|(key, at)| TestGuard::Unchanged(key, at)),
         1 => any_key().prop_map(TestGuard::Absent),
     ];
     let change = prop_oneof![
-        4 => (key(), any::<u8>(), any::<bool>()).prop_map(|(key, value, expires)| TestMutation::Put(key, value, expires)),
-        1 => key().prop_map(TestMutation::Delete),
+        4 => (writable_key(), any::<u8>(), any::<bool>()).prop_map(|(key, value, expires)| TestMutation::Put(key, value, expires)),
+        1 => writable_key().prop_map(TestMutation::Delete),
         1 => (KEYS..2 * KEYS).prop_map(TestMutation::Touch),
     ];
     let entry = (prop::collection::vec(guard, 0..3), prop::collection::vec(change, 0..3));
@@ -191,7 +191,7 @@ fn views_opened_while_entries_are_applied_see_their_own_revision() {
     let entries = (1..=ENTRIES).map(|index| entry(index, &[], &[TestMutation::Put(0, 1, false)]));
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     std::thread::scope(|scope| {
-        let look = || {
+        let check_reads = || {
             let mut seen_count = 0;
             while seen_count < ENTRIES {
                 let view = StateView::open(&database).unwrap();
@@ -202,8 +202,8 @@ fn views_opened_while_entries_are_applied_see_their_own_revision() {
                 }
             }
         };
-        scope.spawn(look);
-        scope.spawn(look);
+        scope.spawn(check_reads);
+        scope.spawn(check_reads);
         for entry in entries {
             runtime.block_on(replica.apply(vec![entry]));
         }

@@ -106,18 +106,18 @@ impl StoreCollector {
             .iter()
             .map(|(name, help)| Gauge::new(*name, *help).map(|gauge| (*name, gauge)))
             .collect::<prometheus::Result<_>>()?;
-        let vector = |name: &str, help: &str, label: &str| IntGaugeVec::new(Opts::new(name, help), &[label]);
+        let gauge_vec = |name: &str, help: &str, label: &str| IntGaugeVec::new(Opts::new(name, help), &[label]);
         Ok(Self {
             source,
             int_gauges,
             duration_gauges: seconds,
-            disk_free: vector(
+            disk_free: gauge_vec(
                 "woad_disk_free_bytes",
                 "Free bytes on the disk of the data directory, excluding the emergency reserve.",
                 "folder",
             )?,
-            state: vector("woad_raft_state", "This node's Raft state: 1 for the current state.", "state")?,
-            lag: vector(
+            state: gauge_vec("woad_raft_state", "This node's Raft state: 1 for the current state.", "state")?,
+            lag: gauge_vec(
                 "woad_replication_lag_entries",
                 "Number of log entries by which a member lags behind the leader; reported only by the leader.",
                 "peer",
@@ -129,7 +129,7 @@ impl StoreCollector {
                 ),
                 &["peer"],
             )?,
-            rocksdb: vector("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
+            rocksdb: gauge_vec("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
         })
     }
 
@@ -162,7 +162,7 @@ impl StoreCollector {
         let cluster = &source.cluster;
         let metrics = cluster.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
-        let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
+        let to_index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
         let voters = cluster.voters();
         self.set("woad_raft_term", metrics.current_term);
         self.set("woad_cluster_condition", cluster.cluster_health().condition as i64);
@@ -174,13 +174,13 @@ impl StoreCollector {
         let read_replicas = records.iter().filter(|record| record.state == NodeState::ReadReplica);
         self.set("woad_raft_readers", read_replicas.count() as u64);
         let last = metrics.last_log_index.unwrap_or_default();
-        let applied = index(metrics.last_applied);
-        let committed = index(metrics.local_committed);
+        let applied = to_index(metrics.last_applied);
+        let committed = to_index(metrics.local_committed);
         self.set("woad_raft_last_log_index", last);
         self.set("woad_raft_committed_index", committed);
         self.set("woad_raft_applied_index", applied);
-        self.set("woad_raft_snapshot_index", index(metrics.snapshot));
-        self.set("woad_raft_purged_index", index(metrics.purged));
+        self.set("woad_raft_snapshot_index", to_index(metrics.snapshot));
+        self.set("woad_raft_purged_index", to_index(metrics.purged));
         self.set("woad_raft_apply_lag_entries", committed.saturating_sub(applied));
         let ack = metrics.last_quorum_acked.map_or(-1.0, |at| at.elapsed().as_secs_f64());
         self.set_seconds("woad_raft_quorum_ack_age_seconds", ack);

@@ -138,8 +138,8 @@ mod tests {
         let addresses = AddressBook::default();
         addresses.hints.lock().insert(1, "new:1".to_owned());
         addresses.recorded.lock().extend([(1, "old:1".to_owned()), (2, "old:2".to_owned())]);
-        let attempted = |node| [0, 1, 2].map(|attempts| addresses.address_for_attempt(node, attempts));
-        assert_eq!(attempted(1), ["new:1", "old:1", "new:1"]);
-        assert_eq!(attempted(2), ["old:2", "old:2", "old:2"]);
+        let attempted_addresses = |node| [0, 1, 2].map(|attempts| addresses.address_for_attempt(node, attempts));
+        assert_eq!(attempted_addresses(1), ["new:1", "old:1", "new:1"]);
+        assert_eq!(attempted_addresses(2), ["old:2", "old:2", "old:2"]);
     }
 }

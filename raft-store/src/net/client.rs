@@ -229,9 +229,10 @@ impl RemotePeer {
         if !Mutant::ConfirmedByAppends.is_active() {
             return std::future::pending().await;
         }
-        let matched = || self.replication.acknowledged_by(self.target).map(|acknowledged| acknowledged.last_log_id);
-        let before = matched();
-        while matched() <= before {
+        let matched_log_id =
+            || self.replication.acknowledged_by(self.target).map(|acknowledged| acknowledged.last_log_id);
+        let before = matched_log_id();
+        while matched_log_id() <= before {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }

@@ -103,26 +103,26 @@ mod tests {
 
     /// Builds a request with entries after `previous` that originated at the given nodes.
     fn request(previous: u64, origins: &[u64], committed: u64) -> AppendRequest {
-        let entry = |(index, origin): (u64, &u64)| {
+        let build_entry = |(index, origin): (u64, &u64)| {
             let entry = wire::TxEntry { attempt: vec![7; 16], origin: *origin, ..wire::TxEntry::default() };
             Entry { log_id: id(index), payload: EntryPayload::Normal(Proposal(entry.encode_to_vec().into())) }
         };
         AppendRequest {
             vote: Vote::new_committed(1, 1),
             prev_log_id: Some(id(previous)),
-            entries: (previous + 1..).zip(origins).map(entry).collect(),
+            entries: (previous + 1..).zip(origins).map(build_entry).collect(),
             leader_commit: Some(id(committed)),
         }
     }
 
     /// Returns the previous index, number of entries and commit index of each request that is sent.
     async fn coalesced_requests(requests: Vec<AppendRequest>) -> Vec<(u64, usize, u64)> {
-        let output = |request: AppendRequest| {
+        let summarize = |request: AppendRequest| {
             let previous = index_or_zero(request.prev_log_id.as_ref());
             let committed = index_or_zero(request.leader_commit.as_ref());
             (previous, request.entries.len(), committed)
         };
-        coalesce_commits(iter(requests), MEMBER).map(output).collect().await
+        coalesce_commits(iter(requests), MEMBER).map(summarize).collect().await
     }
 
     #[tokio::test]

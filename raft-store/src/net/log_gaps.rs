@@ -33,11 +33,14 @@ mod tests {
     use crate::types::{Entry, LeaderId, LogId, Vote};
 
     fn request(previous: Option<u64>, entries: &[u64]) -> AppendRequest {
-        let id = |index: u64| LogId::new(LeaderId::new(1, 1), index);
+        let log_id = |index: u64| LogId::new(LeaderId::new(1, 1), index);
         AppendRequest {
             vote: Vote::new_committed(1, 1),
-            prev_log_id: previous.map(id),
-            entries: entries.iter().map(|index| Entry { log_id: id(*index), payload: EntryPayload::Blank }).collect(),
+            prev_log_id: previous.map(log_id),
+            entries: entries
+                .iter()
+                .map(|index| Entry { log_id: log_id(*index), payload: EntryPayload::Blank })
+                .collect(),
             leader_commit: None,
         }
     }

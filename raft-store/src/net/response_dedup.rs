@@ -41,15 +41,15 @@ mod tests {
 
     #[tokio::test]
     async fn repeated_response_is_dropped_unless_it_is_the_last() {
-        let id = |index| LogId::new(LeaderId::new(1, 1), index);
-        let last_sent = async |responses: Vec<AppendResult<TypeConfig>>| {
+        let log_id = |index| LogId::new(LeaderId::new(1, 1), index);
+        let deduplicate = async |responses: Vec<AppendResult<TypeConfig>>| {
             dedup_responses(iter(responses.into_iter().map(Ok))).map(Result::unwrap).collect::<Vec<_>>().await
         };
-        let ok = |index| Ok(Some(id(index)));
-        assert_eq!(last_sent(vec![ok(4), ok(4), ok(5), ok(5), ok(6)]).await, [ok(4), ok(5), ok(6)]);
-        assert_eq!(last_sent(vec![Ok(None)]).await, [Ok(None)]);
-        assert_eq!(last_sent(vec![ok(4), ok(4), ok(4)]).await, [ok(4), ok(4)]);
-        let conflict = || Err(AppendError::Conflict { log_id: id(4), hint: None });
-        assert_eq!(last_sent(vec![ok(4), ok(4), conflict()]).await, [ok(4), conflict()]);
+        let ok = |index| Ok(Some(log_id(index)));
+        assert_eq!(deduplicate(vec![ok(4), ok(4), ok(5), ok(5), ok(6)]).await, [ok(4), ok(5), ok(6)]);
+        assert_eq!(deduplicate(vec![Ok(None)]).await, [Ok(None)]);
+        assert_eq!(deduplicate(vec![ok(4), ok(4), ok(4)]).await, [ok(4), ok(4)]);
+        let conflict = || Err(AppendError::Conflict { log_id: log_id(4), hint: None });
+        assert_eq!(deduplicate(vec![ok(4), ok(4), conflict()]).await, [ok(4), conflict()]);
     }
 }

@@ -65,8 +65,8 @@ pub(crate) struct NodeBuilder {
 
 /// Loads the node's key and certificate. Fails if the certificate belongs to another node or cluster.
 pub(crate) fn load_node_identity(files: &NodeFiles, node: u64, cluster: ClusterId) -> Result<NodeIdentity, StartError> {
-    let missing = || StartError::MismatchedFiles("the peer certificate is missing".to_owned());
-    let identity = files.load_identity()?.ok_or_else(missing)?;
+    let missing_certificate = || StartError::MismatchedFiles("the peer certificate is missing".to_owned());
+    let identity = files.load_identity()?.ok_or_else(missing_certificate)?;
     let name = identity.name();
     if name.node.0 != node || name.cluster != cluster {
         let reason = format!("the certificate belongs to {name}, but the directory to node {node}");

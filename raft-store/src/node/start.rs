@@ -108,8 +108,8 @@ pub async fn init(options: NodeOptions) -> Result<(Node, RecoveryBundle), StartE
     }
     let address = parse_advertised_address(&options)?;
     let lock = lock_fresh_data_dir(&options)?;
-    let fill = |buffer: &mut [u8]| env.fill_random(buffer);
-    let id = ClusterId::generate(&fill);
+    let fill_random = |buffer: &mut [u8]| env.fill_random(buffer);
+    let id = ClusterId::generate(&fill_random);
     let cluster_ca = ClusterCa::generate(id, now, env.random_id()).map_err(trust_error)?;
     let key = NodeKey::generate().map_err(trust_error)?;
     let certificate = cluster_ca
@@ -127,14 +127,14 @@ pub async fn init(options: NodeOptions) -> Result<(Node, RecoveryBundle), StartE
     let cluster_key = if let Some(key) = files.load_key()? {
         key
     } else {
-        let key = ClusterKey::generate(&fill);
+        let key = ClusterKey::generate(&fill_random);
         files.store_key(&key)?;
         key
     };
     files.store_identity(&identity)?;
     files.store_cas(std::slice::from_ref(cluster_ca.certificate()))?;
-    let first = DataKey::generate(keyring::FIRST_KEY_ID, &fill);
-    let wrapping = keyring::wrap_key(&first, &cluster_key, &fill).map_err(trust_error)?;
+    let first = DataKey::generate(keyring::FIRST_KEY_ID, &fill_random);
+    let wrapping = keyring::wrap_key(&first, &cluster_key, &fill_random).map_err(trust_error)?;
 
     let builder =
         NodeBuilder { env: env.clone(), options, files, lock: Some(lock), node: 1, cluster: id, mode: StartMode::Init };

@@ -35,11 +35,11 @@ impl Env for FrozenEnv {
 #[test]
 fn leader_time_follows_the_voters_but_never_precedes_the_last_timestamp() {
     let dir = tempfile::tempdir().unwrap();
-    let env = |wall_ms| SharedEnv(Arc::new(FrozenEnv { wall_ms }));
+    let frozen_env = |wall_ms| SharedEnv(Arc::new(FrozenEnv { wall_ms }));
     let database = Arc::new(Database::open(dir.path()).unwrap());
-    let StateMachine(shared) = StateMachine::open(database, env(0), Arc::new(PlainSealer)).unwrap();
+    let StateMachine(shared) = StateMachine::open(database, frozen_env(0), Arc::new(PlainSealer)).unwrap();
     let leader_time = |wall_ms, voters: &[u64]| {
-        let offsets = Arc::new(ClockOffsets::new(env(wall_ms)));
+        let offsets = Arc::new(ClockOffsets::new(frozen_env(wall_ms)));
         LeaderClock::new(1, Arc::clone(&shared), offsets).current_time(voters).map(|time| time.0)
     };
     let last = 10 * HOUR_MS;
@@ -75,11 +75,11 @@ async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
     let store = &node.cluster.store;
     let clock = &node.cluster.shared.clock;
     let request = StoreRequest::new("r");
-    let ahead = || clock.reset(Timestamp(wall_ms() + HOUR_MS));
+    let set_clock_ahead = || clock.reset(Timestamp(wall_ms() + HOUR_MS));
     let is_ahead = |time: Timestamp| time.0 > wall_ms() + HOUR_MS / 2;
 
     loop {
-        ahead();
+        set_clock_ahead();
         let mut judged = Vec::new();
         let transaction = store.transact(&request, |tx| {
             judged.push(tx.now());
@@ -93,7 +93,7 @@ async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
         }
     }
     for fresh in [Freshness::Linearizable, Freshness::Issuing { grace: Duration::from_secs(60) }] {
-        ahead();
+        set_clock_ahead();
         let read = store.view(&request, fresh, |view| Ok(view.now())).await.unwrap();
         assert!(read.value.0 <= wall_ms() + MAX_LEAD_MS, "{fresh:?}");
     }

@@ -104,10 +104,10 @@ impl<'a> NewClusterBuilder<'a> {
         };
         let membership =
             stored_membership_to_proto(&StoredMembership::new(Some(last), membership_from_proto(single_voter)?));
-        let meta = |name: &str, bytes: Vec<u8>| WriteOp::Set(Keyspace::State, layout::meta_key(name), Some(bytes));
+        let set_meta = |name: &str, bytes: Vec<u8>| WriteOp::Set(Keyspace::State, layout::meta_key(name), Some(bytes));
         let writes = vec![
-            meta("membership", membership.encode_to_vec()),
-            meta("log_id", log_id_to_proto(&last).encode_to_vec()),
+            set_meta("membership", membership.encode_to_vec()),
+            set_meta("log_id", log_id_to_proto(&last).encode_to_vec()),
         ];
         self.overlay.add(Batch { writes });
         let vote = vote_to_proto(&Vote { leader_id: leader, committed: true });

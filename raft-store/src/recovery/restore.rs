@@ -164,17 +164,17 @@ impl RestoreSession {
         domain_steps: RecoveryStepsFn<'_>,
     ) -> Result<RestoreOutcome, RestoreError> {
         let Some(current_key) = last.sealer.cluster_key() else { return Err(RecoveryError::Sealed.into()) };
-        let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
-        let key = ClusterKey::generate(&fill);
+        let fill_random = |buffer: &mut [u8]| self.env.fill_random(buffer);
+        let key = ClusterKey::generate(&fill_random);
         let earlier = collect_cluster_keys(last, &current_key, bundle)?;
         let (node, keys, next_data_key) = last.view(|view| {
             let highest = list_nodes(view)?.iter().map(|node| node.id).max().unwrap_or_default();
-            Ok((highest + 1, keyring::rewrap_all(view, &current_key, &key, &fill)?, keyring::next_key_id(view)?))
+            Ok((highest + 1, keyring::rewrap_all(view, &current_key, &key, &fill_random)?, keyring::next_key_id(view)?))
         })?;
         let keys = keys.map_err(|error| RestoreError::WrongClusterKey(error.to_string()))?;
         // Anyone with an old bundle and an old backup knows the old data keys.
-        let new_data_key = keyring::DataKey::generate(next_data_key, &fill);
-        let new_data_key = keyring::wrap_key(&new_data_key, &key, &fill).map_err(state_error)?;
+        let new_data_key = keyring::DataKey::generate(next_data_key, &fill_random);
+        let new_data_key = keyring::wrap_key(&new_data_key, &key, &fill_random).map_err(state_error)?;
         let credentials = NewClusterCredentials::generate(&self.env, &self.options, node)?;
         let old = last.progress.log_id.ok_or_else(|| state_error("the last state has no position"))?;
         let incarnation = self.next_incarnation(last);

@@ -85,12 +85,12 @@ mod tests {
         base_pairs.add(Batch { writes: vec![set("a", Some("1")), set("b", Some("2")), set("c", Some("3"))] });
         let mut top = WriteOverlay::new(&base_pairs);
         top.add(Batch { writes: vec![set("b", None), set("d", Some("4")), set("c", Some("5"))] });
-        let range = |limit| -> Vec<String> {
+        let read_range = |limit| -> Vec<String> {
             let pairs = top.range(Keyspace::State, b"~", &prefix_end(b"~"), limit).unwrap();
             pairs.into_iter().map(|(key, value)| String::from_utf8([key, value].concat()).unwrap()).collect()
         };
-        assert_eq!(range(9), ["~a1", "~c5", "~d4"]);
-        assert_eq!(range(2), ["~a1", "~c5"]);
+        assert_eq!(read_range(9), ["~a1", "~c5", "~d4"]);
+        assert_eq!(read_range(2), ["~a1", "~c5"]);
         assert_eq!(top.get(Keyspace::State, b"~b").unwrap(), None);
         assert_eq!(top.get(Keyspace::State, b"~a").unwrap(), Some(b"1".to_vec()));
     }

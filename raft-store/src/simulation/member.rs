@@ -115,9 +115,9 @@ impl SimulatedNodeParts {
 /// See [`StartError`].
 pub async fn init(parts: SimulatedNodeParts, members: &[(u64, String)]) -> Result<Node, StartError> {
     let env = parts.env.clone();
-    let fill = |buffer: &mut [u8]| env.fill_random(buffer);
-    let first = DataKey::generate(keyring::FIRST_KEY_ID, &fill);
-    let wrapping = keyring::wrap_key(&first, &cluster_key(), &fill).map_err(to_start_error)?;
+    let fill_random = |buffer: &mut [u8]| env.fill_random(buffer);
+    let first = DataKey::generate(keyring::FIRST_KEY_ID, &fill_random);
+    let wrapping = keyring::wrap_key(&first, &cluster_key(), &fill_random).map_err(to_start_error)?;
     let node = parts.open(StartMode::Init, Some(&first)).await?;
     let peers: BTreeMap<u64, PeerNode> =
         members.iter().map(|(id, address)| (*id, PeerNode { address: address.clone() })).collect();

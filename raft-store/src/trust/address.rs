@@ -68,14 +68,17 @@ impl FromStr for PeerAddress {
 /// Parses a host name as defined by RFC 952 and RFC 1123 §2.1. Its last label must not be numeric, because that would
 /// be a mistyped IPv4 address.
 fn parse_host_name(text: &str) -> Result<String, ParseAddressError> {
-    let label = |label: &str| {
+    let is_valid_label = |label: &str| {
         (1..=MAX_LABEL_LEN).contains(&label.len())
             && !label.starts_with('-')
             && !label.ends_with('-')
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
     let last = text.rsplit('.').next().unwrap_or_default();
-    if text.len() > MAX_HOST_LEN || !text.split('.').all(label) || last.bytes().all(|byte| byte.is_ascii_digit()) {
+    if text.len() > MAX_HOST_LEN
+        || !text.split('.').all(is_valid_label)
+        || last.bytes().all(|byte| byte.is_ascii_digit())
+    {
         return Err(ParseAddressError);
     }
     Ok(text.to_ascii_lowercase())

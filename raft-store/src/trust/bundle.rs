@@ -141,8 +141,8 @@ mod tests {
         let again = RecoveryBundle::from_text(&text).unwrap();
         assert_eq!((again.cluster, again.created), (bundle.cluster, bundle.created));
         assert_eq!(again.cluster_key.expose(), bundle.cluster_key.expose());
-        let ids = |keys: &[ClusterKey]| keys.iter().map(ClusterKey::id).collect::<Vec<_>>();
-        assert_eq!(ids(&again.earlier_keys), ids(&bundle.earlier_keys));
+        let key_ids = |keys: &[ClusterKey]| keys.iter().map(ClusterKey::id).collect::<Vec<_>>();
+        assert_eq!(key_ids(&again.earlier_keys), key_ids(&bundle.earlier_keys));
         assert_eq!(again.ca.private_key(), bundle.ca.private_key());
         assert_eq!(again.ca.certificate(), bundle.ca.certificate());
     }
@@ -151,7 +151,7 @@ mod tests {
     fn damaged_bundles_are_rejected_with_a_specific_error() {
         let text = bundle().to_text().unwrap();
         let other = testing::ca(2);
-        let change = |field: &str, to: &str| {
+        let with_field = |field: &str, to: &str| {
             let mut value: serde_json::Value = serde_json::from_str(&text).unwrap();
             value[field] = to.into();
             value.to_string()
@@ -161,18 +161,18 @@ mod tests {
             (String::new(), BundleError::Malformed),
             ("[]".to_owned(), BundleError::Malformed),
             (text[..text.len() - 2].to_owned(), BundleError::Malformed),
-            (change("format", "woad-recovery-bundle-2"), BundleError::UnknownVersion),
-            (change("more", "x"), BundleError::Malformed),
-            (change("cluster_id", "x"), BundleError::Malformed),
-            (change("created_ms", "x"), BundleError::Malformed),
-            (change("cluster_key", "AAAA"), BundleError::InvalidClusterKey),
+            (with_field("format", "woad-recovery-bundle-2"), BundleError::UnknownVersion),
+            (with_field("more", "x"), BundleError::Malformed),
+            (with_field("cluster_id", "x"), BundleError::Malformed),
+            (with_field("created_ms", "x"), BundleError::Malformed),
+            (with_field("cluster_key", "AAAA"), BundleError::InvalidClusterKey),
             (
                 text.replacen("earlier_cluster_keys\": [\n    \"", "earlier_cluster_keys\": [\n    \"!", 1),
                 BundleError::InvalidClusterKey,
             ),
-            (change("ca_certificate", &foreign), BundleError::InvalidCa),
-            (change("ca_certificate", ""), BundleError::InvalidCa),
-            (change("ca_private_key", ""), BundleError::InvalidCa),
+            (with_field("ca_certificate", &foreign), BundleError::InvalidCa),
+            (with_field("ca_certificate", ""), BundleError::InvalidCa),
+            (with_field("ca_private_key", ""), BundleError::InvalidCa),
             (" ".repeat(MAX_BYTES + 1), BundleError::Malformed),
         ] {
             assert_eq!(RecoveryBundle::from_text(&wrong).err(), Some(error), "{error}");

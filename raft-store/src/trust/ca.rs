@@ -169,12 +169,12 @@ impl ClusterCa {
         let mut params = base_params(request.now, not_after, request.serial)?;
         let NodeId(node) = request.node.node;
         params.distinguished_name = common_name(&format!("Woad node {node}"));
-        let ia5 = |text: String| Ia5String::try_from(text).map_err(|_| CaError::InvalidCsr);
+        let to_ia5 = |text: String| Ia5String::try_from(text).map_err(|_| CaError::InvalidCsr);
         params.subject_alt_names = vec![
-            SanType::URI(ia5(request.node.to_string())?),
+            SanType::URI(to_ia5(request.node.to_string())?),
             match request.address.host() {
                 PeerHost::Ip(ip) => SanType::IpAddress(*ip),
-                PeerHost::Name(name) => SanType::DnsName(ia5(name.clone())?),
+                PeerHost::Name(name) => SanType::DnsName(to_ia5(name.clone())?),
             },
         ];
         params.is_ca = IsCa::ExplicitNoCa;
@@ -292,10 +292,11 @@ mod tests {
         let address = "127.0.0.1:1".parse().unwrap();
         let serial = [1; 16];
         let lifetime_ms = NODE_LIFETIME_MS;
-        let at = |now| ca.issue(&CertificateRequest { csr: &csr, node, address: &address, now, serial, lifetime_ms });
-        let late = at(Timestamp(end.0 - DAY_MS)).unwrap();
+        let issue_at =
+            |now| ca.issue(&CertificateRequest { csr: &csr, node, address: &address, now, serial, lifetime_ms });
+        let late = issue_at(Timestamp(end.0 - DAY_MS)).unwrap();
         assert_eq!(x509::validity(&late).unwrap().1, end);
-        assert_eq!(at(end).unwrap_err(), CaError::Expired);
+        assert_eq!(issue_at(end).unwrap_err(), CaError::Expired);
         let _ = identity::NodeIdentity::new(key, vec![late, ca.certificate().clone()]).unwrap();
     }
 

@@ -253,11 +253,11 @@ mod tests {
         let empty = MemoryStore::new(NOW, crate::trust::TABLES);
         // An empty state has no cluster level. In a real cluster, the first transaction follows the entry that sets
         // one.
-        let raise = |tx: &mut Tx<'_>| {
+        let raise_level = |tx: &mut Tx<'_>| {
             tx.raise_level(ClusterLevel::FIRST);
             Ok(TxDecision::Commit(()))
         };
-        empty.run(raise).unwrap();
+        empty.run(raise_level).unwrap();
         let snapshot = empty.kv().snapshot();
         let mut tx = Tx::new(View::open(&snapshot, &sealer, NOW).unwrap());
         keyring::add(&mut tx, data.id(), &wrapping).unwrap();

@@ -152,14 +152,14 @@ impl FromStr for JoinToken {
             return Err(ParseJoinTokenError);
         }
         let mut parts = text.split('.');
-        let mut part = || parts.next().ok_or(ParseJoinTokenError);
-        if part()? != VERSION {
+        let mut next_part = || parts.next().ok_or(ParseJoinTokenError);
+        if next_part()? != VERSION {
             return Err(ParseJoinTokenError);
         }
-        let id = part()?;
-        let secret = part()?;
-        let pin = part()?;
-        let addresses = part()?;
+        let id = next_part()?;
+        let secret = next_part()?;
+        let pin = next_part()?;
+        let addresses = next_part()?;
         if parts.next().is_some() {
             return Err(ParseJoinTokenError);
         }
@@ -203,7 +203,7 @@ mod tests {
     fn only_the_exact_format_parses() {
         let text = token().to_text();
         let parts: Vec<&str> = text.split('.').collect();
-        let with = |at: usize, part: &str| {
+        let replace_part = |at: usize, part: &str| {
             let mut parts = parts.clone();
             parts[at] = part;
             parts.join(".")
@@ -213,30 +213,30 @@ mod tests {
         for (case, wrong) in [
             ("empty", String::new()),
             ("dots", "....".to_owned()),
-            ("version", with(0, "woad2")),
-            ("version's case", with(0, "WOAD1")),
+            ("version", replace_part(0, "woad2")),
+            ("version's case", replace_part(0, "WOAD1")),
             ("space before", format!(" {}", *text)),
             ("newline after", format!("{}\n", *text)),
             ("part missing", parts[..4].join(".")),
             ("part more", format!("{}.", *text)),
-            ("id not hex", with(1, "zzzzzzzzzzzzzzzz")),
-            ("id short", with(1, "abcd")),
-            ("id with a sign", with(1, "+123456789abcdef")),
-            ("id in capitals", with(1, "ABCDEF0123456789")),
-            ("id empty", with(1, "")),
-            ("secret empty", with(2, "")),
-            ("secret short", with(2, &URL_SAFE_NO_PAD.encode([1; 31]))),
-            ("secret long", with(2, &URL_SAFE_NO_PAD.encode([1; 33]))),
-            ("secret padded", with(2, &format!("{}=", parts[2]))),
-            ("secret of another alphabet", with(2, &"+".repeat(43))),
-            ("secret with loose last bits", with(2, &format!("{}B", "A".repeat(42)))),
-            ("pin short", with(3, &URL_SAFE_NO_PAD.encode([1; 16]))),
-            ("no address", with(4, "")),
-            ("bad address", with(4, &b64("10.0.0.1"))),
-            ("empty address", with(4, &b64("10.0.0.1:1,"))),
-            ("address with a space", with(4, &b64("10.0.0.1:1, 10.0.0.2:1"))),
-            ("too many addresses", with(4, &b64(&many))),
-            ("addresses not UTF-8", with(4, &URL_SAFE_NO_PAD.encode([0xff; 8]))),
+            ("id not hex", replace_part(1, "zzzzzzzzzzzzzzzz")),
+            ("id short", replace_part(1, "abcd")),
+            ("id with a sign", replace_part(1, "+123456789abcdef")),
+            ("id in capitals", replace_part(1, "ABCDEF0123456789")),
+            ("id empty", replace_part(1, "")),
+            ("secret empty", replace_part(2, "")),
+            ("secret short", replace_part(2, &URL_SAFE_NO_PAD.encode([1; 31]))),
+            ("secret long", replace_part(2, &URL_SAFE_NO_PAD.encode([1; 33]))),
+            ("secret padded", replace_part(2, &format!("{}=", parts[2]))),
+            ("secret of another alphabet", replace_part(2, &"+".repeat(43))),
+            ("secret with loose last bits", replace_part(2, &format!("{}B", "A".repeat(42)))),
+            ("pin short", replace_part(3, &URL_SAFE_NO_PAD.encode([1; 16]))),
+            ("no address", replace_part(4, "")),
+            ("bad address", replace_part(4, &b64("10.0.0.1"))),
+            ("empty address", replace_part(4, &b64("10.0.0.1:1,"))),
+            ("address with a space", replace_part(4, &b64("10.0.0.1:1, 10.0.0.2:1"))),
+            ("too many addresses", replace_part(4, &b64(&many))),
+            ("addresses not UTF-8", replace_part(4, &URL_SAFE_NO_PAD.encode([0xff; 8]))),
             ("huge", format!("{}{}", *text, "A".repeat(MAX_TOKEN_BYTES))),
         ] {
             assert_eq!(wrong.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{case}");

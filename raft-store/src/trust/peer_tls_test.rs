@@ -252,20 +252,22 @@ fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
         (NOW.plus_ms(NODE_LIFETIME_MS - 1000), true),
         (NOW.plus_ms(NODE_LIFETIME_MS + 1000), false),
     ] {
-        let side = |node: u64, clock: Timestamp| {
+        let build_tls = |node: u64, clock: Timestamp| {
             let identity = testing::node(&ca, 1, node, NOW);
             PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, clock_at(clock))
                 .unwrap()
         };
         // First the client's clock is at that time, then the server's.
         let client_sees =
-            handshake(side(2, now).client_config(NodeId(1)).unwrap(), side(1, NOW).server_config().unwrap());
+            handshake(build_tls(2, now).client_config(NodeId(1)).unwrap(), build_tls(1, NOW).server_config().unwrap());
         assert_eq!(client_sees.is_ok(), should_connect, "client at {now}");
         let server_sees =
-            handshake(side(2, NOW).client_config(NodeId(1)).unwrap(), side(1, now).server_config().unwrap());
+            handshake(build_tls(2, NOW).client_config(NodeId(1)).unwrap(), build_tls(1, now).server_config().unwrap());
         assert_eq!(server_sees.is_ok(), should_connect, "server at {now}");
-        let joins =
-            handshake(join_client_config(ca.pin(), &clock_at(now)).unwrap(), side(1, NOW).server_config().unwrap());
+        let joins = handshake(
+            join_client_config(ca.pin(), &clock_at(now)).unwrap(),
+            build_tls(1, NOW).server_config().unwrap(),
+        );
         assert_eq!(joins.is_ok(), should_connect, "joining at {now}");
     }
 }
@@ -278,7 +280,7 @@ fn a_renewed_certificate_is_presented_without_restart() {
         let time = Arc::clone(&time);
         WallClock::new(move || time.load(Ordering::Relaxed))
     };
-    let side = |node: u64| {
+    let build_tls = |node: u64| {
         PeerTls::new(
             testing::cluster(1),
             std::slice::from_ref(ca.certificate()),
@@ -287,8 +289,8 @@ fn a_renewed_certificate_is_presented_without_restart() {
         )
         .unwrap()
     };
-    let node1 = side(1);
-    let node2 = side(2);
+    let node1 = build_tls(1);
+    let node2 = build_tls(2);
     let client = node2.client_config(NodeId(1)).unwrap();
     let server = node1.server_config().unwrap();
     assert!(handshake(Arc::clone(&client), Arc::clone(&server)).is_ok());

@@ -25,11 +25,11 @@ pub(crate) fn split(mut der: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
 pub(super) fn san_uris(certificate: &CertificateDer<'_>) -> Option<Vec<String>> {
     let parsed = parse(certificate)?;
     let names = parsed.subject_alternative_name().ok()??;
-    let uri = |name: &GeneralName<'_>| match name {
+    let to_uri = |name: &GeneralName<'_>| match name {
         GeneralName::URI(uri) => Some((*uri).to_owned()),
         _ => None,
     };
-    Some(names.value.general_names.iter().filter_map(uri).collect())
+    Some(names.value.general_names.iter().filter_map(to_uri).collect())
 }
 
 /// Returns the encoded `SubjectPublicKeyInfo`.
@@ -45,6 +45,10 @@ pub(super) fn public_key(certificate: &CertificateDer<'_>) -> Option<Vec<u8>> {
 /// Returns the start and end of the validity period.
 pub(super) fn validity(certificate: &CertificateDer<'_>) -> Option<(Timestamp, Timestamp)> {
     let parsed = parse(certificate)?;
-    let ms = |seconds: i64| u64::try_from(seconds).ok().and_then(|seconds| seconds.checked_mul(1000)).map(Timestamp);
-    Some((ms(parsed.validity().not_before.timestamp())?, ms(parsed.validity().not_after.timestamp())?))
+    let to_timestamp =
+        |seconds: i64| u64::try_from(seconds).ok().and_then(|seconds| seconds.checked_mul(1000)).map(Timestamp);
+    Some((
+        to_timestamp(parsed.validity().not_before.timestamp())?,
+        to_timestamp(parsed.validity().not_after.timestamp())?,
+    ))
 }

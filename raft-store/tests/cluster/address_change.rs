@@ -47,8 +47,8 @@ async fn when_all_addresses_change_configuring_one_member_is_enough() {
         member.stop().await;
         change_address(member);
     }
-    let advertised = |at: usize| (at as u64 + 1, members[at].options.peer_advertise.clone());
-    members[0].options.peer_addresses = BTreeMap::from([advertised(1), advertised(2)]);
+    let advertised_address = |at: usize| (at as u64 + 1, members[at].options.peer_advertise.clone());
+    members[0].options.peer_addresses = BTreeMap::from([advertised_address(1), advertised_address(2)]);
     for member in &mut members {
         member.start().await;
     }

@@ -164,13 +164,13 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
     let source = member.node().backup();
     let mut before = copy_state(&source).await;
     before.copy_log(&source).await;
-    let secret = |bundle: &RecoveryBundle| bundle.cluster_key.backup_secret();
-    assert_eq!(source.secrets().unwrap(), [secret(&old)]);
+    let backup_secret = |bundle: &RecoveryBundle| bundle.cluster_key.backup_secret();
+    assert_eq!(source.secrets().unwrap(), [backup_secret(&old)]);
 
     let text = member.node().control().rotate_key(&StoreRequest::new("test")).await.unwrap();
     let new = RecoveryBundle::from_text(&text).unwrap();
     wait_until("the rotation is over", || member.node().control().status().trust.rotations.is_empty()).await;
-    assert_eq!(source.secrets().unwrap(), [secret(&new), secret(&old)]);
+    assert_eq!(source.secrets().unwrap(), [backup_secret(&new), backup_secret(&old)]);
     assert!(insert(&member.store(), 2, new_item(2)).await.unwrap());
     let after = copy_state(&source).await;
     drop(source);
@@ -186,17 +186,17 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
     wait_until("it is unsealed", || !member.node().health().sealed).await;
     let secrets = member.node().backup().secrets().unwrap();
     assert_eq!(secrets.len(), 3);
-    assert_eq!(secrets[0], secret(&restored.bundle));
+    assert_eq!(secrets[0], backup_secret(&restored.bundle));
     member.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn log_needed_by_backups_is_retained_up_to_a_limit() {
-    let small = |options: &mut raft_store::NodeOptions| {
+    let compact_early = |options: &mut raft_store::NodeOptions| {
         options.compaction.snapshot_bytes = 4096;
         options.compaction.retention_bytes = 1024;
     };
-    let (mut member, _) = init_member_with_bundle(small).await;
+    let (mut member, _) = init_member_with_bundle(compact_early).await;
     let source = member.node().backup();
     let (after, _) = source.applied();
     source.set_log_retention(Some(BackupLogRetention { last_saved_index: after, max_bytes: 1 << 30 }));

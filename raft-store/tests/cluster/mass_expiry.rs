@@ -38,12 +38,12 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
         });
         result.await.unwrap();
     }
-    let left = async || {
+    let count_remaining = async || {
         let counted = store.view(&StoreRequest::new("test"), Freshness::Local, |view| view.count(Items::ID)).await;
         u64::try_from(counted.unwrap().value).unwrap()
     };
-    let initial_count = left().await;
-    while left().await >= initial_count {
+    let initial_count = count_remaining().await;
+    while count_remaining().await >= initial_count {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let start = Instant::now();
@@ -54,7 +54,7 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
         assert!(insert(&store, 10_000_000 + writes, new_item(10_000_000 + writes)).await.unwrap());
         slowest = slowest.max(began.elapsed());
         writes += 1;
-        if writes % 20 == 0 && left().await <= writes {
+        if writes % 20 == 0 && count_remaining().await <= writes {
             break;
         }
     }

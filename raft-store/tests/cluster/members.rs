@@ -162,11 +162,11 @@ async fn leadership_transfer_is_fast_and_a_stopped_leader_is_replaced() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn leader_that_does_not_know_a_table_transfers_leadership_to_a_member_that_does() {
-    let without_the_table = |options: &mut raft_store::NodeOptions| {
+    let remove_tables = |options: &mut raft_store::NodeOptions| {
         options.tables.clear();
         "older".clone_into(&mut options.version);
     };
-    let mut old = init_member(without_the_table).await;
+    let mut old = init_member(remove_tables).await;
     let mut new = join_member(&old, |_| {}).await;
     wait_until("both vote", || new.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
         .await;
@@ -202,19 +202,19 @@ async fn without_a_quorum_linearizable_reads_fail_fast_and_issuing_reads_use_the
 
 #[tokio::test(flavor = "multi_thread")]
 async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
-    let small = |options: &mut raft_store::NodeOptions| {
+    let compact_early = |options: &mut raft_store::NodeOptions| {
         options.compaction.snapshot_bytes = 16 * 1024;
         options.compaction.retention_bytes = 1024;
     };
-    let mut node1 = init_member(small).await;
-    let purged = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;
+    let mut node1 = init_member(compact_early).await;
+    let purged_index = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;
     let mut written = 0;
     // The newest log entries are retained for followers, so it takes more writes until these are purged.
-    while written < 400 || purged(&node1) < 100 {
+    while written < 400 || purged_index(&node1) < 100 {
         assert!(insert(&node1.store(), written, new_item(written)).await.unwrap());
         written += 1;
     }
-    let mut node2 = join_member(&node1, small).await;
+    let mut node2 = join_member(&node1, compact_early).await;
     wait_until("the second votes", || {
         let status = node2.node.as_ref().unwrap().control().status();
         status.members.iter().filter(|member| member.voter).count() == 2

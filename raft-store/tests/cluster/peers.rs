@@ -194,7 +194,7 @@ async fn member_cannot_send_messages_in_the_name_of_another() {
     let mut responses = client.heartbeat(tokio_stream::iter([beat])).await.unwrap().into_inner();
     assert_eq!(error_code(responses.message().await), Code::PermissionDenied);
     let cluster_id = members[0].node().control().status().cluster_id;
-    let hello = |cluster_id: &str, node| HelloRequest {
+    let hello_request = |cluster_id: &str, node| HelloRequest {
         cluster_id: cluster_id.to_owned(),
         node,
         last: None,
@@ -205,10 +205,10 @@ async fn member_cannot_send_messages_in_the_name_of_another() {
         address: String::new(),
         reports: Vec::new(),
     };
-    assert_eq!(error_code(client.hello(hello(&cluster_id, other)).await), Code::PermissionDenied);
-    assert_eq!(error_code(client.hello(hello("another", own_id)).await), Code::PermissionDenied);
-    assert!(client.hello(hello(&cluster_id, own_id)).await.is_ok());
-    let header = |vote: u64, cluster_id: &str, level| SnapshotChunk {
+    assert_eq!(error_code(client.hello(hello_request(&cluster_id, other)).await), Code::PermissionDenied);
+    assert_eq!(error_code(client.hello(hello_request("another", own_id)).await), Code::PermissionDenied);
+    assert!(client.hello(hello_request(&cluster_id, own_id)).await.is_ok());
+    let header_chunk = |vote: u64, cluster_id: &str, level| SnapshotChunk {
         part: Some(snapshot_chunk::Part::Header(SnapshotHeader {
             format: 1,
             vote: Some(vote_for(vote)),
@@ -218,12 +218,12 @@ async fn member_cannot_send_messages_in_the_name_of_another() {
             level,
         })),
     };
-    let mut snapshot = async |chunk| error_code(client.snapshot(tokio_stream::iter([chunk])).await);
-    assert_eq!(snapshot(header(other, &cluster_id, 1)).await, Code::PermissionDenied);
-    assert_eq!(snapshot(header(own_id, "another", 1)).await, Code::PermissionDenied);
-    assert_eq!(snapshot(header(own_id, &cluster_id, u32::MAX)).await, Code::FailedPrecondition);
-    assert_eq!(snapshot(header(own_id, &cluster_id, 1)).await, Code::DataLoss);
-    assert_eq!(snapshot(SnapshotChunk { part: None }).await, Code::InvalidArgument);
+    let mut send_snapshot = async |chunk| error_code(client.snapshot(tokio_stream::iter([chunk])).await);
+    assert_eq!(send_snapshot(header_chunk(other, &cluster_id, 1)).await, Code::PermissionDenied);
+    assert_eq!(send_snapshot(header_chunk(own_id, "another", 1)).await, Code::PermissionDenied);
+    assert_eq!(send_snapshot(header_chunk(own_id, &cluster_id, u32::MAX)).await, Code::FailedPrecondition);
+    assert_eq!(send_snapshot(header_chunk(own_id, &cluster_id, 1)).await, Code::DataLoss);
+    assert_eq!(send_snapshot(SnapshotChunk { part: None }).await, Code::InvalidArgument);
 
     assert_all_accept_writes(&members, 10).await;
     for member in &mut members {

@@ -54,13 +54,13 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
     assert!(report.other_voters.len() == 2 && report.other_voters.iter().all(|voter| !voter.reachable));
     let error = recover(members[0].options.clone(), "another", &no_steps).await;
     assert!(matches!(error, Err(RecoveryError::NotConfirmed(_))));
-    let step = |_: &View<'_>| -> Result<Vec<RecoveryStep>, AbortError> {
+    let build_steps = |_: &View<'_>| -> Result<Vec<RecoveryStep>, AbortError> {
         Ok(vec![Box::new(|tx| {
             let _ = tx.insert::<Items>(99, new_item(99))?;
             Ok(())
         })])
     };
-    recover(members[0].options.clone(), &report.cluster, &step).await.unwrap();
+    recover(members[0].options.clone(), &report.cluster, &build_steps).await.unwrap();
 
     members[0].start().await;
     wait_until_sole_leader(&members[0]).await;

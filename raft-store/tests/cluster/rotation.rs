@@ -24,10 +24,10 @@ fn pending_nodes(member: &TestMember) -> Vec<Vec<NodeId>> {
 }
 
 async fn wait_until_finished(members: &[TestMember]) {
-    let running = || members.iter().filter(|member| member.node.is_some());
-    wait_until("no rotation is in progress", || running().all(|member| pending_nodes(member).is_empty())).await;
+    let running_members = || members.iter().filter(|member| member.node.is_some());
+    wait_until("no rotation is in progress", || running_members().all(|member| pending_nodes(member).is_empty())).await;
     wait_until("the files have settled", || {
-        running().all(|member| !member.options.data_dir.join("cluster.key.next").exists())
+        running_members().all(|member| !member.options.data_dir.join("cluster.key.next").exists())
     })
     .await;
 }
@@ -65,7 +65,7 @@ impl WriteLoad {
     fn start(stores: Vec<Store>) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let written = Arc::new(AtomicU64::new(0));
-        let task = |(at, store): (usize, Store)| {
+        let spawn_writer = |(at, store): (usize, Store)| {
             let stop = Arc::clone(&stop);
             let written = Arc::clone(&written);
             tokio::spawn(async move {
@@ -78,7 +78,7 @@ impl WriteLoad {
                 }
             })
         };
-        let tasks = stores.into_iter().enumerate().map(task).collect();
+        let tasks = stores.into_iter().enumerate().map(spawn_writer).collect();
         Self { stop, written, tasks }
     }
 

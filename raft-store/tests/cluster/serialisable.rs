@@ -164,7 +164,7 @@ fn spawn_clients(
     observations: &Arc<Mutex<Observations>>,
     member: u64,
 ) -> Vec<tokio::task::JoinHandle<()>> {
-    let client = |number: u64| {
+    let spawn_client = |number: u64| {
         let store = Arc::clone(store);
         let stop = Arc::clone(stop);
         let observations = Arc::clone(observations);
@@ -184,7 +184,7 @@ fn spawn_clients(
             }
         })
     };
-    (0..4).map(client).collect()
+    (0..4).map(spawn_client).collect()
 }
 
 /// Waits until all replicas are at the same index, and compares their digests.
@@ -216,17 +216,17 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
     for (member, store) in stores.iter().enumerate() {
         running.extend(spawn_clients(store, &stop, &observations, member as u64));
     }
-    let progress = |more: u64| {
+    let wait_for_writes = |more: u64| {
         let from = observations.lock().succeeded;
         let observations = Arc::clone(&observations);
         async move { wait_until("writes go on", || observations.lock().succeeded >= from + more).await }
     };
 
     for round in 0..3_usize {
-        progress(80).await;
+        wait_for_writes(80).await;
         let leader = wait_for_leader(&members).await;
         drop(members[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await);
-        progress(80).await;
+        wait_for_writes(80).await;
         // The first round stops the leader, and the others stop a follower.
         wait_until("a leader is elected", || {
             members.iter().any(|member| member.node().control().status().state == "leader")
@@ -235,7 +235,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         let gone = (wait_for_leader(&members).await + round) % 3;
         *stores[gone].lock() = None;
         members[gone].stop().await;
-        progress(80).await;
+        wait_for_writes(80).await;
         // The data directory is unlocked only when the last requests of the member's clients have released their
         // handles.
         let mut node = Err(raft_store::StartError::NotMember);
@@ -249,7 +249,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         members[gone].node = Some(node.unwrap());
         *stores[gone].lock() = Some(members[gone].store());
     }
-    progress(80).await;
+    wait_for_writes(80).await;
     stop.store(true, Ordering::Relaxed);
     for client in running {
         client.await.unwrap();

@@ -147,40 +147,40 @@ async fn directories_that_mix_nodes_or_clusters_are_rejected() {
     for member in [&mut node1, &mut node2, &mut foreign] {
         member.stop().await;
     }
-    let dir = |member: &TestMember| member.options.data_dir.clone();
+    let data_dir = |member: &TestMember| member.options.data_dir.clone();
 
     // The certificate of another node, then that of another cluster.
     for other in [&node2, &foreign] {
-        fs::rename(dir(&node1).join("peer"), dir(&node1).join("own")).unwrap();
-        fs::rename(dir(other).join("peer"), dir(&node1).join("peer")).unwrap();
+        fs::rename(data_dir(&node1).join("peer"), data_dir(&node1).join("own")).unwrap();
+        fs::rename(data_dir(other).join("peer"), data_dir(&node1).join("peer")).unwrap();
         let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
-        fs::rename(dir(&node1).join("peer"), dir(other).join("peer")).unwrap();
-        fs::rename(dir(&node1).join("own"), dir(&node1).join("peer")).unwrap();
+        fs::rename(data_dir(&node1).join("peer"), data_dir(other).join("peer")).unwrap();
+        fs::rename(data_dir(&node1).join("own"), data_dir(&node1).join("peer")).unwrap();
     }
     // The database of another node, then that of another cluster, then none at all.
-    fs::rename(dir(&node1).join("db"), dir(&node1).join("own")).unwrap();
+    fs::rename(data_dir(&node1).join("db"), data_dir(&node1).join("own")).unwrap();
     for other in [&node2, &foreign] {
-        fs::rename(dir(other).join("db"), dir(&node1).join("db")).unwrap();
+        fs::rename(data_dir(other).join("db"), data_dir(&node1).join("db")).unwrap();
         let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
-        fs::rename(dir(&node1).join("db"), dir(other).join("db")).unwrap();
+        fs::rename(data_dir(&node1).join("db"), data_dir(other).join("db")).unwrap();
     }
     let error = expect_start_error(&node1).await;
     assert!(
         matches!(error, StartError::Damaged { .. }),
         "a voter without its database must be reported as damaged: {error}"
     );
-    assert!(!dir(&node1).join("db").exists(), "an empty database must not be created");
-    fs::rename(dir(&node1).join("own"), dir(&node1).join("db")).unwrap();
+    assert!(!data_dir(&node1).join("db").exists(), "an empty database must not be created");
+    fs::rename(data_dir(&node1).join("own"), data_dir(&node1).join("db")).unwrap();
     // The member file no longer identifies the directory's owner.
-    let member = fs::read_to_string(dir(&node1).join("member")).unwrap();
+    let member = fs::read_to_string(data_dir(&node1).join("member")).unwrap();
     for nonsense in ["", "1", "x y", "2 invalid"] {
-        fs::write(dir(&node1).join("member"), nonsense).unwrap();
+        fs::write(data_dir(&node1).join("member"), nonsense).unwrap();
         let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
     }
-    fs::write(dir(&node1).join("member"), member).unwrap();
+    fs::write(data_dir(&node1).join("member"), member).unwrap();
     node1.start().await;
     node1.stop().await;
 }

@@ -12,10 +12,10 @@ use crate::fixture::{TestMember, get, init_member, insert, join_member, new_item
 
 /// Writes until the log is purged beyond every entry that it held before.
 pub(crate) async fn write_until_purged(member: &TestMember, next_id: &mut u64) {
-    let purged = || member.node().control().status().purged;
+    let purged_index = || member.node().control().status().purged;
     let last = member.node().control().status().applied;
     let deadline = Instant::now() + Duration::from_secs(60);
-    while purged() <= last {
+    while purged_index() <= last {
         assert!(Instant::now() < deadline, "the log was not purged beyond entry {last:?}");
         assert!(insert(&member.store(), *next_id, new_item(*next_id)).await.unwrap());
         *next_id += 1;

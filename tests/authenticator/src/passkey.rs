@@ -97,17 +97,24 @@ impl Passkey {
     /// Returns the public key in COSE format, with the labels of RFC 9053 and RFC 8230.
     #[must_use]
     pub fn cose_key(&self) -> Vec<u8> {
-        let bytes = |slice: &[u8]| Value::Bytes(slice.to_vec());
+        let cbor_bytes = |slice: &[u8]| Value::Bytes(slice.to_vec());
         let (kind, algorithm, rest) = match &self.key {
             PasskeyKeyPair::Es256(key) => {
                 let point = key.public_key().as_ref();
-                (2, -7, vec![Value::from(1), bytes(&point[1..33]), bytes(&point[33..])])
+                (2, -7, vec![Value::from(1), cbor_bytes(&point[1..33]), cbor_bytes(&point[33..])])
             }
-            PasskeyKeyPair::EdDsa(key) => (1, -8, vec![Value::from(6), bytes(key.public_key().as_ref())]),
+            PasskeyKeyPair::EdDsa(key) => (1, -8, vec![Value::from(6), cbor_bytes(key.public_key().as_ref())]),
             PasskeyKeyPair::Rs256(key) => {
                 let n = key.public_key().modulus();
                 let e = key.public_key().exponent();
-                (3, -257, vec![bytes(n.big_endian_without_leading_zero()), bytes(e.big_endian_without_leading_zero())])
+                (
+                    3,
+                    -257,
+                    vec![
+                        cbor_bytes(n.big_endian_without_leading_zero()),
+                        cbor_bytes(e.big_endian_without_leading_zero()),
+                    ],
+                )
             }
         };
         let head = [(1, Value::from(kind)), (3, Value::from(algorithm))];

@@ -85,11 +85,11 @@ fn select_scenarios(cli: &Cli) -> Result<Vec<&'static Scenario>> {
 
 async fn run_scenarios(dir: &Path, cli: &Cli, scenario_list: &[&'static Scenario]) -> Result<u8> {
     let start = Instant::now();
-    let variable = |variable: &String| {
+    let parse_variable = |variable: &String| {
         let (name, value) = variable.split_once('=').with_context(|| format!("not NAME=VALUE: {variable}"))?;
         anyhow::Ok((name.to_owned(), value.to_owned()))
     };
-    let environment = cli.environment.iter().map(variable).collect::<Result<Vec<_>>>()?;
+    let environment = cli.environment.iter().map(parse_variable).collect::<Result<Vec<_>>>()?;
     let mut runner = ScenarioRunner::new(Testbed::create(dir)?, environment);
     let mut results = Vec::new();
     let mut remaining = scenario_list.iter();

@@ -30,10 +30,10 @@ struct RaftObservations {
 
 impl RaftObservations {
     fn observe(&mut self, status: &Value) -> Option<()> {
-        let number = |name: &str| status.get(name).and_then(Value::as_u64);
-        let node = number("node")?;
-        let term = number("term")?;
-        if term == 0 && number("last_log")? == 0 {
+        let status_number = |name: &str| status.get(name).and_then(Value::as_u64);
+        let node = status_number("node")?;
+        let term = status_number("term")?;
+        if term == 0 && status_number("last_log")? == 0 {
             // The node is starting, and Raft has not reported its stored state yet.
             return None;
         }
@@ -48,9 +48,9 @@ impl RaftObservations {
             *highest = term.max(*highest);
         }
         // A leader reports itself as the leader.
-        if state == "leader" && number("leader") == Some(node) {
-            let own_entry = *self.index_at_election.entry((term, node)).or_insert(number("last_log")?);
-            if number("applied")? >= own_entry {
+        if state == "leader" && status_number("leader") == Some(node) {
+            let own_entry = *self.index_at_election.entry((term, node)).or_insert(status_number("last_log")?);
+            if status_number("applied")? >= own_entry {
                 let leader = *self.leaders.entry(term).or_insert(node);
                 if leader != node {
                     self.violations
@@ -58,8 +58,8 @@ impl RaftObservations {
                 }
             }
         }
-        let purged = number("purged")?;
-        let snapshot = number("snapshot")?;
+        let purged = status_number("purged")?;
+        let snapshot = status_number("snapshot")?;
         if purged > snapshot {
             self.violations.push(Violation::new(
                 "I13",

@@ -65,8 +65,8 @@ pub(crate) async fn verify(
                 let _turn = semaphore.acquire().await?;
                 let response = node.https.introspect(&client, &token).await?.expect_status(200)?;
                 let is_active = response.active() == Some(true);
-                let message = || format!("node {} reports a revoked token as active", node.index + 1);
-                Ok(is_active.then(|| Violation::new("I1", message())))
+                let violation_message = || format!("node {} reports a revoked token as active", node.index + 1);
+                Ok(is_active.then(|| Violation::new("I1", violation_message())))
             });
         }
     }
@@ -83,6 +83,6 @@ pub(crate) async fn verify(
 async fn check_user_exists(node: &NodeEndpoints, id: &str) -> Result<Option<Violation>> {
     let status = node.scim.send(Method::GET, &format!("/Users/{id}"), None).await?.status;
     ensure!(status == 200 || status == 404, "node {}: reading a user returned status {status}", node.index + 1);
-    let message = || format!("node {} has lost a user whose creation was acknowledged", node.index + 1);
-    Ok((status == 404).then(|| Violation::new("I1", message())))
+    let violation_message = || format!("node {} has lost a user whose creation was acknowledged", node.index + 1);
+    Ok((status == 404).then(|| Violation::new("I1", violation_message())))
 }

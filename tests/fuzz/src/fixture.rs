@@ -37,10 +37,10 @@ pub(crate) fn signer() -> &'static Signer {
 pub(crate) fn shared_fixture() -> &'static Fixture {
     static FIXTURE: OnceLock<Fixture> = OnceLock::new();
     FIXTURE.get_or_init(|| {
-        let key = |kid, alg, (pkcs8, jwk): (&[u8], &str)| -> GeneratedKey {
+        let signing_key = |kid, alg, (pkcs8, jwk): (&[u8], &str)| -> GeneratedKey {
             fuzz::build_key(Kid::parse(kid).unwrap(), alg, jwk.to_owned(), pkcs8.to_vec())
         };
-        let keys = [key("es1", SigningAlg::Es256, ES256), key("rsa1", SigningAlg::Rs256, RS256)];
+        let keys = [signing_key("es1", SigningAlg::Es256, ES256), signing_key("rsa1", SigningAlg::Rs256, RS256)];
         let mut new = new_realm("vo", "vo.example.org");
         new.settings.client_registration = ClientRegistrationPolicy::Anyone;
         let store = MemoryStore::new(Timestamp(1_700_000_000_000), woad_identity::tables());

@@ -94,9 +94,9 @@ fn replay(target: &'static Target) {
 /// random seed. `WOAD_FUZZ_TRACE` names a directory to which each input is written before it runs, because a stack
 /// overflow aborts the process.
 fn run_mutations(target: &'static Target) {
-    let number = |name| std::env::var(name).ok().map(|text| text.parse::<u32>().expect("a number"));
-    let rounds = target.rounds.saturating_mul(number("WOAD_FUZZ_ROUNDS").unwrap_or(1));
-    let seed = u64::from(number("WOAD_FUZZ_SEED").unwrap_or(1));
+    let env_number = |name| std::env::var(name).ok().map(|text| text.parse::<u32>().expect("a number"));
+    let rounds = target.rounds.saturating_mul(env_number("WOAD_FUZZ_ROUNDS").unwrap_or(1));
+    let seed = u64::from(env_number("WOAD_FUZZ_SEED").unwrap_or(1));
     run_on_small_stack(target, move || {
         let inputs =
             read_inputs("corpus", target).into_iter().chain(read_inputs("crashes", target)).map(|(_, input)| input);

@@ -61,9 +61,9 @@ async fn main() -> Result<()> {
         .pool_max_idle_per_host(0)
         .redirect(reqwest::redirect::Policy::none())
         .build()?;
-    let http = |request| send(&http, request);
+    let http_client = |request| send(&http, request);
 
-    let provider = ProviderMetadataWithLogout::discover_async(IssuerUrl::new(issuer.to_owned())?, &http).await?;
+    let provider = ProviderMetadataWithLogout::discover_async(IssuerUrl::new(issuer.to_owned())?, &http_client).await?;
     let end_session_endpoint =
         provider.additional_metadata().end_session_endpoint.clone().context("no end_session_endpoint")?;
     let id = input.text("client_id")?.to_owned();
@@ -84,15 +84,15 @@ let secret = input.text("client_secret")?.to_owned();
     ensure!(callback.parameter("state") == *state.secret(), "the state differs: {callback:?}");
 
     let code = AuthorizationCode::new(callback.parameter("code"));
-    let tokens = client.exchange_code(code)?.set_pkce_verifier(verifier).request_async(&http).await?;
+    let tokens = client.exchange_code(code)?.set_pkce_verifier(verifier).request_async(&http_client).await?;
     let id_token = tokens.id_token().context("no ID token")?;
     let claims = id_token.claims(&client.id_token_verifier(), &nonce)?;
     let subject = claims.subject().clone();
     let userinfo: CoreUserInfoClaims =
-        client.user_info(tokens.access_token().clone(), Some(subject.clone()))?.request_async(&http).await?;
+        client.user_info(tokens.access_token().clone(), Some(subject.clone()))?.request_async(&http_client).await?;
 
     let refresh = tokens.refresh_token().context("no refresh token")?;
-    let refreshed = client.exchange_refresh_token(refresh)?.request_async(&http).await?;
+    let refreshed = client.exchange_refresh_token(refresh)?.request_async(&http_client).await?;
     ensure!(
         refreshed.access_token().secret() != tokens.access_token().secret(),
         "the refresh returned the same access token"
@@ -100,7 +100,7 @@ let secret = input.text("client_secret")?.to_owned();
     let refreshed_userinfo: CoreUserInfoClaims = client
         .user_info(refreshed.access_token().clone(), Some(subject))
         .context("no userinfo")?
-        .request_async(&http)
+        .request_async(&http_client)
         .await?;
     ensure!(refreshed_userinfo.subject() == userinfo.subject(), "the subject changed after the refresh");
 

@@ -29,12 +29,12 @@ fn find_elements<'a>(html: &'a str, name: &str) -> Vec<(&'a str, &'a str)> {
 
 /// Returns the accessible name of an element.
 fn accessible_name(html: &str, start_tag: &str, content: &str) -> String {
-    let by_id = |id: &str| {
+    let text_by_id = |id: &str| {
         let rest = html.split_once(&format!("id=\"{id}\"")).map_or("", |(_, rest)| rest);
         strip_tags(rest.split_once('>').map_or("", |(_, rest)| rest.split("</").next().unwrap()))
     };
     let labelled = attribute_value(start_tag, "aria-labelledby")
-        .map(|ids| ids.split(' ').map(by_id).collect::<Vec<_>>().join(" "));
+        .map(|ids| ids.split(' ').map(text_by_id).collect::<Vec<_>>().join(" "));
     let name = labelled
         .or_else(|| attribute_value(start_tag, "aria-label").map(strip_tags))
         .unwrap_or_else(|| strip_tags(content));

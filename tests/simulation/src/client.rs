@@ -122,7 +122,7 @@ impl ClientPool {
 
     fn choose_operation(&mut self, index: usize, rng: &mut SmallRng) -> Operation {
         let id = self.call_count + 1;
-        let below = |rng: &mut SmallRng, n: u64| rng.random_range(0..n);
+        let random_below = |rng: &mut SmallRng, n: u64| rng.random_range(0..n);
         let write = match rng.random_range(0..100) {
             0..8 => WriteOperation::IssueCode { code: id },
             8..18 => {
@@ -135,43 +135,45 @@ impl ClientPool {
                 WriteOperation::ConsumeCode { code }
             }
             18..26 => {
-                let slot = below(rng, FAMILY_COUNT);
+                let slot = random_below(rng, FAMILY_COUNT);
                 let valid = self.secrets[usize::try_from(slot).unwrap()];
                 // A revoked family is restarted under another key after a while.
                 let family = slot + FAMILY_COUNT * (id / 400);
                 let presented = if rng.random_bool(0.9) { valid } else { valid.saturating_sub(1) };
                 WriteOperation::Rotate { family, presented }
             }
-            26..32 => WriteOperation::Increment { counter: below(rng, 3) },
-            32..37 => WriteOperation::TakeSlot { slot: below(rng, 2) },
-            37..42 => WriteOperation::ReleaseSlot { slot: below(rng, 2) },
-            42..45 => WriteOperation::Set { register: below(rng, 3) },
-            45..49 => WriteOperation::AcquireLease { lease: below(rng, 3), duration_ms: rng.random_range(200..2_500) },
-            49..54 => WriteOperation::Join { group: below(rng, 2) },
-            54..57 => WriteOperation::Leave { group: below(rng, 2) },
-            57..60 => WriteOperation::Create { name: below(rng, 4) },
-            60..62 => WriteOperation::Remove { name: below(rng, 4) },
-            62..64 => WriteOperation::Revoke { client: below(rng, 3) },
-            64..67 => WriteOperation::Suspend { client: below(rng, 3), active: rng.random_bool(0.5) },
+            26..32 => WriteOperation::Increment { counter: random_below(rng, 3) },
+            32..37 => WriteOperation::TakeSlot { slot: random_below(rng, 2) },
+            37..42 => WriteOperation::ReleaseSlot { slot: random_below(rng, 2) },
+            42..45 => WriteOperation::Set { register: random_below(rng, 3) },
+            45..49 => {
+                WriteOperation::AcquireLease { lease: random_below(rng, 3), duration_ms: rng.random_range(200..2_500) }
+            }
+            49..54 => WriteOperation::Join { group: random_below(rng, 2) },
+            54..57 => WriteOperation::Leave { group: random_below(rng, 2) },
+            57..60 => WriteOperation::Create { name: random_below(rng, 4) },
+            60..62 => WriteOperation::Remove { name: random_below(rng, 4) },
+            62..64 => WriteOperation::Revoke { client: random_below(rng, 3) },
+            64..67 => WriteOperation::Suspend { client: random_below(rng, 3), active: rng.random_bool(0.5) },
             _ => return self.choose_read(index, rng),
         };
         Operation::Write(write)
     }
 
     fn choose_read(&self, index: usize, rng: &mut SmallRng) -> Operation {
-        let below = |rng: &mut SmallRng, n: u64| rng.random_range(0..n);
+        let random_below = |rng: &mut SmallRng, n: u64| rng.random_range(0..n);
         let read = match rng.random_range(0..20) {
-            0 => ReadOperation::Code { code: below(rng, self.call_count + 1) },
-            1 => ReadOperation::Counter { counter: below(rng, 3) },
-            2 | 3 => ReadOperation::Slot { slot: below(rng, 2) },
-            4 => ReadOperation::Register { register: below(rng, 3) },
-            5 | 6 => ReadOperation::Lease { lease: below(rng, 3) },
-            7 => ReadOperation::Group { group: below(rng, 2) },
-            8 => ReadOperation::Name { name: below(rng, 4) },
+            0 => ReadOperation::Code { code: random_below(rng, self.call_count + 1) },
+            1 => ReadOperation::Counter { counter: random_below(rng, 3) },
+            2 | 3 => ReadOperation::Slot { slot: random_below(rng, 2) },
+            4 => ReadOperation::Register { register: random_below(rng, 3) },
+            5 | 6 => ReadOperation::Lease { lease: random_below(rng, 3) },
+            7 => ReadOperation::Group { group: random_below(rng, 2) },
+            8 => ReadOperation::Name { name: random_below(rng, 4) },
             9..14 => {
                 let grace = [0, 500, 2_000, 10_000][rng.random_range(0..4)];
                 let freshness = Freshness::Issuing { grace: Duration::from_millis(grace) };
-                return Operation::Read(ReadOperation::CanIssue { client: below(rng, 3) }, freshness);
+                return Operation::Read(ReadOperation::CanIssue { client: random_below(rng, 3) }, freshness);
             }
             14..17 if !self.tokens.is_empty() => {
                 let (client, issued) = self.tokens[rng.random_range(0..self.tokens.len())];
@@ -180,7 +182,7 @@ impl ClientPool {
                     Freshness::Linearizable,
                 );
             }
-            _ => ReadOperation::Receipt { transaction_id: (self.call_count + 1).saturating_sub(below(rng, 60)) },
+            _ => ReadOperation::Receipt { transaction_id: (self.call_count + 1).saturating_sub(random_below(rng, 60)) },
         };
         let freshness = match rng.random_range(0..10) {
             0..6 => Freshness::Linearizable,

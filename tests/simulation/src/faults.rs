@@ -180,9 +180,9 @@ impl FaultInjector {
             FaultFocus::SlowDrain => return self.begin_slow_drain(simulation, tick, &members),
             FaultFocus::Mixed => {}
         }
-        let name = |at: usize| format!("n{}", at + 1);
-        let a = name(target_host);
-        let b = name(other);
+        let host_name = |at: usize| format!("n{}", at + 1);
+        let a = host_name(target_host);
+        let b = host_name(other);
         let random_end =
             |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
         match simulation.rng.random_range(0..126) {
@@ -218,7 +218,7 @@ impl FaultInjector {
                 let until = random_end(simulation, 100, 4_000);
                 simulation.shared.borrow_mut().record_fault("partition", &format!("{side:?} until {until}"));
                 for (a, b) in &links {
-                    simulation.sim.partition(name(*a).as_str(), name(*b).as_str());
+                    simulation.sim.partition(host_name(*a).as_str(), host_name(*b).as_str());
                 }
                 self.scheduled.push((until, ScheduledAction::RepairLinks(links)));
             }
@@ -259,7 +259,7 @@ impl FaultInjector {
                 if !self.scheduled.iter().any(|(_, scheduled)| matches!(scheduled, ScheduledAction::ResetClock(_))) =>
             {
                 let target_host = *self.skewed_host.get_or_insert(target_host);
-                let a = name(target_host);
+                let a = host_name(target_host);
                 let until = random_end(simulation, 500, 6_000);
                 let ms: i64 = simulation.rng.random_range(1_000..4_000_000);
                 let ms = if simulation.rng.random_bool(0.5) { ms } else { -ms };
@@ -322,31 +322,31 @@ impl FaultInjector {
 
     fn run_action(&mut self, simulation: &mut SimulatedCluster, scheduled: ScheduledAction) {
         simulation.shared.borrow_mut().trace_line(&format!("scheduled action {scheduled:?}"));
-        let name = |at: usize| format!("n{}", at + 1);
+        let host_name = |at: usize| format!("n{}", at + 1);
         match scheduled {
             ScheduledAction::StartHost(at) => simulation.start_host(at),
             ScheduledAction::RepairLinks(links) => {
                 for (a, b) in links {
-                    simulation.sim.repair(name(a).as_str(), name(b).as_str());
+                    simulation.sim.repair(host_name(a).as_str(), host_name(b).as_str());
                     self.links_with_faults.remove(&ordered_pair(a, b));
                 }
             }
             ScheduledAction::ReleaseLink(a, b) => {
-                simulation.sim.release(name(a).as_str(), name(b).as_str());
+                simulation.sim.release(host_name(a).as_str(), host_name(b).as_str());
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
             ScheduledAction::ResetLatency(a, b) => {
-                simulation.sim.set_link_latency(name(a).as_str(), name(b).as_str(), Duration::from_millis(2));
+                simulation.sim.set_link_latency(host_name(a).as_str(), host_name(b).as_str(), Duration::from_millis(2));
                 simulation.sim.set_link_max_message_latency(
-                    name(a).as_str(),
-                    name(b).as_str(),
+                    host_name(a).as_str(),
+                    host_name(b).as_str(),
                     Duration::from_millis(15),
                 );
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
             ScheduledAction::EndPacketLoss(a, b) => {
-                simulation.sim.set_link_fail_rate(name(a).as_str(), name(b).as_str(), 0.0);
-                simulation.sim.repair(name(a).as_str(), name(b).as_str());
+                simulation.sim.set_link_fail_rate(host_name(a).as_str(), host_name(b).as_str(), 0.0);
+                simulation.sim.repair(host_name(a).as_str(), host_name(b).as_str());
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
             ScheduledAction::StrandLeader(stranded) => self.cut_off_stranded_leader(simulation, stranded),

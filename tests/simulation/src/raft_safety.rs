@@ -133,9 +133,9 @@ impl RaftSafetyChecker {
     }
 
     fn check_index_order(id: u64, status: &RaftStatus) -> Result<(), Violation> {
-        let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
-        let [purged, snapshot, applied] = [index(status.purged), status.snapshot_index, index(status.applied)];
-        let last = index(status.last_log);
+        let to_index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let [purged, snapshot, applied] = [to_index(status.purged), status.snapshot_index, to_index(status.applied)];
+        let last = to_index(status.last_log);
         if purged <= snapshot && snapshot <= applied && applied <= last {
             return Ok(());
         }
@@ -200,9 +200,9 @@ impl RaftSafetyChecker {
         status: &RaftStatus,
         restarted: bool,
     ) -> Result<(), Violation> {
-        let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
-        let upto = index(status.committed).max(index(status.applied));
-        let from = if restarted { 0 } else { index(before.committed).max(index(before.applied)) };
+        let to_index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let upto = to_index(status.committed).max(to_index(status.applied));
+        let from = if restarted { 0 } else { to_index(before.committed).max(to_index(before.applied)) };
         let Some(member) = self.members.get(&id) else { return Ok(()) };
         for (at, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
             let recorded = self.committed.entry(*at).or_insert(*entry);

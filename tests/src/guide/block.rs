@@ -25,13 +25,13 @@ fn parse_attributes(attribute_text: &str) -> BTreeMap<&str, &str> {
 
 fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
     let attributes = parse_attributes(attribute_text);
-    let text = |name: &str| attributes.get(name).map(|value| (*value).to_owned());
+    let attribute = |name: &str| attributes.get(name).map(|value| (*value).to_owned());
     let on = attributes.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
     CommandBlock {
         line,
         hosts: on.unwrap_or_default(),
-        save_as: text("save"),
-        stdin: text("stdin"),
+        save_as: attribute("save"),
+        stdin: attribute("stdin"),
         text: String::new(),
     }
 }

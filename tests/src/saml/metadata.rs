@@ -19,9 +19,9 @@ pub fn entity_id(number: usize) -> String {
 /// University of Aalberg 0, and number 9 is the University of Jörberg 0.
 #[must_use]
 pub fn entity_descriptor(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
-    let part = |parts: &[&'static str], index: usize| parts.get(index % 10).copied().unwrap_or_default();
-    let town = format!("{}{} {}", part(&TOWN_PREFIXES, number), part(&TOWN_SUFFIXES, number / 10), number / 100);
-    let key = |key: &&SamlKey| {
+    let pick = |parts: &[&'static str], index: usize| parts.get(index % 10).copied().unwrap_or_default();
+    let town = format!("{}{} {}", pick(&TOWN_PREFIXES, number), pick(&TOWN_SUFFIXES, number / 10), number / 100);
+    let key_descriptor = |key: &&SamlKey| {
         let base64 = key.certificate.lines().filter(|line| !line.starts_with('-')).collect::<Vec<_>>().join("\n");
         format!(
             "<KeyDescriptor><ds:KeyInfo><ds:X509Data><ds:X509Certificate>{base64}</ds:X509Certificate></ds:X509Data></ds:KeyInfo></KeyDescriptor>"
@@ -30,7 +30,7 @@ pub fn entity_descriptor(number: usize, keys: &[&SamlKey], categories: &[&str]) 
     let values: Vec<String> =
         categories.iter().map(|category| format!("<saml:AttributeValue>{category}</saml:AttributeValue>")).collect();
     let id = entity_id(number);
-    let keys = keys.iter().map(key).collect::<Vec<_>>().concat();
+    let keys = keys.iter().map(key_descriptor).collect::<Vec<_>>().concat();
     let values = values.concat();
     let logo = "A".repeat(LOGO_BYTES);
     format!(

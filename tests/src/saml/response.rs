@@ -74,12 +74,12 @@ impl SamlResponseBuilder {
             clock_skew_seconds,
             ..
         } = self;
-        let attribute = |(name, value): &(String, String)| {
+        let format_attribute = |(name, value): &(String, String)| {
             format!(
                 r#"<a:Attribute Name="{name}"><a:AttributeValue xsi:type="xsd:string">{value}</a:AttributeValue></a:Attribute>"#
             )
         };
-        let attributes = self.attributes.iter().map(attribute).collect::<Vec<_>>().concat();
+        let attributes = self.attributes.iter().map(format_attribute).collect::<Vec<_>>().concat();
         let now = format_instant(*clock_skew_seconds);
         let expires = format_instant(clock_skew_seconds + 300);
         let authn_instant = format_instant(clock_skew_seconds - self.authn_age_seconds);

@@ -176,23 +176,23 @@ async fn role_revoked_on_one_node_is_denied_on_another_immediately() -> Result<(
     assert_sample_routes_protected(&fixture, &mira).await?;
     let create_request = evaluation_request(&mira, "can_create_todo", &todo_resource("mira"));
     let role_assignment = json!({ "role": "todo/editor", "user": "mira" });
-    let may = async || {
+    let fetch_decision = async || {
         anyhow::Ok(post_authzen(&fixture, 2, &token, "evaluation", &create_request).await?.expect_status(200)?.json()?["decision"].take())
     };
     for round in 0..quick_or_full(20, 1000) {
         fixture.admin_request("POST", "/application-roles/assignments", &role_assignment).await?.expect_status(200)?;
-        ensure!(may().await? == true, "round {round}");
+        ensure!(fetch_decision().await? == true, "round {round}");
         fixture
             .admin_request("DELETE", "/application-roles/assignments?role=todo/editor&user=mira", &Value::Null)
             .await?
             .expect_status(204)?;
-        ensure!(may().await? == false, "round {round}");
+        ensure!(fetch_decision().await? == false, "round {round}");
     }
     fixture.admin_request("POST", "/application-roles/assignments", &role_assignment).await?.expect_status(200)?;
     let ban = json!({ "files": { "ban.cedar": "forbid (principal, action, resource);" } });
     for (change, expected) in [(ban, false), (json!({ "from_version": 1 }), true)] {
         fixture.admin_request("PATCH", "/clients/todo/policies", &change).await?.expect_status(200)?;
-        ensure!(may().await? == expected, "{change}");
+        ensure!(fetch_decision().await? == expected, "{change}");
     }
     for index in [0, 1] {
         fixture.cluster.nodes[index].kill().await?;

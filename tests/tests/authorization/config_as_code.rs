@@ -51,15 +51,15 @@ impl Fixture {
 async fn setup_example_realm() -> Result<(Fixture, String)> {
     let fixture = Fixture::new(1).await?;
     fixture.woadctl("client delete main todo --yes")?;
-    let example = |name| std::fs::read_to_string(format!("{}/todo/{name}", env!("CARGO_MANIFEST_DIR")));
+    let read_example = |name| std::fs::read_to_string(format!("{}/todo/{name}", env!("CARGO_MANIFEST_DIR")));
     for name in ["todo.cedar", "todo.cedarschema"] {
-        fixture.write_file(name, &example(name)?)?;
+        fixture.write_file(name, &read_example(name)?)?;
     }
     for name in ["todo.secret", "campus.secret"] {
         fixture.write_file(name, &format!("{SECRET}\r\n"))?;
     }
     fixture.cluster.register_secret(SECRET);
-    let text = example("realm.yaml")?;
+    let text = read_example("realm.yaml")?;
     let output = fixture.run_config("apply main --delete", &text)?;
     ensure!(output.contains("+ clients todo") && !output.contains(SECRET), "{output}");
     Ok((fixture, text))
@@ -70,7 +70,7 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
     let (fixture, text) = setup_example_realm().await?;
     let exported = fixture.woadctl("config export main")?;
     ensure!(!exported.contains(SECRET));
-    let events = async || {
+    let audit_position = async || {
         anyhow::Ok(
             fixture
                 .admin_request("GET", "/configuration/sections/realm", &Value::Null)
@@ -80,12 +80,12 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
                 .take(),
         )
     };
-    let before = events().await?;
+    let before = audit_position().await?;
     for same in [&text, &exported, &format!("\u{feff}{}", text.replace('\n', "\r\n"))] {
         let output = fixture.run_config("apply main", same)?;
         ensure!(output == NO_CHANGES, "{output}");
     }
-    ensure!(events().await? == before);
+    ensure!(audit_position().await? == before);
 
     let changed = text.replace("    allow_introspection: true\n", "").replace("client_id: woad", "client_id: iam");
     let plan = fixture.run_config("plan main", &changed)?;
@@ -214,11 +214,11 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
         )
     };
     let https = fixture.cluster.nodes[2].https.clone();
-    let token = async |scope| {
+    let obtain_token = async |scope| {
         anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access_token)
     };
-    let read_token = token("iam:admin.read").await?;
-    let write_token = token("iam:admin.write").await?;
+    let read_token = obtain_token("iam:admin.read").await?;
+    let write_token = obtain_token("iam:admin.write").await?;
     for (token, realm) in
         [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")]
     {
@@ -341,8 +341,12 @@ async fn plan_reports_what_users_lose_and_an_export_applies_to_another_realm() -
     fixture.woadctl("user create copy carl")?;
     fixture.run_config("apply copy --delete", &exported)?;
     let copy = fixture.woadctl("config export copy")?;
-    let sections = |text: &str| text.split_once("\ngroups:").map(|(_, rest)| rest.to_owned());
-    ensure!(copy.contains("second_factor_groups: cms/prod") && sections(&copy) == sections(&exported), "{copy}");
+    let sections_after_groups = |text: &str| text.split_once("\ngroups:").map(|(_, rest)| rest.to_owned());
+    ensure!(
+        copy.contains("second_factor_groups: cms/prod")
+            && sections_after_groups(&copy) == sections_after_groups(&exported),
+        "{copy}"
+    );
     fixture.cluster.finish().await
 }
 
@@ -403,9 +407,9 @@ async fn drift_attributes_a_new_group_name_in_other_items_to_the_rename() -> Res
     let fixture = setup_realm_with_member().await?;
     fixture.woadctl("group update main cms --leaf exp")?;
     let drift = fixture.config_steps("drift", CMS_CONFIG)?;
-    let author =
+    let author_of =
         |name: &str| drift["steps"].as_array()?.iter().find(|step| step["name"] == name).map(|step| &step["author"]);
-    ensure!(author("exp").is_some_and(Value::is_array), "{drift}");
-    ensure!([author("todo"), author("todo/editor"), author("cms/prod")] == [author("exp"); 3], "{drift}");
+    ensure!(author_of("exp").is_some_and(Value::is_array), "{drift}");
+    ensure!([author_of("todo"), author_of("todo/editor"), author_of("cms/prod")] == [author_of("exp"); 3], "{drift}");
     fixture.cluster.finish().await
 }

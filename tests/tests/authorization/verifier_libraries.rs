@@ -80,17 +80,17 @@ impl VerifierPair {
     }
 
     async fn assert_case(&mut self, case: &Value) -> Result<()> {
-        let text = |name| case.get(name).and_then(Value::as_str);
+        let case_field = |name| case.get(name).and_then(Value::as_str);
         let request = Request {
-            authorization: text("authorization").unwrap_or_default(),
-            dpop: text("dpop"),
-            method: text("method").unwrap_or_default(),
-            url: text("url").unwrap_or_default(),
-            certificate: text("certificate").map(str::as_bytes),
+            authorization: case_field("authorization").unwrap_or_default(),
+            dpop: case_field("dpop"),
+            method: case_field("method").unwrap_or_default(),
+            url: case_field("url").unwrap_or_default(),
+            certificate: case_field("certificate").map(str::as_bytes),
         };
         let verifier = if case["patient"] == true { &self.long_cache_verifier } else { &self.default_verifier };
         let at = UNIX_EPOCH + Duration::from_secs(case["at"].as_u64().context("no time")?);
-        let rust_result = match (verifier.check_at(&request, at), text("path"), text("group")) {
+        let rust_result = match (verifier.check_at(&request, at), case_field("path"), case_field("group")) {
             (Err(error), ..) => json!(error.to_string()),
             (Ok(token), Some(path), _) => json!(token.allows("storage.read", path)),
             (Ok(token), _, Some(group)) => json!(token.is_in(group)),
@@ -271,7 +271,7 @@ async fn the_examples_of_both_libraries_run() -> Result<()> {
     let fixture = Fixture::new(1).await?;
     let token = obtain_client_token(&fixture, &fixture.todo).await?;
     let http = reqwest::Client::builder().no_proxy().build()?;
-    let example = |name: &str| {
+    let example_program = |name: &str| {
         let script = repository_path(&format!("python/examples/{name}"));
         let program = if script.exists() {
             ExternalProgram::new(&python).arg(script)
@@ -285,15 +285,15 @@ async fn the_examples_of_both_libraries_run() -> Result<()> {
     };
     for (check, service) in [("check", "axum"), ("check.py", "storage_fastapi.py")] {
         let address = free_address()?;
-        let _service = example(service)?.env("PORT", address.port().to_string()).spawn()?;
-        ensure!(example(check)?.output(TIMEOUT).await?.trim().eq_ignore_ascii_case("true"));
-        let status = async |path: &str, token: &str| {
+        let _service = example_program(service)?.env("PORT", address.port().to_string()).spawn()?;
+        ensure!(example_program(check)?.output(TIMEOUT).await?.trim().eq_ignore_ascii_case("true"));
+        let fetch_status = async |path: &str, token: &str| {
             Some(http.get(format!("http://{address}{path}")).bearer_auth(token).send().await.ok()?.status().as_u16())
         };
-        eventually(service, TIMEOUT, async || status("/data/run3", &token).await.filter(|status| *status == 200))
+        eventually(service, TIMEOUT, async || fetch_status("/data/run3", &token).await.filter(|status| *status == 200))
             .await?;
         ensure!(
-            status("/data2", &token).await == Some(403) && status("/data/run3", "none").await == Some(401),
+            fetch_status("/data2", &token).await == Some(403) && fetch_status("/data/run3", "none").await == Some(401),
             "{service}"
         );
     }

@@ -102,8 +102,9 @@ pub(crate) async fn unknown_disabled_and_foreign_clients_look_like_a_wrong_secre
     ] {
         let response = https.request_token(&client, "wlcg").await?;
         fixture.check(name, (response.status, &response.body) == (wrong.status, &wrong.body), &response.body);
-        let names = |response: &HttpResponse| response.headers.keys().map(ToString::to_string).collect::<Vec<_>>();
-        fixture.check(name, names(&response) == names(&wrong), "other headers");
+        let header_names =
+            |response: &HttpResponse| response.headers.keys().map(ToString::to_string).collect::<Vec<_>>();
+        fixture.check(name, header_names(&response) == header_names(&wrong), "other headers");
     }
     let response = https.with_other_host().request_token(&foreign, "storage.read:/").await?;
     fixture.check_response("at home", &response, 200, "");

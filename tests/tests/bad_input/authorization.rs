@@ -164,16 +164,16 @@ pub(crate) async fn invalid_requests_redirect_back_with_an_error_and_no_code(fix
         let response = https.get(&application.authorization_url("openid", &overrides)).await?;
         let location = response.header("location").to_owned();
         let query = reqwest::Url::parse(&location).ok().map(|url| url.query_pairs().into_owned().collect::<Vec<_>>());
-        let value = |key: &str| {
+        let query_param = |key: &str| {
             let pair = query.iter().flatten().find(|(name, _)| name == key);
             pair.map_or("", |(_, value)| value.as_str())
         };
         let is_expected = response.status == 303
             && location.starts_with(&application.redirect_uri)
-            && value("error") == error
-            && value("iss") == fixture.realm.issuer
-            && value("state") == "s t&ate"
-            && value("code").is_empty();
+            && query_param("error") == error
+            && query_param("iss") == fixture.realm.issuer
+            && query_param("state") == "s t&ate"
+            && query_param("code").is_empty();
         fixture.check(name, is_expected, &format!("{} {location} {}", response.status, response.body));
     }
     // A scope that the client may not request is reported only once a user is signed in.

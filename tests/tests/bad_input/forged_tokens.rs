@@ -52,10 +52,10 @@ fn sign_hs256(signing_input: &str, key: &[u8]) -> String {
 
 /// Returns the public key in every encoding that a verifier might mistake for an HMAC secret.
 fn public_key_encodings(jwk: &Value) -> Result<Vec<Vec<u8>>> {
-    let part =
+    let decode_member =
         |name: &str| -> Result<Vec<u8>> { Ok(B64.decode(jwk.get(name).and_then(Value::as_str).unwrap_or_default())?) };
-    let x = part("x")?;
-    let y = part("y")?;
+    let x = decode_member("x")?;
+    let y = decode_member("y")?;
     let point = [&[4][..], &x, &y].concat();
     Ok(vec![x, point, jwk.to_string().into_bytes(), Vec::new()])
 }

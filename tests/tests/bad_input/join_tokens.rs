@@ -45,8 +45,8 @@ async fn wrong_used_expired_and_foreign_join_tokens_are_rejected() -> Result<()>
     ] {
         if name == "expired" {
             let node = cluster.node(0)?;
-            let over = async || node.status_number("clock_ms").await.ok().filter(|clock| *clock > until + 500);
-            eventually("the token has expired", Duration::from_secs(15), over).await?;
+            let has_expired = async || node.status_number("clock_ms").await.ok().filter(|clock| *clock > until + 500);
+            eventually("the token has expired", Duration::from_secs(15), has_expired).await?;
         }
         cluster.node_mut(2)?.start(Some(&token))?;
         let status = cluster.node_mut(2)?.wait_for_exit().await.with_context(|| format!("join token: {name}"))?;

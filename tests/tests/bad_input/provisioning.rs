@@ -27,9 +27,9 @@ async fn search_users(scim: &ScimClient, filter: &str) -> Result<HttpResponse> {
 
 pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mut Fixture) -> Result<()> {
     let scim = fixture.scim_client().await?;
-    let terms = |count: usize| vec!["title pr"; count].join(" or ");
-    let deep = |depth: usize| format!("{}title pr{}", "(".repeat(depth), ")".repeat(depth));
-    let not = |depth: usize| format!("{}title pr{}", "not (".repeat(depth), ")".repeat(depth));
+    let or_filter = |count: usize| vec!["title pr"; count].join(" or ");
+    let nested_filter = |depth: usize| format!("{}title pr{}", "(".repeat(depth), ")".repeat(depth));
+    let negated_filter = |depth: usize| format!("{}title pr{}", "not (".repeat(depth), ")".repeat(depth));
     let rows: Vec<(&str, String, &str)> = vec![
         ("empty", String::new(), ""),
         ("open", "(title pr".into(), "invalidFilter"),
@@ -41,9 +41,9 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mu
         ("unknown attribute", "nothing eq \"a\"".into(), "invalidFilter"),
         ("attribute of 1 KiB", format!("{} pr", "a".repeat(1_024)), "invalidFilter"),
         ("a lone surrogate", "title eq \"\\ud800\"".into(), "invalidFilter"),
-        ("depth 33", deep(33), "invalidFilter"),
-        ("depth 33 of not", not(33), "invalidFilter"),
-        ("65 terms", terms(65), "invalidFilter"),
+        ("depth 33", nested_filter(33), "invalidFilter"),
+        ("depth 33 of not", negated_filter(33), "invalidFilter"),
+        ("65 terms", or_filter(65), "invalidFilter"),
     ];
     for (name, filter, scim_type) in rows {
         let response = search_users(&scim, &filter).await?;
@@ -54,9 +54,9 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mu
         }
     }
     for (name, filter) in [
-        ("3 000 parentheses", deep(3_000)),
-        ("100 000 parentheses", deep(100_000)),
-        ("100 000 not", not(100_000)),
+        ("3 000 parentheses", nested_filter(3_000)),
+        ("100 000 parentheses", nested_filter(100_000)),
+        ("100 000 not", negated_filter(100_000)),
         ("8 KiB and one", format!("title eq \"{}\"", "a".repeat(8_192))),
     ] {
         let response = search_users(&scim, &filter).await?;
@@ -65,7 +65,7 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mu
     let secret = search_users(&scim, "password sw \"a\"").await?;
     fixture.check("password", matches!(secret.status, 400 | 403), &secret.body);
     for (name, filter) in
-        [("depth 32", deep(31)), ("64 terms", terms(64)), ("by name", "userName eq \"unknown\"".into())]
+        [("depth 32", nested_filter(31)), ("64 terms", or_filter(64)), ("by name", "userName eq \"unknown\"".into())]
     {
         fixture.check_response(name, &search_users(&scim, &filter).await?, 200, "");
     }
@@ -91,32 +91,32 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mu
 pub(crate) async fn invalid_user_bodies_are_rejected_with_a_scim_error_type(fixture: &mut Fixture) -> Result<()> {
     let scim = fixture.scim_client().await?;
     let existing = scim.create_user("alice").await?;
-    let with = |path: &str, value: Value| {
+    let user_with = |path: &str, value: Value| {
         let mut body = ScimClient::user_body("new-user");
         body[path] = value;
         body
     };
-    let with_email = |text: &str| with("emails", json!([{"value": text}]));
+    let with_email = |text: &str| user_with("emails", json!([{"value": text}]));
     let rows: Vec<(&str, Value, u16, &str)> = vec![
-        ("no name", with("userName", Value::Null), 400, "invalidValue"),
-        ("an empty name", with("userName", json!("")), 400, "invalidValue"),
-        ("a name of 300", with("userName", json!("n".repeat(300))), 400, "invalidValue"),
-        ("a control character", with("userName", json!("a\u{1}b")), 400, "invalidValue"),
-        ("a bidirectional override", with("userName", json!("a\u{202e}b")), 400, "invalidValue"),
-        ("a zero-width joiner", with("userName", json!("a\u{200d}b")), 400, "invalidValue"),
-        ("a tag character", with("userName", json!("a\u{e0041}b")), 400, "invalidValue"),
-        ("a number as name", with("userName", json!(7)), 400, "invalidValue"),
-        ("upper case", with("userName", json!("ALICE")), 409, "uniqueness"),
-        ("full width", with("userName", json!("ａｌｉｃｅ")), 409, "uniqueness"),
+        ("no name", user_with("userName", Value::Null), 400, "invalidValue"),
+        ("an empty name", user_with("userName", json!("")), 400, "invalidValue"),
+        ("a name of 300", user_with("userName", json!("n".repeat(300))), 400, "invalidValue"),
+        ("a control character", user_with("userName", json!("a\u{1}b")), 400, "invalidValue"),
+        ("a bidirectional override", user_with("userName", json!("a\u{202e}b")), 400, "invalidValue"),
+        ("a zero-width joiner", user_with("userName", json!("a\u{200d}b")), 400, "invalidValue"),
+        ("a tag character", user_with("userName", json!("a\u{e0041}b")), 400, "invalidValue"),
+        ("a number as name", user_with("userName", json!(7)), 400, "invalidValue"),
+        ("upper case", user_with("userName", json!("ALICE")), 409, "uniqueness"),
+        ("full width", user_with("userName", json!("ａｌｉｃｅ")), 409, "uniqueness"),
         ("two at signs", with_email("a@b@c"), 400, "invalidValue"),
         ("an injected header", with_email("a@b.org\r\nBcc: x@y.org"), 400, "invalidValue"),
         ("an address that is taken", with_email("Alice@Example.org"), 409, "uniqueness"),
-        ("a short password", with("password", json!("short")), 400, "invalidValue"),
-        ("a common password", with("password", json!("password123")), 400, "invalidValue"),
-        ("a password of 1 025 bytes", with("password", json!("p".repeat(1_025))), 400, "invalidValue"),
-        ("no schemas", with("schemas", json!([])), 400, "invalidSyntax"),
-        ("a foreign schema", with("schemas", json!(["urn:unknown"])), 400, "invalidSyntax"),
-        ("active in words", with("active", json!("maybe")), 400, "invalidValue"),
+        ("a short password", user_with("password", json!("short")), 400, "invalidValue"),
+        ("a common password", user_with("password", json!("password123")), 400, "invalidValue"),
+        ("a password of 1 025 bytes", user_with("password", json!("p".repeat(1_025))), 400, "invalidValue"),
+        ("no schemas", user_with("schemas", json!([])), 400, "invalidSyntax"),
+        ("a foreign schema", user_with("schemas", json!(["urn:unknown"])), 400, "invalidSyntax"),
+        ("active in words", user_with("active", json!("maybe")), 400, "invalidValue"),
     ];
     for (name, body, status, scim_type) in rows {
         let response = scim.send(Method::POST, "/Users", Some(&body)).await?;

@@ -14,7 +14,7 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
     let access = tokens.access_token.as_str();
     let path = "/userinfo";
     let get = |value: &str| https.request(Method::GET, path).header("authorization", value.to_owned());
-    let form = |pairs: &[(&str, &str)]| https.request(Method::POST, path).form(pairs);
+    let form_request = |pairs: &[(&str, &str)]| https.request(Method::POST, path).form(pairs);
     let truncated = &access[..access.len() - 4];
     let upper = access.to_uppercase();
     let rows = [
@@ -27,8 +27,8 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
         ("a client's own token", get(&format!("Bearer {client_token}")), 403, "insufficient_scope"),
         ("in the query", https.request(Method::GET, &format!("{path}?access_token={access}")), 400, "invalid_request"),
         ("twice", get(&format!("Bearer {access}")).header("authorization", format!("Bearer {access}")), 400, ""),
-        ("two ways", form(&[("access_token", access)]).bearer_auth(access), 400, "invalid_request"),
-        ("two fields", form(&[("access_token", access), ("access_token", access)]), 400, "invalid_request"),
+        ("two ways", form_request(&[("access_token", access)]).bearer_auth(access), 400, "invalid_request"),
+        ("two fields", form_request(&[("access_token", access), ("access_token", access)]), 400, "invalid_request"),
         ("16 KiB", get(&format!("Bearer {}", "a".repeat(16 * 1_024))), 431, ""),
     ];
     for (name, request, status, error) in rows {
@@ -48,7 +48,9 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
             &format!("{status} expected: {} {challenge} {}", response.status, response.body),
         );
     }
-    for (name, request) in [("header", get(&format!("bearer {access}"))), ("form", form(&[("access_token", access)]))] {
+    for (name, request) in
+        [("header", get(&format!("bearer {access}"))), ("form", form_request(&[("access_token", access)]))]
+    {
         fixture.check_response(name, &https.send(request).await?, 200, "");
     }
     Ok(())

@@ -34,16 +34,16 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
             .await
             .inspect_err(|e| eprintln!("{e:#}"))
             .ok()?;
-        let number = |value: &Value, name: &str| value.get(name).and_then(Value::as_u64);
+        let u64_field = |value: &Value, name: &str| value.get(name).and_then(Value::as_u64);
         let [.., before, newest] = cluster.pointer("/cluster/backups")?.as_array()?.as_slice() else { return None };
-        let mut reached = number(before, "index")?;
+        let mut reached = u64_field(before, "index")?;
         for segment in cluster.pointer("/cluster/segments")?.as_array()? {
-            if number(segment, "first_index")? <= reached + 1 {
-                reached = reached.max(number(segment, "last_index")?);
+            if u64_field(segment, "first_index")? <= reached + 1 {
+                reached = reached.max(u64_field(segment, "last_index")?);
             }
         }
         eprintln!("{reached} {newest} {}", cluster.pointer("/cluster/segments")?);
-        (reached >= number(newest, "index")?).then_some(())
+        (reached >= u64_field(newest, "index")?).then_some(())
     };
     eventually("the log leads from one backup to the next", TWO_BACKUPS_TIMEOUT, log_spans_backups).await?;
     // Scheduled backups continue in the original target, so the drill uses a copy.

@@ -115,13 +115,17 @@ async fn scrubbed_copy_is_anonymous_and_its_users_can_sign_in() -> Result<()> {
 
     let realm = woad_tests::Realm { id: "main".into(), issuer: fixture.realm.issuer.clone() };
     let application = TestApplication::register(&node.admin, &realm, "application", ClientType::Public).await?;
-    let user = |password: &str| TestUser { id: String::new(), user_name: "person-1".into(), password: password.into() };
+    let user_with_password =
+        |password: &str| TestUser { id: String::new(), user_name: "person-1".into(), password: password.into() };
     // The copy is served under the host names of the original cluster.
     let endpoints = [HttpsEndpoint::behind_proxy(node.https_address, copy.ca.pem(), &realm.issuer)?];
     let mut browser = Browser::new(&endpoints, &realm.issuer);
-    ensure!(application.obtain_code(&mut browser, &user(PASSWORD), "openid").await.is_err(), "the old password works");
+    ensure!(
+        application.obtain_code(&mut browser, &user_with_password(PASSWORD), "openid").await.is_err(),
+        "the old password works"
+    );
     let mut browser = Browser::new(&endpoints, &realm.issuer);
-    let code = application.obtain_code(&mut browser, &user(TEST_PASSWORD), "openid").await?;
+    let code = application.obtain_code(&mut browser, &user_with_password(TEST_PASSWORD), "openid").await?;
     let tokens = TokenSet::from_response(application.redeem_code(&endpoints[0], &code).await?)?;
     ensure!(!tokens.access_token.is_empty());
     ensure!(node.admin.get_json("/v1/cluster").await?["state"] == json!("leader"));

@@ -70,11 +70,11 @@ async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed()
 
     let export = fixture.node(follower).data_dir().join("chain.jsonl");
     let altered = fixture.node(follower).data_dir().join("altered.jsonl");
-    let path = |path: &Path| path.to_string_lossy().into_owned();
-    run_woadctl(fixture.node(follower), &["audit", "export", "--realm", &realm, "--file", &path(&export)]).await?;
-    run_woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&export)]).await?;
+    let to_text = |path: &Path| path.to_string_lossy().into_owned();
+    run_woadctl(fixture.node(follower), &["audit", "export", "--realm", &realm, "--file", &to_text(&export)]).await?;
+    run_woadctl(fixture.node(follower), &["audit", "verify", "--file", &to_text(&export)]).await?;
     let index = tamper_with_chain(&export, &altered)?;
-    let verification = woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&altered)]).await?;
+    let verification = woadctl(fixture.node(follower), &["audit", "verify", "--file", &to_text(&altered)]).await?;
     let stderr = String::from_utf8_lossy(&verification.stderr).into_owned();
     ensure!(verification.status.code() == Some(1) && stderr.contains(&format!("at index {index}:")), "{stderr}");
 

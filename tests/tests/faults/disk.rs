@@ -133,9 +133,9 @@ async fn leader_whose_flush_hangs_forever_hands_over_and_exits() -> Result<()> {
     let elapsed = eventually("another leads", TIMEOUT, check).await?.1;
     println!("another leads {elapsed:?} after the flush began to hang");
     ensure!(try_create_client(fixture.node(others[1]), &fixture.realm, "later").await? == 201, "writes must continue");
-    let unready =
+    let is_unready =
         async || fixture.node(leader).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    eventually("the hung node is unready", TIMEOUT, unready).await?;
+    eventually("the hung node is unready", TIMEOUT, is_unready).await?;
     // The hung thread keeps the process from exiting, as a real disk would. It is released once the rest of the node
     // has shut down.
     let has_exited = async || {
@@ -164,12 +164,12 @@ async fn node_whose_flush_hangs_during_a_restart_comes_back() -> Result<()> {
     let id = fixture.node(follower).status_number("node").await?;
     let flush_fault = FlushFault::inject(node, "delay_enter=600000000").await?;
     retry_create_client("the others write", fixture.node(leader), &fixture.realm, "meanwhile").await?;
-    let unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    eventually("its flush hangs", TIMEOUT, unready).await?;
+    let is_unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
+    eventually("its flush hangs", TIMEOUT, is_unready).await?;
     // The response may be lost during the shutdown.
     drop(node.admin.post_empty(&format!("/v1/cluster/members/{id}/restart")).await);
-    let late = async || node.log().contains("the store did not stop in time").then_some(());
-    eventually("the stop gives up on the store", TIMEOUT, late).await?;
+    let has_stop_timed_out = async || node.log().contains("the store did not stop in time").then_some(());
+    eventually("the stop gives up on the store", TIMEOUT, has_stop_timed_out).await?;
     drop(flush_fault);
     fixture.cluster.nodes[follower].wait_until_ready().await?;
     fixture.node(follower).admin.get(&fixture.realm.client_path("meanwhile")).await?.expect_status(200)?;
@@ -199,8 +199,8 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     // A follower past its hard watermark leaves service, and the cluster keeps working.
     disks[follower1].fill(8 * 1024)?;
     let node = cluster.node(follower1)?;
-    let unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    let readiness = eventually("the full follower is unready", TIMEOUT, unready).await?.0;
+    let unready_response = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
+    let readiness = eventually("the full follower is unready", TIMEOUT, unready_response).await?.0;
     ensure!(readiness.body.contains("exhausted"), "{}", readiness.body);
     ensure!(
         try_create_client(cluster.node(follower2)?, &realm, "one-full").await? == 201,

@@ -77,11 +77,11 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     cluster.register_secret("s3cret-path");
     enqueue_batch(&cluster, 0, &hook_url).await?;
     for kind in ["mail", "webhook"] {
-        let tried = async || {
+        let was_attempted = async || {
             let waiting = list_messages(&cluster, kind, &["waiting"]).await.ok()?;
             waiting.iter().any(|message| message["answer"] != "").then_some(())
         };
-        eventually("the receiver is reported as unreachable", TIMEOUT, tried).await?;
+        eventually("the receiver is reported as unreachable", TIMEOUT, was_attempted).await?;
     }
     // Now they are up, but slow.
     let sink = SmtpSink::start(smtp_address, RESPONSE_DELAY).await?;
@@ -105,11 +105,11 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
         node.wait_until_ready().await?;
     }
     for kind in ["mail", "webhook"] {
-        let settled = async || {
+        let is_drained = async || {
             let open = list_messages(&cluster, kind, &["waiting", "under-way"]).await.ok()?;
             open.is_empty().then_some(())
         };
-        eventually("nothing is left to be sent", TIMEOUT, settled).await?;
+        eventually("nothing is left to be sent", TIMEOUT, is_drained).await?;
     }
 
     let written = BATCH_SIZE * (kills + 1);
@@ -156,7 +156,7 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     let send = async |kind: &str, to: String| {
         cluster.node(0)?.admin.post(MESSAGES_PATH, &json!({ "kind": kind, "to": to })).await?.expect_status(201)
     };
-    let none_timed_out = async |kind: &str| {
+    let ensure_no_timeouts = async |kind: &str| {
         let unsent = list_messages(&cluster, kind, &["waiting", "under-way"]).await?;
         ensure!(unsent.len() >= 5 && unsent.iter().all(|message| message["answer"] == ""), "{unsent:?}");
         Ok(())
@@ -167,7 +167,7 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     }
     send("mail", "bob@woad.test".to_owned()).await?;
     eventually("the healthy email has arrived", TIMEOUT, async || sink.emails().pop()).await?;
-    none_timed_out("mail").await?;
+    ensure_no_timeouts("mail").await?;
 
     // The hanging servers share the healthy server's IP address, and are few enough for a node with the lowest
     // connection limit.
@@ -181,7 +181,7 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     eventually("each server has an attempt", TIMEOUT, all_hang).await?;
     send("webhook", format!("https://127.0.0.1:{}/", hook_address.port())).await?;
     eventually("the healthy webhook has arrived", TIMEOUT, async || hook.requests().pop()).await?;
-    none_timed_out("webhook").await?;
+    ensure_no_timeouts("webhook").await?;
     drop(hanging);
     cluster.finish().await
 }
@@ -204,26 +204,27 @@ async fn each_email_reaches_exim_once() -> Result<()> {
             cluster.node(number % 3)?.admin.post(MESSAGES_PATH, &to).await?.expect_status(201)?;
         }
         let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-        let in_flight = async || {
+        let has_progressed = async || {
             let sent = exim.delivered_emails().ok()?.len();
             (sent > round * (emails / kills)).then_some(())
         };
-        eventually("some of them have arrived", TIMEOUT, in_flight).await?;
+        eventually("some of them have arrived", TIMEOUT, has_progressed).await?;
         let node = cluster.node_mut(leader)?;
         node.kill().await?;
         node.start(None)?;
         node.wait_until_ready().await?;
     }
-    let settled =
+    let is_drained =
         async || list_messages(&cluster, "mail", &["waiting", "under-way"]).await.ok()?.is_empty().then_some(());
-    eventually("nothing is left to be sent", TIMEOUT, settled).await?;
+    eventually("nothing is left to be sent", TIMEOUT, is_drained).await?;
     let in_doubt: Vec<String> = list_messages(&cluster, "mail", &["in-doubt"]).await?.iter().map(message_id).collect();
-    let delivered = async || {
+    let all_accounted_for = async || {
         let received = count_deliveries(&exim).ok()?;
         (received.len() + in_doubt.iter().filter(|id| !received.contains_key(*id)).count() == emails)
             .then_some(received)
     };
-    let (received, _) = eventually("every email has arrived or is listed as in doubt", TIMEOUT, delivered).await?;
+    let (received, _) =
+        eventually("every email has arrived or is listed as in doubt", TIMEOUT, all_accounted_for).await?;
     ensure!(received.values().all(|times| *times == 1), "an email arrived twice: {received:?}");
     println!("{kills} kills: {} of {emails} mails came, {} are named as in doubt", received.len(), in_doubt.len());
     cluster.finish().await

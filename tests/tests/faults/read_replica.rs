@@ -69,9 +69,9 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     for index in [1, 2] {
         fixture.node(index).pause()?;
     }
-    let unready =
+    let is_unready =
         async || fixture.node(READ_REPLICA).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
-    let cut_off = eventually("it is unready without a quorum", TIMEOUT, unready).await;
+    let cut_off = eventually("it is unready without a quorum", TIMEOUT, is_unready).await;
     for index in [1, 2] {
         fixture.node(index).resume()?;
     }

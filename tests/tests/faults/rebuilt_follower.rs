@@ -24,13 +24,13 @@ impl Fixture {
     ) -> Result<woad_tests::AcknowledgedWrites> {
         let nodes = self.cluster.nodes.iter().filter(|node| node_indices.contains(&node.index));
         let writers = BackgroundWriters::start(nodes.clone(), &self.realm, &self.client, 3);
-        let purged = async || {
+        let are_logs_purged = async || {
             for node in nodes.clone() {
                 node.status_number("purged").await.ok().filter(|purged| *purged > index)?;
             }
             Some(())
         };
-        let ((), elapsed) = eventually("the logs are purged", TIMEOUT, purged).await?;
+        let ((), elapsed) = eventually("the logs are purged", TIMEOUT, are_logs_purged).await?;
         let acknowledged = writers.stop().await;
         println!("{} writes, logs purged beyond {index} after {elapsed:?}", acknowledged.timestamps.len());
         Ok(acknowledged)

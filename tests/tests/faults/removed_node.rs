@@ -33,20 +33,20 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
     }
 
     for index in [leader, admin_node] {
-        let call = async || {
+        let is_call_rejected = async || {
             let outcome = peer::call(fixture.node(index).peer_address, Some(&identity), "Hello", &hello).await.ok()?;
             matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected)
                 .then_some(())
         };
-        eventually("its calls are rejected", TIMEOUT, call).await?;
+        eventually("its calls are rejected", TIMEOUT, is_call_rejected).await?;
         let status = fixture.node(index).status().await?;
         let members = status.get("members").and_then(Value::as_array).map_or(0, Vec::len);
         ensure!(members == 2, "{members} members at node {}", index + 1);
     }
-    let unready = async || {
+    let is_unready = async || {
         fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|readiness| readiness.status == 503)
     };
-    eventually("the removed node is unready", TIMEOUT, unready).await?;
+    eventually("the removed node is unready", TIMEOUT, is_unready).await?;
 
     let path = format!("/v1/realms/{}/clients", fixture.realm.id);
     let written = fixture.node(removed_index).admin.post(&path, &Realm::client_body("ghost")).await?;

@@ -41,8 +41,8 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     let dir = tempfile::tempdir()?;
     let file = dir.path().join("token");
     let mut interrupted = spawn_replace_command(fixture.node(admin_node), old, &file)?;
-    let written = async || fs::read_to_string(&file).ok().filter(|token| token.ends_with('\n'));
-    let token = eventually("the token is in its file", TIMEOUT, written).await?.0;
+    let read_token = async || fs::read_to_string(&file).ok().filter(|token| token.ends_with('\n'));
+    let token = eventually("the token is in its file", TIMEOUT, read_token).await?.0;
     ensure!(fs::metadata(&file)?.permissions().mode() & 0o777 == 0o600, "other users can read the token file");
     fixture.cluster.register_secret(token.split('.').nth(2).context("no secret")?);
     interrupted.kill().await?;
@@ -59,11 +59,11 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     ensure!(fs::read_to_string(&file)? == token, "another token was created, although the new node had joined");
 
     // The leader has committed the new membership; this node may be the last to receive it.
-    let without_old = async || {
+    let members_without_old = async || {
         let members = fixture.node(admin_node).status().await.ok()?["members"].as_array()?.clone();
         members.iter().all(|member| member["id"] != old).then_some(members)
     };
-    let (members, _) = eventually("the old member is gone", TIMEOUT, without_old).await?;
+    let (members, _) = eventually("the old member is gone", TIMEOUT, members_without_old).await?;
     ensure!(members.len() == 3 && members.iter().all(|member| member["voter"] == true), "{members:?}");
     let again =
         tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output())

@@ -143,10 +143,10 @@ async fn a_change_that_depends_on_a_hung_disk_is_rejected() -> Result<()> {
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let follower = (leader + 1) % 3;
     let stalled = (leader + 2) % 3;
-    let id = async |index| anyhow::Ok(fixture.node(index).status_number("node").await?.to_string());
-    let leader_id = id(leader).await?;
-    let follower_id = id(follower).await?;
-    let stalled_id = id(stalled).await?;
+    let node_id = async |index| anyhow::Ok(fixture.node(index).status_number("node").await?.to_string());
+    let leader_id = node_id(leader).await?;
+    let follower_id = node_id(follower).await?;
+    let stalled_id = node_id(stalled).await?;
     let flush_fault = FlushFault::inject(fixture.node(stalled), HANG).await?;
     let outputs = tokio::try_join!(
         run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &follower_id),
@@ -257,7 +257,7 @@ async fn a_leader_whose_disk_hangs_starts_its_handover_while_it_probes_a_hung_le
     if !can_trace()? {
         return Ok(());
     }
-    let hang = async |fixture: &mut Fixture, leader: usize| {
+    let hang_disk = async |fixture: &mut Fixture, leader: usize| {
         let flush_fault = FlushFault::inject_into_log(fixture.node(leader), HANG).await?;
         let release = async {
             let result = wait_for_log(fixture.node(leader), HANDOVER_STARTED).await;
@@ -268,5 +268,5 @@ async fn a_leader_whose_disk_hangs_starts_its_handover_while_it_probes_a_hung_le
         let (_, result) = tokio::join!(fixture.cluster.create_client(leader, &fixture.realm, "stalled"), release);
         result
     };
-    expect_log_during_probe(HANDOVER_STARTED, hang).await
+    expect_log_during_probe(HANDOVER_STARTED, hang_disk).await
 }

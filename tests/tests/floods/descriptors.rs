@@ -26,8 +26,8 @@ fn cpu_seconds(pid: &str) -> Result<u64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
     let after = stat.rsplit(')').next().context("stat")?;
     let fields: Vec<&str> = after.split_whitespace().collect();
-    let ticks = |index: usize| fields.get(index).and_then(|field| field.parse::<u64>().ok()).context("no ticks");
-    Ok((ticks(11)? + ticks(12)?) / 100)
+    let parse_ticks = |index: usize| fields.get(index).and_then(|field| field.parse::<u64>().ok()).context("no ticks");
+    Ok((parse_ticks(11)? + parse_ticks(12)?) / 100)
 }
 
 /// Finds the ID of the process that runs with this configuration file.
@@ -65,8 +65,8 @@ async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_sta
     let open = fs::read_dir(format!("/proc/{pid}/fd"))?.count();
     // A connection that is evicted for a new one takes a moment to close.
     let open_connections = async || fixture.metric("woad_connections_open", &[("listener", "https")]).await.ok();
-    let within_limit = async || open_connections().await.filter(|open| *open <= HTTPS_CONNECTION_SLOTS);
-    let connections = eventually("connections keep to their places", TIMEOUT, within_limit).await?.0;
+    let count_within_limit = async || open_connections().await.filter(|open| *open <= HTTPS_CONNECTION_SLOTS);
+    let connections = eventually("connections keep to their places", TIMEOUT, count_within_limit).await?.0;
     println!("{open} of {FILE_LIMIT} files are open, {connections} of them connections at https");
     ensure!(u64::try_from(open)? < FILE_LIMIT - 500, "Raft and the database have no descriptors left: {open}");
     let before = writers.count();

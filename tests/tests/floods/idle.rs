@@ -78,7 +78,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
         anyhow::Ok(connections)
     };
     // The limit holds at every instant, so it is checked throughout the flood and once more after it.
-    let within_limit = async || {
+    let ensure_within_limit = async || {
         for node in &fixture.cluster.nodes {
             let open = read_metric(node, "woad_connections_open", &[("listener", "peer")]).await?;
             ensure!(open <= MAX_AT_PEER_PORT, "node {}: {open} connections at its peer port", node.index + 1);
@@ -87,7 +87,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     };
     let watch = async {
         loop {
-            if let Err(error) = within_limit().await {
+            if let Err(error) = ensure_within_limit().await {
                 return error;
             }
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
@@ -97,9 +97,9 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
         flood_connections = flood => flood_connections?,
         error = watch => return Err(error),
     };
-    within_limit().await?;
-    let written = async || Some(writers.count()).filter(|count| *count > 0);
-    let before = eventually("a write succeeds under the flood", TIMEOUT, written).await?.0;
+    ensure_within_limit().await?;
+    let successful_writes = async || Some(writers.count()).filter(|count| *count > 0);
+    let before = eventually("a write succeeds under the flood", TIMEOUT, successful_writes).await?.0;
 
     // A member restarts during the flood, and its connections must get through.
     let stop = Arc::new(AtomicBool::new(false));

@@ -25,12 +25,12 @@ async fn whole_domain_is_read_in_pages_with_primary_groups_and_without_referrals
     samba: &Samba,
 ) -> Result<()> {
     let count = quick_or_full(12, 2500);
-    let plain = |number| {
+    let user_entry = |number| {
         format!(
             "dn: CN=p{number},{USERS_DN}\nobjectClass: user\nsAMAccountName: p{number}\nuserAccountControl: 544\n\n"
         )
     };
-    samba.modify(&(0..count).map(plain).collect::<String>())?;
+    samba.modify(&(0..count).map(user_entry).collect::<String>())?;
     samba.modify(
         &[
             Samba::user_ldif(r"Müller\, Jö (guest)", "jo"),

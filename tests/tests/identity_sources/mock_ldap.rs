@@ -23,14 +23,17 @@ fn encode_ber(tag: u8, content: &[u8]) -> Vec<u8> {
 }
 
 fn encode_entry(dn: &str, attributes: &[(&str, Vec<String>)]) -> Vec<u8> {
-    let attribute = |(name, values): &(&str, Vec<String>)| {
+    let encode_attribute = |(name, values): &(&str, Vec<String>)| {
         let values: Vec<u8> = values.iter().flat_map(|value| encode_ber(4, value.as_bytes())).collect();
         encode_ber(0x30, &[encode_ber(4, name.as_bytes()), encode_ber(0x31, &values)].concat())
     };
     encode_ber(
         0x64,
-        &[encode_ber(4, dn.as_bytes()), encode_ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())]
-            .concat(),
+        &[
+            encode_ber(4, dn.as_bytes()),
+            encode_ber(0x30, &attributes.iter().flat_map(encode_attribute).collect::<Vec<_>>()),
+        ]
+        .concat(),
     )
 }
 
@@ -46,10 +49,10 @@ fn search_entries(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
             [("cn", vec!["atlas".to_owned()]), ("member", Vec::new()), (&name, (from..to).map(dn).collect())];
         return vec![encode_entry("cn=atlas,dc=lab", &attributes)];
     }
-    let user = |number| {
+    let user_entry = |number| {
         encode_entry(&dn(number), &[("uid", vec![format!("p{number}")]), ("entryUUID", vec![number.to_string()])])
     };
-    if request.contains("inetOrgPerson") { (0..count).map(user).collect() } else { Vec::new() }
+    if request.contains("inetOrgPerson") { (0..count).map(user_entry).collect() } else { Vec::new() }
 }
 
 async fn serve(

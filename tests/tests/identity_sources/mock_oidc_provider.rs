@@ -141,10 +141,10 @@ impl MockProvider {
 
     /// Serves a discovery document under the given path prefix.
     pub(crate) fn publish_discovery(&self, prefix: &str, issuer: &str) {
-        let at = |path: &str| format!("{}/{path}", self.origin);
+        let url_for = |path: &str| format!("{}/{path}", self.origin);
         let document = json!({
-            "issuer": issuer, "authorization_endpoint": at("authorize"), "token_endpoint": at("token"), "jwks_uri": at("keys"),
-            "introspection_endpoint": at("introspect"),
+            "issuer": issuer, "authorization_endpoint": url_for("authorize"), "token_endpoint": url_for("token"), "jwks_uri": url_for("keys"),
+            "introspection_endpoint": url_for("introspect"),
         });
         self.set_response(&format!("{prefix}/.well-known/openid-configuration"), 200, document);
     }

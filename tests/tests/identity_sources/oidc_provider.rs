@@ -106,14 +106,14 @@ async fn id_token_needs_valid_issuer_audience_expiry_nonce_and_signature() -> Re
     for claims in invalid_claims {
         ensure!(!has_session(&provider.log_in(&fixture, "op", &merge(&mira_claims(), &claims)).await?.0), "{claims}");
     }
-    let unsigned = |claims: &Value| {
+    let unsigned_jwt = |claims: &Value| {
         [r#"{"alg":"none"}"#, &claims.to_string(), ""].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part)).join(".")
     };
     for is_signed in [true, false] {
         let mut browser = fixture.browser();
         let redirect = start_login(&fixture, &mut browser, "op").await?;
         let claims = provider.build_claims(&redirect, &mira_claims())?;
-        let token = if is_signed { sign_jwt(&generate_key()?, &claims)? } else { unsigned(&claims) };
+        let token = if is_signed { sign_jwt(&generate_key()?, &claims)? } else { unsigned_jwt(&claims) };
         browser.open(&provider.callback_url_with_token(&redirect, &token)?).await?;
         ensure!(!has_session(&browser));
     }
@@ -180,10 +180,10 @@ async fn nodes_start_while_a_provider_is_down_and_its_button_reports_the_outage(
     fixture.cluster.node_mut(0)?.start(None)?;
     fixture.cluster.node_mut(0)?.wait_until_ready().await?;
     fixture.sign_in("alice").await?;
-    let warns = async || {
+    let shows_warning = async || {
         page_contains(&fixture.browser().open("/login").await.ok()?, "University can't be reached").then_some(())
     };
-    eventually("the button says it", TIMEOUT, warns).await?;
+    eventually("the button says it", TIMEOUT, shows_warning).await?;
     ensure!(start_login(&fixture, &mut fixture.browser(), "op").await?.has_input("password"));
     fixture.cluster.finish().await
 }

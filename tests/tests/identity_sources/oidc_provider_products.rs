@@ -94,8 +94,8 @@ async fn users_without_a_verified_email_must_register_and_string_true_means_veri
 async fn github_has_no_id_token_and_identifies_users_by_number() -> Result<()> {
     let fixture = Fixture::new(1).await?;
     let provider = MockProvider::start(&fixture).await?;
-    let at = |path: &str| format!("{}/{path}", provider.origin);
-    let urls = json!({ "authorization_url": at("authorize"), "token_url": at("token"), "userinfo_url": at("user"), "newcomers": "create" });
+    let url_for = |path: &str| format!("{}/{path}", provider.origin);
+    let urls = json!({ "authorization_url": url_for("authorize"), "token_url": url_for("token"), "userinfo_url": url_for("user"), "newcomers": "create" });
     fixture.create_source("github", "github", &merge(&provider.settings(), &urls)).await?;
     let mut subs = Vec::new();
     for login in ["octocat", "renamed"] {

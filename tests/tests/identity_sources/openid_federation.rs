@@ -296,7 +296,7 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
     let federation = FederationFixture::new(1, "").await?;
     federation.fixture.update_realm_settings(&json!({ "federation_required_marks": SIRTFI })).await?;
     let claims_about = |subject: &MockEntity| json!({ "sub": subject.id, "trust_mark_type": SIRTFI });
-    let marked = |issuer: &MockEntity, extra: &Value| {
+    let trust_mark_claims = |issuer: &MockEntity, extra: &Value| {
         let trust_mark = issuer.sign("trust-mark+jwt", &merge(&claims_about(&federation.relying_party), extra))?;
         anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": trust_mark }] }))
     };
@@ -305,29 +305,38 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         &issuers,
         &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open_anchor.id, "jwks": federation.open_anchor.jwks() } } }),
     );
-    let delegated = |by: &MockEntity| {
+    let delegation_claim = |by: &MockEntity| {
         anyhow::Ok(
             json!({ "delegation": by.sign("trust-mark-delegation+jwt", &claims_about(&federation.intermediate))? }),
         )
     };
     for (anchor, sent) in [
         (&issuers, NULL),
-        (&NULL, marked(&federation.intermediate, &NULL)?),
-        (&issuers, marked(&federation.relying_party, &NULL)?),
-        (&issuers, marked(&MockEntity::new(&federation.server, "network")?, &NULL)?),
-        (&issuers, marked(&federation.intermediate, &claims_about(&federation.open_anchor))?),
-        (&issuers, marked(&federation.intermediate, &json!({ "exp": unix_now() - 1 }))?),
-        (&owned, marked(&federation.intermediate, &NULL)?),
-        (&owned, marked(&federation.intermediate, &delegated(&MockEntity::new(&federation.server, "open")?)?)?),
+        (&NULL, trust_mark_claims(&federation.intermediate, &NULL)?),
+        (&issuers, trust_mark_claims(&federation.relying_party, &NULL)?),
+        (&issuers, trust_mark_claims(&MockEntity::new(&federation.server, "network")?, &NULL)?),
+        (&issuers, trust_mark_claims(&federation.intermediate, &claims_about(&federation.open_anchor))?),
+        (&issuers, trust_mark_claims(&federation.intermediate, &json!({ "exp": unix_now() - 1 }))?),
+        (&owned, trust_mark_claims(&federation.intermediate, &NULL)?),
+        (
+            &owned,
+            trust_mark_claims(
+                &federation.intermediate,
+                &delegation_claim(&MockEntity::new(&federation.server, "open")?)?,
+            )?,
+        ),
     ] {
         federation.strict_anchor.publish(&[], anchor)?;
         federation.assert_rejected(&sent, "no trust mark").await?;
     }
     let soon = json!({ "exp": unix_now() + 300 });
     for (anchor, sent) in [
-        (&NULL, marked(&federation.strict_anchor, &soon)?),
-        (&issuers, marked(&federation.intermediate, &soon)?),
-        (&owned, marked(&federation.intermediate, &merge(&soon, &delegated(&federation.open_anchor)?))?),
+        (&NULL, trust_mark_claims(&federation.strict_anchor, &soon)?),
+        (&issuers, trust_mark_claims(&federation.intermediate, &soon)?),
+        (
+            &owned,
+            trust_mark_claims(&federation.intermediate, &merge(&soon, &delegation_claim(&federation.open_anchor)?))?,
+        ),
     ] {
         federation.strict_anchor.publish(&[], anchor)?;
         ensure!(

@@ -107,9 +107,9 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
         federation.server.put("/own", federation.build_metadata(&national, half..2 * half, DAY)?),
     ];
     let certificates = format!("{}{}", federation.signer.certificate, national.certificate);
-    let sources = |numbers: [u8; 2]| json!({ "metadata_urls": format!("{} {}\n{} {}", urls[0], numbers[0], urls[1], numbers[1]), "metadata_certificates": certificates });
+    let metadata_settings = |numbers: [u8; 2]| json!({ "metadata_urls": format!("{} {}\n{} {}", urls[0], numbers[0], urls[1], numbers[1]), "metadata_certificates": certificates });
     let bad_request =
-        json!({ "id": "fed", "preset": "edugain", "settings": federation.build_settings(&sources([1, 1])) });
+        json!({ "id": "fed", "preset": "edugain", "settings": federation.build_settings(&metadata_settings([1, 1])) });
     let response = fixture.call("POST", "/identity-managers", &bad_request).await?;
     ensure!(
         response.status == 409
@@ -120,7 +120,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
 
     std::fs::write(format!("/proc/{}/clear_refs", node.process_id()?), "5")?;
     let before = read_memory_kib(node.process_id()?, "VmRSS")?;
-    let report = federation.create_source(&sources([1, 2])).await?;
+    let report = federation.create_source(&metadata_settings([1, 2])).await?;
     ensure!(report["created"] == 2 * half && report["fault"] == "", "{report}");
     ensure!(page_contains(&fixture.browser().open("/login/with/fed").await?, "Type a few letters"));
     let extra = (read_memory_kib(node.process_id()?, "VmHWM")? - before) / 1024;
@@ -129,23 +129,23 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
 
     // Scheduled loads, which find nothing new.
     fixture.update_source("fed", &json!({ "sync_every": "1s" })).await?;
-    let loads =
+    let count_loads =
         async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
-    let after = async |count: u64| {
-        eventually("it is loaded", TIMEOUT, async || (loads().await.ok()? >= count).then_some(())).await
+    let wait_for_loads = async |count: u64| {
+        eventually("it is loaded", TIMEOUT, async || (count_loads().await.ok()? >= count).then_some(())).await
     };
-    after(5).await?;
-    let state =
+    wait_for_loads(5).await?;
+    let sync_state =
         async || anyhow::Ok(fixture.call("GET", "/identity-managers/fed", &Value::Null).await?.json()?["sync"].clone());
-    let stored = state().await?;
+    let stored = sync_state().await?;
     // The node also writes audit checkpoints and statistics by itself, but not with every load.
     let writes_nothing = async || {
         let applied = node.status_number("applied").await.ok()?;
-        after(loads().await.ok()? + 3).await.ok()?;
+        wait_for_loads(count_loads().await.ok()? + 3).await.ok()?;
         (node.status_number("applied").await.ok()? == applied).then_some(())
     };
     eventually("three loads in a row write nothing", TIMEOUT, writes_nothing).await?;
-    ensure!(state().await? == stored, "an unchanged federation was written");
+    ensure!(sync_state().await? == stored, "an unchanged federation was written");
     fixture.update_source("fed", &json!({ "sync_every": "0" })).await?;
 
     for (document, needle) in [
@@ -226,15 +226,16 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     )?;
     ensure!(post_cross_site(fixture, &mut browser, &from_another).await?.response()?.status == 403);
 
-    let listed = async |query: &str| fixture.browser().open(&format!("/saml/idps?q={query}")).await?.response()?.json();
+    let search_idps =
+        async |query: &str| fixture.browser().open(&format!("/saml/idps?q={query}")).await?.response()?.json();
     ensure!(
-        listed("casberg").await?[0]["entityId"] == entity_id(2)
-            && listed("borberg").await? == json!([])
+        search_idps("casberg").await?[0]["entityId"] == entity_id(2)
+            && search_idps("borberg").await? == json!([])
             && federation.can_select(1).await?
     );
     fixture.update_source("fed", &json!({ "categories": "sirtfi" })).await?;
     ensure!(
-        listed("").await?.as_array().map(Vec::len) == Some(1)
+        search_idps("").await?.as_array().map(Vec::len) == Some(1)
             && !federation.can_select(9).await?
             && federation.can_select(2).await?
     );
@@ -272,16 +273,16 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     federation.fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
     federation.fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     sign_in(&federation.fixture, 5, &federation.key, &[(EPPN, "mira@u5.example")]).await?;
-    let expires_soon = async || {
+    let load_expiring = async || {
         publish(&federation, 5, 3).ok()?;
         (federation.fixture.sync("fed").await.ok()?["fault"] == "").then_some(())
     };
-    eventually("metadata that end soon are loaded", TIMEOUT, expires_soon).await?;
+    eventually("metadata that end soon are loaded", TIMEOUT, load_expiring).await?;
     federation.wait_until_selectable(5, false).await?;
     federation.wait_until_selectable(4, true).await?;
-    let warns = async || {
+    let shows_warning = async || {
         federation.fixture.woadctl("source list").ok()?.contains("its metadata could not be loaded").then_some(())
     };
-    eventually("the list reports the expired metadata", TIMEOUT, warns).await?;
+    eventually("the list reports the expired metadata", TIMEOUT, shows_warning).await?;
     federation.fixture.cluster.finish().await
 }

@@ -106,8 +106,8 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
         ensure!(page_contains(&log_in_at_idp(&fixture, 0, &key, &sent).await?.1, "more than one person"), "{sent:?}");
     }
     let node = fixture.cluster.node(0)?;
-    let logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
-    eventually("both denials are in the log", TIMEOUT, logged).await?;
+    let are_denials_logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
+    eventually("both denials are in the log", TIMEOUT, are_denials_logged).await?;
     ensure!(
         page_contains(&log_in_at_idp(&fixture, 0, &key, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
         "a transient NameID was accepted"

@@ -117,8 +117,9 @@ impl Fixture {
     pub(crate) async fn from_cluster(mut cluster: Cluster, path: &str) -> Result<Self> {
         let running_nodes = cluster.running_nodes();
         let node_index = (cluster.wait_for_leader(&running_nodes).await? + 1) % running_nodes.len();
-        let names = |node: &Node| [format!("{HOST}:{}", node.https_address.port()), node.https_address.to_string()];
-        let hosts = [HOST.to_owned()].into_iter().chain(cluster.nodes.iter().flat_map(names));
+        let host_names =
+            |node: &Node| [format!("{HOST}:{}", node.https_address.port()), node.https_address.to_string()];
+        let hosts = [HOST.to_owned()].into_iter().chain(cluster.nodes.iter().flat_map(host_names));
         let realm = Realm { id: "main".to_owned(), issuer: format!("https://{HOST}{path}") };
         let hosts = hosts.collect::<Vec<_>>();
         let settings = json!({ "access_token_alg": "RS256" });

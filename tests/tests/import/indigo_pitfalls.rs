@@ -94,8 +94,8 @@ async fn second_run_adds_new_records_and_reverts_nothing() -> Result<()> {
 #[tokio::test]
 async fn ids_are_preserved_and_conflicts_are_reported() -> Result<()> {
     let Some(site) = IndigoFixture::new(1).await? else { return Ok(()) };
-    let id = |number: u8| format!("aaaaaaaa-0000-4000-8000-{number:012}");
-    site.fixture.call("POST", "/users", &json!({ "id": id(3), "user_name": "earlier" })).await?;
+    let user_id = |number: u8| format!("aaaaaaaa-0000-4000-8000-{number:012}");
+    site.fixture.call("POST", "/users", &json!({ "id": user_id(3), "user_name": "earlier" })).await?;
     let report = site.import().await?;
     report.assert_line("not carried", &["iam_account 3, bert"])?;
     report.assert_line("not carried", &["iam_account 9, odd", "is not replaced"])?;
@@ -105,7 +105,7 @@ async fn ids_are_preserved_and_conflicts_are_reported() -> Result<()> {
         "the user must not get Bert's role or groups: {earlier}"
     );
     for (name, number) in [("mira", 2), ("twin1", 12), ("twin2", 13)] {
-        assert_eq!(site.fixture.fetch_subject(name).await?, id(number));
+        assert_eq!(site.fixture.fetch_subject(name).await?, user_id(number));
     }
     site.fixture.cluster.finish().await
 }

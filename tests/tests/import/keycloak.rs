@@ -40,8 +40,8 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     let app = TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential);
     let discovery = endpoint.get("/realms/x/.well-known/openid-configuration").await?.expect_status(200)?.json()?;
     assert_eq!(discovery["issuer"], "https://iam.test/realms/x");
-    let discovered = |name: &str| as_text(&discovery[name]).trim_start_matches("https://iam.test").to_owned();
-    let by_discovery = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri"].map(discovered);
+    let endpoint_path = |name: &str| as_text(&discovery[name]).trim_start_matches("https://iam.test").to_owned();
+    let by_discovery = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri"].map(endpoint_path);
     for [authorize, token, userinfo, keys] in [
         by_discovery,
         ["auth", "token", "userinfo", "certs"].map(|endpoint_name| format!("{OIDC_PATH}/{endpoint_name}")),

@@ -71,8 +71,8 @@ impl VoFixture {
         let fixture = Fixture::from_cluster(cluster, "").await?;
         let report = import(&fixture, &old_database, "").await?;
         pki.create_vo(fixture.admin(), &fixture.realm).await?;
-        let listens = async || TcpStream::connect(("127.0.0.1", port)).await.ok().map(drop);
-        eventually("a VOMS listener", Duration::from_secs(10), listens).await?;
+        let is_listening = async || TcpStream::connect(("127.0.0.1", port)).await.ok().map(drop);
+        eventually("a VOMS listener", Duration::from_secs(10), is_listening).await?;
         Ok(Some(Self { fixture, report, pki, port, second_ca }))
     }
 

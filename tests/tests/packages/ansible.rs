@@ -60,7 +60,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     fs::write(share.join("inventory"), inventory.concat())?;
     fs::copy(repository_root().join("deploy/ansible.yml"), share.join("ansible.yml"))?;
     fs::copy(find_package(".deb")?, share.join("woad.deb"))?;
-    let play = || -> Result<Output> {
+    let run_playbook = || -> Result<Output> {
         let args = ["-v", "-i", "inventory", "ansible.yml", "-e", "package=woad.deb", "-e"];
         let mut command = Command::new("ansible-playbook");
         command.args(args).arg(format!("service={SERVICE_HOST_NAME}")).current_dir(&share);
@@ -70,7 +70,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
 
     let stop = Arc::new(AtomicBool::new(false));
     let watch = watch_command_lines(Arc::clone(&stop), TOKEN_PREFIX);
-    let output = play()?;
+    let output = run_playbook()?;
     stop.store(true, Ordering::Relaxed);
     let log = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     ensure!(output.status.success(), "{log}");
@@ -92,7 +92,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     ensure!(status.contains("2 voters"), "{status}");
 
     if woad_tests::quick_or_full(false, true) {
-        let again = play()?;
+        let again = run_playbook()?;
         let log = String::from_utf8_lossy(&again.stdout);
         ensure!(again.status.success() && log.matches("changed=0").count() == HOSTS, "{log}");
     }

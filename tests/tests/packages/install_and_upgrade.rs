@@ -95,8 +95,8 @@ async fn replace_host(hosts: &mut HostNetwork) -> Result<()> {
     hosts.boot_host().await?.run(&format!("{INSTALL} /srv/newer.deb"))?;
     let replacing = hosts.host(1)?.spawn("woadctl cluster replace 3 --yes --destroyed --token-file /srv/token")?;
     let token = hosts.share_dir().join("token");
-    let written = async || std::fs::read_to_string(&token).ok().filter(|token| token.ends_with('\n'));
-    eventually("there is a token", Duration::from_secs(20), written).await?;
+    let read_token = async || std::fs::read_to_string(&token).ok().filter(|token| token.ends_with('\n'));
+    eventually("there is a token", Duration::from_secs(20), read_token).await?;
     hosts.host(4)?.run(&format!("woadctl setup --join-token-file /srv/token {CERTIFICATE}"))?;
     let replaced = replacing.wait_with_output()?;
     ensure!(replaced.status.success(), "{}", String::from_utf8_lossy(&replaced.stderr));
@@ -123,8 +123,8 @@ async fn wait_until_healthy(admin: &AdminClient) -> Result<()> {
 /// Checks that an upgrade stops if one node becomes unresponsive while another restarts, and continues only once that
 /// node is back.
 async fn upgrade(hosts: &HostNetwork) -> Result<()> {
-    let programs = async |host: usize| hosts.host(host)?.admin().get_json("/v1/cluster/programs").await;
-    let restarted = |programs: &Value| -> Option<Vec<u64>> {
+    let fetch_programs = async |host: usize| hosts.host(host)?.admin().get_json("/v1/cluster/programs").await;
+    let restarted_nodes = |programs: &Value| -> Option<Vec<u64>> {
         let nodes = json_at(programs, "/nodes").as_array()?.iter();
         Some(
             nodes
@@ -153,8 +153,8 @@ async fn upgrade(hosts: &HostNetwork) -> Result<()> {
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal CONT woad")?;
     ensure!(output.status.code() == Some(1) && message.contains("run the same command again"), "{message}");
     wait_until_healthy(&watch).await?;
-    let versions = programs(second).await?;
-    ensure!(restarted(&versions) == Some(vec![u64::try_from(first)?]), "{versions}");
+    let versions = fetch_programs(second).await?;
+    ensure!(restarted_nodes(&versions) == Some(vec![u64::try_from(first)?]), "{versions}");
 
     let upgraded = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
     ensure!(json_at(&upgraded, "/restarted").as_array().is_some_and(|nodes| nodes.len() == 2), "{upgraded}");

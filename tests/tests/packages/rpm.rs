@@ -21,8 +21,8 @@ fn list_files(program: &str, args: &[&str], package: &Path) -> Result<BTreeSet<S
     let paths = text.lines().filter_map(|line| line.split_whitespace().next_back());
     let paths = paths.map(|path| path.trim_start_matches('.').replace("zsh/vendor-completions", "zsh/site-functions"));
     // Each format names the licence file differently, and needrestart is specific to Debian.
-    let common = |path: &String| !path.ends_with('/') && !path.ends_with("/copyright") && !path.starts_with("/etc/");
-    Ok(paths.filter(common).collect())
+    let is_common = |path: &String| !path.ends_with('/') && !path.ends_with("/copyright") && !path.starts_with("/etc/");
+    Ok(paths.filter(is_common).collect())
 }
 
 async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {

@@ -64,8 +64,12 @@ async fn write_config(fixture: &Fixture) -> Result<()> {
     for name in quick_or_full(&SIMILAR_OPERATIONS[..], &[]) {
         lines.entry((*name).to_owned()).or_default().push_str("phases.coverage.enabled = false\n");
     }
-    let entry = |(name, lines): (&String, &String)| format!("[[operations]]\ninclude-name = '{name}'\n{lines}");
-    Ok(std::fs::write(fixture.dir.path().join("schemathesis.toml"), lines.iter().map(entry).collect::<String>())?)
+    let format_operation =
+        |(name, lines): (&String, &String)| format!("[[operations]]\ninclude-name = '{name}'\n{lines}");
+    Ok(std::fs::write(
+        fixture.dir.path().join("schemathesis.toml"),
+        lines.iter().map(format_operation).collect::<String>(),
+    )?)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -82,8 +82,8 @@ impl Fixture {
         let realm = Realm::create(admin, "main", &hosts, json!({})).await?;
         let user = TestUser::create(admin, &realm, "alice").await?;
         cluster.register_secret(&user.password);
-        let pem = |name: &str| fs::read_to_string(pki_dir().join(name));
-        let identity = pem("user.cert.pem")? + &pem("user.key.pem")?;
+        let read_pem = |name: &str| fs::read_to_string(pki_dir().join(name));
+        let identity = read_pem("user.cert.pem")? + &read_pem("user.key.pem")?;
         let ca = cluster.ca.pem();
         let https = HttpsEndpoint::with_source_ip(USER_IP, proxy.0, ca, None)?;
         let certificates = HttpsEndpoint::with_source_ip(USER_IP, proxy.1, ca, Some(&identity))?;

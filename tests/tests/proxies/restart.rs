@@ -96,13 +96,13 @@ async fn create_clients(
 ) -> Result<Vec<Arc<RefreshingClient>>> {
     let application = fixture.register_application(id, kind).await?;
     let tokens = fixture.collect_refresh_tokens(&application, count).await?;
-    let client = |token| {
+    let build_client = |token| {
         let application = application.clone();
         let endpoint = fixture.https.clone();
         let refreshes = AtomicU64::new(0);
         Arc::new(RefreshingClient { application, endpoint, token, refreshes })
     };
-    Ok(tokens.into_iter().map(client).collect())
+    Ok(tokens.into_iter().map(build_client).collect())
 }
 
 /// Starts the refresh loop of each client.

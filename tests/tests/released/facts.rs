@@ -110,12 +110,12 @@ impl ReleaseFacts {
     ) -> Result<()> {
         let release = self.release;
         let realm = self.get_string("/realm")?;
-        let lines =
+        let parse_lines =
             |text: &str| -> Result<Vec<Value>> { text.lines().map(|line| Ok(serde_json::from_str(line)?)).collect() };
-        let exported = lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;
+        let exported = parse_lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;
         check_compatible(
             &Value::Array(exported),
-            &Value::Array(lines(&read_text(release, "export.jsonl")?)?),
+            &Value::Array(parse_lines(&read_text(release, "export.jsonl")?)?),
             "export",
         )?;
         for (file, path) in RECORDED_RESPONSES {

@@ -22,7 +22,7 @@ pub(crate) fn inlined_paths(document: &Value) -> Result<Value> {
 /// When the document has no schemas.
 pub(crate) fn schema_properties(document: &Value) -> Result<Value> {
     let all_schemas = document.pointer("/components/schemas").and_then(Value::as_object).context("no schemas")?;
-    let properties = |schema: &Value| -> Value {
+    let property_names = |schema: &Value| -> Value {
         schema
             .get("properties")
             .and_then(Value::as_object)
@@ -30,7 +30,7 @@ pub(crate) fn schema_properties(document: &Value) -> Result<Value> {
             .flat_map(|fields| fields.keys().cloned())
             .collect()
     };
-    Ok(all_schemas.iter().map(|(name, schema)| (name.clone(), properties(schema))).collect())
+    Ok(all_schemas.iter().map(|(name, schema)| (name.clone(), property_names(schema))).collect())
 }
 
 fn inline_refs<'a>(part: &'a Value, document: &'a Value, ancestors: &mut Vec<&'a str>) -> Result<Value> {

@@ -83,12 +83,13 @@ fn parse_rows(page: &str) -> Vec<Vec<String>> {
 
 /// Asserts that every old row is still present, comparing only the given cells.
 fn assert_rows_kept(current: &str, previous: &str, cells: &[usize]) -> Result<()> {
-    let key = |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
-    let current: Vec<Vec<String>> = parse_rows(current).iter().map(|row| key(row)).collect();
+    let select_cells =
+        |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
+    let current: Vec<Vec<String>> = parse_rows(current).iter().map(|row| select_cells(row)).collect();
     let previous = parse_rows(previous);
     ensure!(previous.len() > 10, "cannot parse the released page");
     for row in previous {
-        ensure!(current.contains(&key(&row)), "removed or changed: {:?}", key(&row));
+        ensure!(current.contains(&select_cells(&row)), "removed or changed: {:?}", select_cells(&row));
     }
     Ok(())
 }

@@ -152,7 +152,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let dir = tempfile::TempDir::with_prefix("woad-damaged-")?;
     let [earlier, target, old_bundle, bundle] =
         ["earlier", "backups", "old.json", "new.json"].map(|name| dir.path().join(name));
-    let text = |path: &Path| path.to_str().map(str::to_owned).context("the path is not UTF-8");
+    let to_text = |path: &Path| path.to_str().map(str::to_owned).context("the path is not UTF-8");
     let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
     cluster.hide_info_logs();
     fs::write(&old_bundle, &cluster.recovery_bundle)?;
@@ -160,30 +160,33 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let realm = cluster.create_realm(0, json!({})).await?;
     let user = TestUser::create(&node.admin, &realm, "anna").await?;
     let application = TestApplication::register(&node.admin, &realm, "portal", ClientType::Public).await?;
-    woadctl_ok(node, &["backup", "create", "--new", "--to", &text(&earlier)?]).await?;
+    woadctl_ok(node, &["backup", "create", "--new", "--to", &to_text(&earlier)?]).await?;
 
     // Rotate the key, then create a backup with two log segments under the new key.
-    woadctl_ok(node, &["cluster", "rotate-key", "--bundle", &text(&bundle)?]).await?;
+    woadctl_ok(node, &["cluster", "rotate-key", "--bundle", &to_text(&bundle)?]).await?;
     let poll = async || node.status().await.ok()?.get("rotations")?.as_array()?.is_empty().then_some(());
     eventually("the cluster key is rotated", ROTATION_TIMEOUT, poll).await?;
     let from = operator::create_target(&target)?;
     woadctl_ok(node, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
     let name = wait_for_new_backup(node, &[from], 0).await?.remove(0);
-    let segments = || read_dir_contents(&target).ok().map(|files| files.keys().filter(|path| is_segment(path)).count());
+    let count_segments =
+        || read_dir_contents(&target).ok().map(|files| files.keys().filter(|path| is_segment(path)).count());
     for id in ["one", "two"] {
-        let before = segments();
+        let before = count_segments();
         create_client(node, &realm, id).await?;
-        eventually("the log has another piece", SAVE_TIMEOUT, async || segments().filter(|now| Some(*now) > before))
-            .await?;
+        eventually("the log has another piece", SAVE_TIMEOUT, async || {
+            count_segments().filter(|now| Some(*now) > before)
+        })
+        .await?;
         wait_until_saved(node, &[from]).await?;
     }
     // Add a second backup next to the one from before the rotation.
-    woadctl_ok(node, &["backup", "create", "--to", &text(&earlier)?]).await?;
-    let both = wait_for_new_backup(node, &[&text(&earlier)?], 1).await?;
+    woadctl_ok(node, &["backup", "create", "--to", &to_text(&earlier)?]).await?;
+    let both = wait_for_new_backup(node, &[&to_text(&earlier)?], 1).await?;
     for (name, bundle, opens) in
         [(&both[0], &old_bundle, true), (&both[0], &bundle, true), (&both[1], &old_bundle, false)]
     {
-        let verify = ["backup", "verify", name, "--from", &text(&earlier)?, "--bundle", &text(bundle)?];
+        let verify = ["backup", "verify", name, "--from", &to_text(&earlier)?, "--bundle", &to_text(bundle)?];
         let output = woadctl(node, &verify).await?;
         ensure!(output.status.success() == opens, "{}: {}", verify.join(" "), combined_output(&output));
     }
@@ -219,7 +222,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let own_uid = fs::metadata(&data)?.uid();
     change_owner(&data, SERVICE_UID)?;
     let owner = fs::metadata(&data)?.uid();
-    let restored = restore(node, &text(&earlier)?, &bundle, &["--without", &both[1]])?;
+    let restored = restore(node, &to_text(&earlier)?, &bundle, &["--without", &both[1]])?;
     ensure!(restored.status.success(), "{}", combined_output(&restored));
     for path in read_dir_contents(&data)?.keys() {
         ensure!(fs::metadata(path)?.uid() == owner, "{} belongs to another user", path.display());

@@ -122,8 +122,9 @@ fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, unt
 async fn list_user_names(cluster: &Cluster, realm: &Realm, file: &Path) -> Result<BTreeSet<String>> {
     woadctl_ok(cluster.node(4)?, &["export", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await?;
     let text = fs::read_to_string(file)?;
-    let name = |line: &str| Some(serde_json::from_str::<Value>(line).ok()?.get("user_name")?.as_str()?.to_owned());
-    Ok(text.lines().filter_map(name).collect())
+    let parse_user_name =
+        |line: &str| Some(serde_json::from_str::<Value>(line).ok()?.get("user_name")?.as_str()?.to_owned());
+    Ok(text.lines().filter_map(parse_user_name).collect())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -268,8 +269,8 @@ async fn assert_old_member_rejected(cluster: &mut Cluster, data: std::path::Path
     let target = cluster.add_node(NodeSpec { data_dir: Some(data), ..NodeSpec::loopback()? })?;
     cluster.node_mut(target)?.start(None)?;
     let old = cluster.node(target)?;
-    let rejected = async || old.log().contains("now belongs to another cluster").then_some(());
-    eventually("the old node meets the new cluster", TIMEOUT, rejected).await?;
+    let is_rejected = async || old.log().contains("now belongs to another cluster").then_some(());
+    eventually("the old node meets the new cluster", TIMEOUT, is_rejected).await?;
     ensure!(old.admin.get("/readyz").await?.status == 503, "a node of the old cluster is ready");
     let members = cluster.node(0)?.status().await?;
     ensure!(members.get("members").and_then(Value::as_array).is_some_and(|all| all.len() == 5), "{members}");

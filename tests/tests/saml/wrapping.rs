@@ -24,13 +24,13 @@ fn insert_after_issuer(element: &str, content: &str) -> Result<String> {
 /// position where a verifier might find it.
 fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
     let (signature, bare) = split_signature(genuine)?;
-    let in_object =
+    let wrap_in_object =
         |content: &str| signature.replace(SIGNATURE_END, &format!("<ds:Object>{content}</ds:Object>{SIGNATURE_END}"));
     let contents = [
         signature.clone(),
         signature.replace(SIGNATURE_END, &format!("{bare}{SIGNATURE_END}")),
-        in_object(&bare),
-        in_object(genuine),
+        wrap_in_object(&bare),
+        wrap_in_object(genuine),
         format!("{bare}{signature}"),
         format!("{signature}<a:Advice>{bare}</a:Advice>"),
         format!("<a:Advice>{genuine}</a:Advice>"),

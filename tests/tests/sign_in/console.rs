@@ -49,8 +49,8 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
     // Kill the leader as soon as the administrator has created a group, when much of the work is still ahead.
     let kill_leader = async {
         let group = format!("{realm_path}/groups/name:reactor");
-        let exists = async || call_admin(&admin, "GET", &group, &Value::Null).await.ok();
-        eventually("the group is made", TIMEOUT, exists).await?;
+        let group_exists = async || call_admin(&admin, "GET", &group, &Value::Null).await.ok();
+        eventually("the group is made", TIMEOUT, group_exists).await?;
         let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
         cluster.node_mut(leader)?.kill().await?;
         anyhow::Ok(leader)

@@ -40,8 +40,8 @@ impl DevServer {
         command.env("WOAD_OPERATIONS_SOCKET", "/nowhere/woad.sock").env("TMPDIR", dir.path());
         let process = command.stdin(Stdio::null()).stdout(Stdio::null()).kill_on_drop(true).spawn()?;
         let this = Self { dir, process };
-        let written = async || this.env_file().exists().then_some(());
-        eventually("woad dev writes its variables", START_TIMEOUT, written).await?;
+        let has_env_file = async || this.env_file().exists().then_some(());
+        eventually("woad dev writes its variables", START_TIMEOUT, has_env_file).await?;
         Ok(this)
     }
 

@@ -126,7 +126,7 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
     });
     let read_scope = "openid profile email offline_access storage.read:/river";
     let write_scope = "openid compute.create compute.cancel storage.modify:/river";
-    let name = |name: &str| json!({"client_name": name, "contacts": ["ops@grid.example"]});
+    let client_metadata = |name: &str| json!({"client_name": name, "contacts": ["ops@grid.example"]});
     let native = json!({"client_name": "Terminal", "token_endpoint_auth_method": "none"});
     let device = json!({
         "client_name": "Grid tools",
@@ -151,7 +151,7 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
         "password": alice.password,
         "new_user": new_user.user_name,
         "reader": register_client(&cluster, &realm, "reader", read_scope, client_details).await?,
-        "worker": register_client(&cluster, &realm, "worker", write_scope, name("Job runner")).await?,
+        "worker": register_client(&cluster, &realm, "worker", write_scope, client_metadata("Job runner")).await?,
         "native": register_client(&cluster, &realm, "native", "openid profile", native).await?,
         "user_code": codes["user_code"],
         "link": create_link(&cluster, &format!("{path}/users/{}/set-password-link", alice.id), &json!({})).await?,

@@ -57,17 +57,17 @@ impl OidcAgent {
         command.args(["--flow=device", "--pw-env=PASSWORD", "--confirm-yes", "--prompt=none", "--no-url-call"]);
         command.arg(format!("--scope={SCOPE}")).args(options);
         let mut generator = command.stdout(output.try_clone()?).stderr(output).spawn()?;
-        let printed = || fs::read_to_string(&path).unwrap_or_default();
+        let read_output = || fs::read_to_string(&path).unwrap_or_default();
 
         let pattern = Regex::new(r"\b[B-Z]{4}-[B-Z]{4}\b")?;
-        let find_code = async || pattern.find(&printed()).map(|code| code.as_str().to_owned());
-        let (code, _) = eventually("the agent shows a code", TIMEOUT, find_code).await.with_context(printed)?;
+        let find_code = async || pattern.find(&read_output()).map(|code| code.as_str().to_owned());
+        let (code, _) = eventually("the agent shows a code", TIMEOUT, find_code).await.with_context(read_output)?;
         let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
         let page = browser.open(&format!("/device?user_code={code}")).await?;
         let page = browser.log_in(page, &fixture.user.user_name, &fixture.user.password).await?;
         browser.approve_consent(page).await?;
-        let status = tokio::time::timeout(TIMEOUT, generator.wait()).await.with_context(printed)??;
-        ensure!(status.success() && !printed().contains("Error"), "oidc-gen failed: {}", printed());
+        let status = tokio::time::timeout(TIMEOUT, generator.wait()).await.with_context(read_output)??;
+        ensure!(status.success() && !read_output().contains("Error"), "oidc-gen failed: {}", read_output());
         Ok(())
     }
 
@@ -121,9 +121,9 @@ async fn oidc_agent_registers_uses_the_device_flow_refreshes_and_narrows_scopes(
         let narrow = claims["scope"] == "storage.read:/data" && claims["aud"] == "https://storage.example.org";
         ensure!(narrow, "{account}: {claims}");
     }
-    let clients = async || admin.get_json(&format!("{path}/clients")).await;
-    let before = clients().await?["clients"].as_array().map(Vec::len);
+    let list_clients = async || admin.get_json(&format!("{path}/clients")).await;
+    let before = list_clients().await?["clients"].as_array().map(Vec::len);
     agent.remove_account("registered").await?;
-    ensure!(clients().await?["clients"].as_array().map(Vec::len) < before, "the client is left behind");
+    ensure!(list_clients().await?["clients"].as_array().map(Vec::len) < before, "the client is left behind");
     fixture.finish().await
 }

@@ -137,9 +137,9 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     ensure!(unsolicited.contains("<saml:Audience>urn:shop<") && !unsolicited.contains("InResponseTo"), "{unsolicited}");
     ensure!(decode_response(&browser.open(&reply).await?).is_err());
 
-    let twin = || json!({ "saml_metadata": sp_metadata("shop", &key, false) });
+    let twin_body = || json!({ "saml_metadata": sp_metadata("shop", &key, false) });
     ensure!(
-        create_client(&fixture, "twin", twin())
+        create_client(&fixture, "twin", twin_body())
             .await?
             .expect_status(400)?
             .body
@@ -149,7 +149,7 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
         .admin
         .send("DELETE", "/v1/realms/main/clients/shop", "application/json", Vec::new().into())
         .await?;
-    create_client(&fixture, "twin", twin()).await?.expect_status(201)?;
+    create_client(&fixture, "twin", twin_body()).await?.expect_status(201)?;
     fixture.cluster.finish().await
 }
 

@@ -39,7 +39,7 @@ pub(crate) async fn call_admin(admin: &AdminClient, method: &str, path: &str, bo
 /// Waits for an email to `to` with a link to this path, and returns the newest such link without the issuer.
 pub(crate) async fn wait_for_emailed_link(sink: &SmtpSink, to: &str, path: &str) -> Result<String> {
     let link = Regex::new(&format!("https://[^/]+({path}[A-Za-z0-9_-]+)"))?;
-    let newest = async || {
+    let newest_link = async || {
         let emails = sink.emails();
         let mut links = emails.iter().rev().filter(|email| email.to == to).map(|email| {
             let text = email.body();
@@ -47,7 +47,7 @@ pub(crate) async fn wait_for_emailed_link(sink: &SmtpSink, to: &str, path: &str)
         });
         links.find_map(|link| link)
     };
-    Ok(eventually(&format!("an email to {to} with a link to {path}"), EMAIL_TIMEOUT, newest).await?.0)
+    Ok(eventually(&format!("an email to {to} with a link to {path}"), EMAIL_TIMEOUT, newest_link).await?.0)
 }
 
 /// Submits a registration request and confirms the email address.
@@ -75,10 +75,10 @@ impl Organisation {
             async |path: &str, body: Value| call_admin(admin, "POST", &format!("{realm_path}/{path}"), &body).await;
         let settings = json!({"registration": "approval", "client_registration": "people"});
         call_admin(admin, "PATCH", &realm_path, &json!({ "settings": settings })).await?;
-        let browser = || Browser::new(&cluster.endpoints(), &realm.issuer);
+        let new_browser = || Browser::new(&cluster.endpoints(), &realm.issuer);
         let ((), (), organisation) = tokio::try_join!(
-            submit_registration(browser(), "Noa", sink),
-            submit_registration(browser(), "Ole", sink),
+            submit_registration(new_browser(), "Noa", sink),
+            submit_registration(new_browser(), "Ole", sink),
             async {
                 for (name, description) in
                     [("river", "Who measures the river"), ("river/fish", ""), ("river/water", ""), ("staff", "")]
@@ -134,7 +134,7 @@ impl Organisation {
         create("exchange-policies", json!({"from": "portal", "description": "Jobs for the portal"})).await?;
         create("invitations", json!({"email": "ivo@example.org", "name": "Ivo Brandt", "groups": ["river"]})).await?;
 
-        organisation.add_member_activity(&portal, browser()).await?;
+        organisation.add_member_activity(&portal, new_browser()).await?;
         call_admin(admin, "PATCH", &format!("{realm_path}/rules"), &json!({"text": "Leave the fish where they are."}))
             .await?;
         Ok(organisation)

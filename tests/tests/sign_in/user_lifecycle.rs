@@ -51,11 +51,11 @@ impl Fixture {
 
     /// Waits for an email to this recipient whose subject contains the given text, and returns the newest.
     async fn wait_for_email(&self, to: &str, subject: &str) -> Result<ReceivedEmail> {
-        let newest = async || {
+        let newest_email = async || {
             let mut emails = self.sink.emails().into_iter().rev();
             emails.find(|email| email.to == to && email.subject().contains(subject))
         };
-        Ok(eventually(&format!("an email to {to}: {subject}"), EMAIL_TIMEOUT, newest).await?.0)
+        Ok(eventually(&format!("an email to {to}: {subject}"), EMAIL_TIMEOUT, newest_email).await?.0)
     }
 
     /// Runs one step of the scenario in Chromium.

@@ -54,10 +54,10 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     let (older, _) = list_events(other, &["--user", "alice", "--limit", "1", "--before", &before])?;
     ensure!((newest, older) == (suspended.0, vec!["user.create".to_owned()]));
 
-    let logged = async || {
+    let find_audit_lines = async || {
         Some(audit_log_lines(&cluster)).filter(|logged| logged.iter().any(|line| line["source"] == "user.suspend"))
     };
-    let (logged, _) = eventually("the event is in a log", TIMEOUT, logged).await?;
+    let (logged, _) = eventually("the event is in a log", TIMEOUT, find_audit_lines).await?;
     let logged: Vec<&Value> = logged.iter().filter(|line| line["source"] == "user.suspend").collect();
     let [line] = logged.as_slice() else { panic!("expected exactly one line: {logged:?}") };
     ensure!(line["@type"] == "AccountDisabledEvent" && line["principal"] == client.id.as_str(), "{line}");

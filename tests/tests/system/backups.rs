@@ -71,8 +71,8 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
         let metrics = node.admin.get("/metrics").await.ok()?.body;
         metrics.lines().find_map(|line| line.strip_prefix(name)).filter(|value| *value != " 0").map(drop)
     };
-    let verified = async || has_metric(nodes[2], "woad_backup_verified_timestamp_seconds").await;
-    eventually("the metric shows the verified backup", TIMEOUT, verified).await?;
+    let is_verified = async || has_metric(nodes[2], "woad_backup_verified_timestamp_seconds").await;
+    eventually("the metric shows the verified backup", TIMEOUT, is_verified).await?;
     ensure!(
         nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"]["mark"] != "",
         "the backup target's marker was not recorded"
@@ -82,13 +82,13 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     fs::rename(&target, &unmounted)?;
     fs::create_dir(&target)?;
     for node in nodes {
-        let reported = async || find_health_finding(&node.status().await.ok()?, "log-not-saved").map(str::to_owned);
-        let (reported, _) = eventually("the missing disk is told", TIMEOUT, reported).await?;
+        let find_finding = async || find_health_finding(&node.status().await.ok()?, "log-not-saved").map(str::to_owned);
+        let (reported, _) = eventually("the missing disk is told", TIMEOUT, find_finding).await?;
         ensure!(reported.contains("woad-backups.json"), "{reported}");
     }
     ensure!(count_files(&target)? == 0, "something was written to another disk");
-    let failing = async || has_metric(nodes[0], r#"woad_backup_failing{what="log"}"#).await;
-    eventually("the metric shows the failure", TIMEOUT, failing).await?;
+    let is_failing = async || has_metric(nodes[0], r#"woad_backup_failing{what="log"}"#).await;
+    eventually("the metric shows the failure", TIMEOUT, is_failing).await?;
     fs::remove_dir(&target)?;
     fs::rename(&unmounted, &target)?;
     for node in nodes {

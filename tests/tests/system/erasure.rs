@@ -76,12 +76,12 @@ async fn write_until_purged(node: &Node, realm: &Realm, round: &str) -> Result<(
         number += 1;
     }
     // The log is purged after the snapshot is built, and only up to it.
-    let purged = async || {
+    let is_log_purged = async || {
         number += 1;
         write(number).await.ok()?;
         node.status_number("purged").await.ok().filter(|index| *index > applied)
     };
-    eventually("a newer snapshot replaces the log", TIMEOUT, purged).await?;
+    eventually("a newer snapshot replaces the log", TIMEOUT, is_log_purged).await?;
     Ok(())
 }
 
@@ -136,16 +136,16 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
         "{export}"
     );
     download_own_data(&cluster, &realm, &bert, Ipv4Addr::new(127, 0, 0, 10), "Balloon/1.0").await?;
-    let text = |text: &str| text.as_bytes().to_vec();
-    let raw = text(&mira.id.replace('-', ""));
+    let to_bytes = |text: &str| text.as_bytes().to_vec();
+    let raw = to_bytes(&mira.id.replace('-', ""));
     let raw: Vec<u8> =
         raw.chunks(2).map(|pair| Ok(u8::from_str_radix(std::str::from_utf8(pair)?, 16)?)).collect::<Result<_>>()?;
     let traces = [
-        ("name and address", text(&mira.user_name)),
-        ("id", text(&mira.id)),
+        ("name and address", to_bytes(&mira.user_name)),
+        ("id", to_bytes(&mira.id)),
         ("id in keys", raw),
-        ("place", text(&USER_IP.to_string())),
-        ("browser", text(RARE_USER_AGENT)),
+        ("place", to_bytes(&USER_IP.to_string())),
+        ("browser", to_bytes(RARE_USER_AGENT)),
     ];
 
     let node = cluster.node(0)?;
@@ -171,7 +171,7 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
     let remaining = find_traces(&data, &traces)?;
     ensure!(remaining.is_empty(), "traces remain: {remaining:?}");
     ensure!(
-        !find_traces(&data, &[("another user", text(&bert.user_name))])?.is_empty(),
+        !find_traces(&data, &[("another user", to_bytes(&bert.user_name))])?.is_empty(),
         "the search finds no traces even before the erasure"
     );
     cluster.assert_logs_clean()

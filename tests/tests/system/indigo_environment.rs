@@ -79,7 +79,7 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
         ("WOAD_PEER_LISTEN", peer.to_string()),
         ("WOAD_PEER_ADVERTISE", peer.to_string()),
     ];
-    let node = |arguments: &[&str]| {
+    let node_command = |arguments: &[&str]| {
         let mut command = isolated_command(&woad, root);
         command
             .envs(local_settings.iter().map(|(name, value)| (name, value)))
@@ -87,8 +87,8 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
             .args(arguments);
         command
     };
-    run(&mut node(&["check-config"])).await?;
-    let _running = node(&[]).stdout(Stdio::null()).stderr(fs::File::create(root.join("log"))?).spawn()?;
+    run(&mut node_command(&["check-config"])).await?;
+    let _running = node_command(&[]).stdout(Stdio::null()).stderr(fs::File::create(root.join("log"))?).spawn()?;
     let admin = AdminClient::new(root.join("woad.sock"));
     eventually("the node listens", TIMEOUT, async || admin.get("/livez").await.ok().map(drop)).await?;
     run(isolated_command(&woadctl, root).args(["cluster", "init", "--bundle", "bundle.json"])).await?;

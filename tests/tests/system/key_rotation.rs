@@ -45,9 +45,9 @@ type KeySet = BTreeMap<String, Vec<u8>>;
 async fn fetch_keys(node: &HttpsEndpoint) -> Result<KeySet> {
     let set = node.get("/jwk").await?.expect_status(200)?.json()?;
     let keys = set.get("keys").and_then(Value::as_array).context("no keys")?.iter().filter(|key| key["crv"] == "P-256");
-    let point =
+    let decode_point =
         |key: &Value| anyhow::Ok([vec![4], decode_part(key["x"].as_str())?, decode_part(key["y"].as_str())?].concat());
-    keys.map(|key| Ok((key["kid"].as_str().context("no kid")?.to_owned(), point(key)?))).collect()
+    keys.map(|key| Ok((key["kid"].as_str().context("no kid")?.to_owned(), decode_point(key)?))).collect()
 }
 
 /// A service that verifies tokens with the keys that it fetched last.
@@ -108,9 +108,9 @@ impl LoadGenerator {
     /// Waits until each node has issued its tokens for one step.
     async fn wait_for_step(&self) -> Result<()> {
         let before = self.nodes.each_ref().map(|state| state.issued.load(Ordering::Relaxed));
-        let enough =
+        let has_issued_enough =
             |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
-        let poll = async || self.nodes.iter().zip(before).all(enough).then_some(());
+        let poll = async || self.nodes.iter().zip(before).all(has_issued_enough).then_some(());
         eventually("tokens are issued", TIMEOUT, poll).await.map(drop)
     }
 
@@ -136,13 +136,15 @@ impl LoadGenerator {
             set_clock(clock, hour)?;
             self.refresh_keys(hour).await?;
             self.wait_for_step().await?;
-            let replaced =
+            let is_key_replaced =
                 async || Some(parse_kid(&two.endpoint.obtain_token(&self.client).await.ok()?).ok()? != first);
             if hour < ACTIVATION_HOUR {
-                ensure!(replaced().await == Some(false), "the next key is already signing in hour {hour}");
+                ensure!(is_key_replaced().await == Some(false), "the next key is already signing in hour {hour}");
             } else {
-                eventually("the next key signs", TIMEOUT, async || replaced().await.filter(|is_replaced| *is_replaced))
-                    .await?;
+                eventually("the next key signs", TIMEOUT, async || {
+                    is_key_replaced().await.filter(|is_replaced| *is_replaced)
+                })
+                .await?;
             }
             earlier_tokens.push((hour + MONTH_HOURS, three.endpoint.obtain_token(&self.client).await?));
             earlier_tokens.retain(|(expiry, _)| *expiry > hour);
@@ -150,8 +152,8 @@ impl LoadGenerator {
                 self.verify_everywhere(token).await.with_context(|| format!("in hour {hour}"))?;
             }
         }
-        let gone = async || fetch_keys(&one.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
-        eventually("the first key is published no more", TIMEOUT, gone).await.map(drop)
+        let is_unpublished = async || fetch_keys(&one.endpoint).await.ok().filter(|keys| !keys.contains_key(&first));
+        eventually("the first key is published no more", TIMEOUT, is_unpublished).await.map(drop)
     }
 }
 

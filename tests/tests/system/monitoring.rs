@@ -98,11 +98,11 @@ async fn assert_alert_survives_restart(cluster: &mut Cluster, prometheus: &Prome
     cluster.node_mut(leader)?.terminate().await?;
     cluster.node_mut(leader)?.start(None)?;
     cluster.node_mut(leader)?.wait_until_ready().await?;
-    let all = async || {
+    let all_report_failure = async || {
         let failing = prometheus.query("woad_backup_failing{what='log'} == 1").await.ok()?;
         (failing.len() == 3).then_some(())
     };
-    eventually("all nodes know that the log is not saved", TIMEOUT, all).await?;
+    eventually("all nodes know that the log is not saved", TIMEOUT, all_report_failure).await?;
     let after = prometheus.query(since).await?;
     ensure!(before.len() == 1 && before == after, "the alert began at {before:?}, and again at {after:?}");
     Ok(())
@@ -179,8 +179,8 @@ async fn wait_for_fresh_evaluation(prometheus: &Prometheus) -> Result<()> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs_f64();
     let metric = "woad_backup_verified_timestamp_seconds";
     let fresh = format!("timestamp({metric}) > {now} and {metric} > 0");
-    let scraped = async || prometheus.query(&fresh).await.ok().filter(|series| series.len() == 3);
-    eventually("all nodes are scraped, and know of a backup", TIMEOUT, scraped).await?;
+    let are_all_scraped = async || prometheus.query(&fresh).await.ok().filter(|series| series.len() == 3);
+    eventually("all nodes are scraped, and know of a backup", TIMEOUT, are_all_scraped).await?;
     prometheus.wait_for_evaluation().await
 }
 

@@ -86,19 +86,20 @@ impl Prometheus {
     pub(crate) async fn query(&self, expression: &str) -> Result<Vec<String>> {
         let data = self.get("query", &[("query", expression)]).await?;
         let series = data.get("result").and_then(Value::as_array).context("no result")?;
-        let value = |series: &Value| Some(series.pointer("/value/1")?.as_str()?.to_owned());
-        series.iter().map(|series| value(series).context("no value")).collect()
+        let sample_value = |series: &Value| Some(series.pointer("/value/1")?.as_str()?.to_owned());
+        series.iter().map(|series| sample_value(series).context("no value")).collect()
     }
 
     /// Returns the alerts that are in none of these states.
     async fn list_alerts_not_in(&self, states: &[&str]) -> Result<BTreeSet<String>> {
         let data = self.get("rules", &[]).await?;
         let rules = data.pointer("/groups/0/rules").and_then(Value::as_array).context("no rules")?;
-        let text = |rule: &Value, name: &str| rule.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-        let broken = rules.iter().find(|rule| text(rule, "health") == "err");
+        let rule_field =
+            |rule: &Value, name: &str| rule.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let broken = rules.iter().find(|rule| rule_field(rule, "health") == "err");
         ensure!(broken.is_none(), "{broken:?}");
-        let matching = rules.iter().filter(|rule| !states.contains(&text(rule, "state").as_str()));
-        Ok(matching.map(|rule| text(rule, "name")).collect())
+        let matching = rules.iter().filter(|rule| !states.contains(&rule_field(rule, "state").as_str()));
+        Ok(matching.map(|rule| rule_field(rule, "name")).collect())
     }
 
     /// Waits for an evaluation of all rules that starts after this call. The first one to finish may have started

@@ -33,8 +33,8 @@ const PRIVATE_KEY_MARKERS: [&[u8]; 3] = [
 
 /// Builds a regular expression that matches any of these byte strings.
 fn build_matcher<'a>(markers: impl IntoIterator<Item = &'a [u8]>) -> Result<Regex> {
-    let hex = |marker: &[u8]| marker.iter().map(|byte| format!("\\x{byte:02x}")).collect::<Vec<_>>().concat();
-    let any: Vec<String> = markers.into_iter().map(hex).collect();
+    let escape_hex = |marker: &[u8]| marker.iter().map(|byte| format!("\\x{byte:02x}")).collect::<Vec<_>>().concat();
+    let any: Vec<String> = markers.into_iter().map(escape_hex).collect();
     Ok(RegexBuilder::new(&format!("(?-u){}", any.join("|"))).size_limit(64 << 20).build()?)
 }
 
@@ -104,8 +104,8 @@ async fn data_directory_holds_no_plaintext_secret_password_token_session_or_sign
     let id = last.context("no client")?;
     cluster.create_join_token(1).await?;
     for node in &cluster.nodes {
-        let built = async || node.status_number("snapshot").await.ok().filter(|index| *index > 0);
-        eventually("a snapshot is built", std::time::Duration::from_secs(20), built).await?;
+        let has_snapshot = async || node.status_number("snapshot").await.ok().filter(|index| *index > 0);
+        eventually("a snapshot is built", std::time::Duration::from_secs(20), has_snapshot).await?;
     }
 
     let encodings: Vec<Vec<u8>> = cluster.secrets().iter().flat_map(|secret| secret_encodings(secret)).collect();

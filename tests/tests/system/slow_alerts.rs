@@ -117,21 +117,21 @@ impl Fixture {
         let now_ms = self.cluster.node(0)?.status_number("clock_ms").await?;
         let review = json!({ "name": "leavers", "ends_ms": now_ms + 86_400_000, "withdraw_unanswered": true });
         admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect_status(201)?;
-        let warned = async || {
+        let are_all_warned = async || {
             let response = admin.get(&format!("/v1/realms/{realm}/lifecycle")).await.ok()?.json().ok()?;
             let ends = response.get("ends")?.as_array()?;
             (ends.len() == 11 && ends.iter().all(|entry| entry.get("until_ms").is_some())).then_some(())
         };
-        eventually("all are warned", 2 * TIMEOUT, warned).await.map(drop)
+        eventually("all are warned", 2 * TIMEOUT, are_all_warned).await.map(drop)
     }
 
     /// Requires more users to sign a new AUP than the outbox accepts reminders for, while there is no mail server.
     async fn overflow_reminders(&self) -> Result<()> {
         let admin = &self.cluster.node(0)?.admin;
         let realm_path = format!("/v1/realms/{}", self.cluster.create_other_realm(0).await?.id);
-        let user = |number: usize| json!({ "user_name": format!("u{number}"), "emails": [{ "value": format!("u{number}@woad.test"), "primary": true }] });
+        let user_body = |number: usize| json!({ "user_name": format!("u{number}"), "emails": [{ "value": format!("u{number}@woad.test"), "primary": true }] });
         for first in (0..2_700).step_by(10) {
-            let users: Vec<_> = (first..first + 10).map(user).collect();
+            let users: Vec<_> = (first..first + 10).map(user_body).collect();
             let status = admin.post(&format!("{realm_path}/users/batch"), &json!({ "users": users })).await?.status;
             ensure!(status < 300, "{status}");
         }
@@ -184,11 +184,11 @@ impl Fixture {
         let target = self.dir.path().join("backups");
         let unmounted = self.dir.path().join("away");
         schedule_backups(&self.cluster, &target).await?;
-        let saved = async || {
+        let has_backup = async || {
             let saved = self.prometheus.query("woad_backup_verified_timestamp_seconds > 0").await.ok()?;
             (saved.len() == 3).then_some(())
         };
-        eventually("there is a backup", TIMEOUT, saved).await?;
+        eventually("there is a backup", TIMEOUT, has_backup).await?;
         fs::rename(&target, &unmounted)?;
 
         let key = self.cluster.node(1)?.data_dir().join("cluster.key");

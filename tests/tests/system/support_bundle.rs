@@ -88,14 +88,16 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     ensure!(fs::metadata(&out)?.permissions().mode() & 0o777 == 0o600, "other users can read the bundle");
 
     let files = unpack_bundle(&out, &work_dir.path().join("unpacked")).await?;
-    let file = |name: &str| {
+    let file_text = |name: &str| {
         files.iter().find(|(file_name, _)| file_name == name).map(|(_, text)| text.as_str()).context(name.to_owned())
     };
-    ensure!(file("README")?.contains("\n- nodes/3: the node did not respond"), "{}", file("README")?);
-    ensure!(file("nodes/2/metrics.txt")?.contains("woad_http_requests_total"));
-    ensure!(file("nodes/2/woad.toml")?.contains("[https]") && file("doctor.txt")?.contains("recovery bundle"));
-    ensure!(file("nodes/1/failed-requests.jsonl")?.contains("\"route\":\"/token\""));
-    let log = file("log.txt")?.lines().map(serde_json::from_str::<Value>).filter_map(Result::ok);
+    ensure!(file_text("README")?.contains("\n- nodes/3: the node did not respond"), "{}", file_text("README")?);
+    ensure!(file_text("nodes/2/metrics.txt")?.contains("woad_http_requests_total"));
+    ensure!(
+        file_text("nodes/2/woad.toml")?.contains("[https]") && file_text("doctor.txt")?.contains("recovery bundle")
+    );
+    ensure!(file_text("nodes/1/failed-requests.jsonl")?.contains("\"route\":\"/token\""));
+    let log = file_text("log.txt")?.lines().map(serde_json::from_str::<Value>).filter_map(Result::ok);
     let issued = log
         .filter(|line| line["target"] == "woad::issued")
         .filter_map(|line| line["username"].as_str().map(str::to_owned));

@@ -18,8 +18,8 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
     let realm = cluster.create_realm(0, json!({})).await?;
     let client = cluster.create_client(0, &realm, "caller").await?;
     let [one, two, three] = &cluster.nodes[..] else { panic!("expected three nodes") };
-    let healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
-    eventually("the cluster is healthy", TIMEOUT, healthy).await?;
+    let is_healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
+    eventually("the cluster is healthy", TIMEOUT, is_healthy).await?;
     let woadctl = find_program("woadctl")?.display().to_string();
     let socket = two.data_dir().join("woad.sock").display().to_string();
     let busy = async {
@@ -34,13 +34,13 @@ async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Resu
             Command::new(&woadctl).args(["--socket", &socket, "top", "--once", "--every", "1s"]).output().await?;
         let text = String::from_utf8(once.stdout)?;
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
-        let line = |first: &str| lines.iter().find(|line| line.first() == Some(&first)).context(text.clone());
-        ensure!(line("healthy:").or_else(|_| line("healthy")).is_ok(), "{text}");
+        let find_line = |first: &str| lines.iter().find(|line| line.first() == Some(&first)).context(text.clone());
+        ensure!(find_line("healthy:").or_else(|_| find_line("healthy")).is_ok(), "{text}");
         for node in ["1", "3"] {
-            let requests: f64 = line(node)?.get(2).context("no rate")?.parse()?;
+            let requests: f64 = find_line(node)?.get(2).context("no rate")?.parse()?;
             ensure!(requests > 0.0, "{text}");
         }
-        ensure!(line("client_credentials")?.get(1).is_some_and(|rate| *rate != "0"), "{text}");
+        ensure!(find_line("client_credentials")?.get(1).is_some_and(|rate| *rate != "0"), "{text}");
 
         // Run it interactively, in its own terminal.
         let command = format!("stty rows 30 cols 130; {woadctl} --socket {socket} top --every 1s");

@@ -116,11 +116,11 @@ async fn thousand_guesses_on_three_nodes_share_one_throttle_and_lock_out_no_know
     // While the account is locked, the correct password gets the same response as a wrong one, so further guesses
     // reveal nothing. A lock that has just started outlasts the requests below.
     let counted = count_password_hashes(&fixture).await?;
-    let locked_again = async || {
+    let trigger_next_lock = async || {
         attempt_login(&fixture, fixture.browser(), &user.user_name, "one more guess").await.ok()?;
         (count_password_hashes(&fixture).await.ok()? > counted).then_some(())
     };
-    eventually("the delay is over", MAX_DELAY, locked_again).await?;
+    eventually("the delay is over", MAX_DELAY, trigger_next_lock).await?;
     let (wait_before, wrong) = throttled_attempt(&fixture, &user, "another guess").await?;
     let (wait, right) = throttled_attempt(&fixture, &user, PASSWORD).await?;
     let (wait_after, _) = throttled_attempt(&fixture, &user, "a last guess").await?;

@@ -130,11 +130,11 @@ async fn confidential_refresh_token_has_one_successor_in_its_grace_period_and_no
     let last = won.first().context("no tokens")?;
     fixture.assert_active(0, &user, last).await?;
 
-    let over = async || {
+    let is_refresh_rejected = async || {
         Some(application.refresh(fixture.https(1), &tokens.refresh_token).await.ok()?.status)
             .filter(|status| *status != 200)
     };
-    eventually("the grace is over", GRACE_TIMEOUT, over).await?;
+    eventually("the grace is over", GRACE_TIMEOUT, is_refresh_rejected).await?;
     fixture.assert_revoked_everywhere(application, last).await?;
     fixture.cluster.finish().await
 }

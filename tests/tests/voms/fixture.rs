@@ -31,12 +31,12 @@ impl Fixture {
         let vo = TestVo::new()?;
         let ports: Vec<u16> = (0..3).map(|_| Ok(free_address()?.port())).collect::<Result<_>>()?;
         let certificate_addresses: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_, _>>()?;
-        let site = |(port, listen): (&u16, &SocketAddr)| {
+        let build_spec = |(port, listen): (&u16, &SocketAddr)| {
             let extra_sections = format!("[outgoing]\nallow = ['127.0.0.1']\n[certificates]\nlisten = ['{listen}']\n");
             let sections = vo.config_sections(*port).replacen("[certificates]\n", &extra_sections, 1);
             Ok(NodeSpec { config_sections: sections, ..NodeSpec::loopback()? })
         };
-        let sites = ports.iter().zip(&certificate_addresses).map(site).collect::<Result<_>>()?;
+        let sites = ports.iter().zip(&certificate_addresses).map(build_spec).collect::<Result<_>>()?;
         let cluster = Cluster::start_from_specs(sites, 3, dir.path()).await?;
         let realm = cluster.create_realm(0, json!({})).await?;
         let alice = vo.create_with_member(&cluster.nodes[0].admin, &realm).await?;

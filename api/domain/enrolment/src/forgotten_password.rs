@@ -217,9 +217,9 @@ mod tests {
         let fixture = new_fixture("en");
         let system = Caller::system();
         fixture.insert_user(UNA, "una", "", None);
-        let allow =
+        let set_local_passwords =
             |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
-        let set = || {
+        let set_password = || {
             fixture
                 .memory
                 .run(|tx| woad_identity::authentication::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system))
@@ -232,28 +232,28 @@ mod tests {
                 .unwrap()
                 .is_ok()
         };
-        let request = || {
+        let request_email = || {
             fixture.advance_time(Duration::from_secs(1800));
             request_reset_for(&fixture, "una");
             queued_emails(&fixture).remove(0)
         };
 
-        allow("false");
-        let text = request().text;
+        set_local_passwords("false");
+        let text = request_email().text;
         assert!(text.contains("Sign in with The University") && !text.contains("/link/"), "{text}");
-        assert!(set().is_err());
+        assert!(set_password().is_err());
 
-        allow("true");
-        let email = request();
+        set_local_passwords("true");
+        let email = request_email();
         assert!(is_valid(&email));
-        allow("false");
+        set_local_passwords("false");
         assert!(!is_valid(&email), "the link is checked again when it is used");
 
-        allow("true");
-        set().unwrap();
-        allow("false");
-        assert!(is_valid(&request()), "an existing password can be reset");
-        set().unwrap();
+        set_local_passwords("true");
+        set_password().unwrap();
+        set_local_passwords("false");
+        assert!(is_valid(&request_email()), "an existing password can be reset");
+        set_password().unwrap();
     }
 
     #[test]
@@ -272,14 +272,14 @@ mod tests {
         let fixture = new_fixture("en");
         fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
         fixture.set_user_active(UserId([7; 16]), false);
-        let written = |login: &str| {
+        let measure_writes = |login: &str| {
             let revision = fixture.revision();
             let before = count_audit_events(&fixture);
             request_reset_for(&fixture, login);
             (fixture.revision() > revision, count_audit_events(&fixture) - before)
         };
         for login in ["anna", "unknown@example.org", "anna@example.com", "ben", "", "%"] {
-            assert_eq!(written(login), (true, 1), "{login:?}");
+            assert_eq!(measure_writes(login), (true, 1), "{login:?}");
         }
         assert_eq!(queued_emails(&fixture).len(), 1);
     }

@@ -20,7 +20,9 @@ pub struct OfferedGroup {
 /// When storage fails.
 pub fn list_offered_groups(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<OfferedGroup>, AbortError> {
     let (groups, _) = realm.row.registration_groups().resolve(read, &realm.key)?;
-    let offered = |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));
-    let offered_groups: Result<Vec<_>, AbortError> = groups.into_iter().map(|group| offered(group.key.1)).collect();
+    let load_offered_group =
+        |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));
+    let offered_groups: Result<Vec<_>, AbortError> =
+        groups.into_iter().map(|group| load_offered_group(group.key.1)).collect();
     Ok(offered_groups?.into_iter().flatten().collect())
 }

@@ -223,9 +223,9 @@ impl DeliveryTarget {
         };
         if cursor.in_provisioned_users {
             // Users that still exist were handled in the first phase.
-            let if_deleted =
+            let keep_if_deleted =
                 |user: UserId| unchecked::user::get(view, realm, user).map(|stored| stored.is_none().then_some(user));
-            users = users.into_iter().filter_map(|user| if_deleted(user).transpose()).collect::<Result<_, _>>()?;
+            users = users.into_iter().filter_map(|user| keep_if_deleted(user).transpose()).collect::<Result<_, _>>()?;
         }
         Ok((users, next))
     }

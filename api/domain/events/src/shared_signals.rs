@@ -21,17 +21,17 @@ fn to_caep_event(event: &PublishedEvent) -> Option<(&'static str, Value)> {
         "recovery_codes" => "pin",
         _ => "app",
     };
-    let change = |credential: &str, change: &str| {
+    let credential_change = |credential: &str, change: &str| {
         (CREDENTIAL_CHANGE, json!({ "credential_type": credential, "change_type": change }))
     };
     Some(match event.name.as_str() {
         "session.end" | "session.sign_out" | "user.end_access" | "user.suspend" | "user.expire" | "user.delete" => {
             (SESSION_REVOKED, json!({}))
         }
-        "user.set_password" => change("password", "update"),
-        "user.remove_password" => change("password", "delete"),
-        "user.add_factor" => change(factor, "create"),
-        "user.remove_factor" => change(factor, "delete"),
+        "user.set_password" => credential_change("password", "update"),
+        "user.remove_password" => credential_change("password", "delete"),
+        "user.add_factor" => credential_change(factor, "create"),
+        "user.remove_factor" => credential_change(factor, "delete"),
         _ => return None,
     })
 }

@@ -400,7 +400,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             .iter()
             .filter_map(|id| find::id_from_bytes(id))
             .map(|id| unchecked::group::full_name(view, realm, GroupId(id)));
-        let non_zero = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
+        let to_optional = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
         subscriptions.push(SubscriptionView {
             id: key.1,
             kind: SubscriptionKind::from_row(&row)?,
@@ -412,10 +412,10 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             position: cursor.position,
             behind: last.saturating_sub(cursor.position),
             delivered: cursor.delivered,
-            delivered_ms: non_zero(cursor.delivered_ms),
+            delivered_ms: to_optional(cursor.delivered_ms),
             answer: Some(cursor.last_error).filter(|response| !response.is_empty()),
-            next_ms: non_zero(cursor.next_ms).filter(|_| state == "failing"),
-            reconciled_ms: non_zero(cursor.reconciled_ms),
+            next_ms: to_optional(cursor.next_ms).filter(|_| state == "failing"),
+            reconciled_ms: to_optional(cursor.reconciled_ms),
         });
     }
     Ok(subscriptions)

@@ -167,14 +167,14 @@ fn shared_signals_report_credential_and_session_events() {
     fixture.create_group(1, "cms", None);
     fixture.run_operation(|tx| password::remove(tx, &vo(), MIRA, &root()));
     fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
-    let part = |token: &str, index| -> Value {
+    let decode_part = |token: &str, index| -> Value {
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(index).unwrap()).unwrap()).unwrap()
     };
     let tokens = fixture.deliver();
     assert_eq!(tokens.len(), 2);
     for (token, kind) in tokens.iter().zip(["credential-change", "session-revoked"]) {
-        let claims = part(token, 1);
-        assert_eq!(part(token, 0)["typ"], "secevent+jwt");
+        let claims = decode_part(token, 1);
+        assert_eq!(decode_part(token, 0)["typ"], "secevent+jwt");
         assert_eq!((&claims["aud"], &claims["sub_id"]["sub"]), (&json!("wiki"), &json!(MIRA.to_string())));
         assert_eq!(
             claims["events"][format!("https://schemas.openid.net/secevent/caep/event-type/{kind}")]["initiating_entity"],

@@ -66,15 +66,15 @@ pub(crate) fn match_account(
     mapped_user: &MappedUser,
     account: Option<&LinkedIdentity>,
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
-    let by_identity = |identity| unchecked::user::find_by_identity(read, &source.realm, identity);
-    if let Some(stored) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
+    let find_user = |identity| unchecked::user::find_by_identity(read, &source.realm, identity);
+    if let Some(stored) = account.map(|account| find_user(account.identity_key())).transpose()?.flatten() {
         return Ok(Ok(if stored.row.is_from_source(&source.id) {
             AccountMatch::Managed(stored)
         } else {
             AccountMatch::Linked(stored)
         }));
     }
-    if let Some(stored) = by_identity(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
+    if let Some(stored) = find_user(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
         // After the issuer has changed, the same ID may belong to a different user.
         let is_other_user = account.is_some() && has_signed_in(&stored.row);
         return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(stored)) });

@@ -71,11 +71,12 @@ impl MappedUser {
     /// Returns the full name and the email address, verified or not, for prefilling a form.
     #[must_use]
     pub fn name_and_email(&self) -> (String, String) {
-        let value = |field| self.profile.as_ref().and_then(|profile| profile.value(field)).unwrap_or_default();
-        let name = format!("{} {}", value(MappableField::GivenName), value(MappableField::FamilyName));
-        let name =
-            Some(name.trim()).filter(|name| !name.is_empty()).unwrap_or_else(|| value(MappableField::DisplayName));
-        (name.to_owned(), value(MappableField::Email).to_owned())
+        let profile_value = |field| self.profile.as_ref().and_then(|profile| profile.value(field)).unwrap_or_default();
+        let name = format!("{} {}", profile_value(MappableField::GivenName), profile_value(MappableField::FamilyName));
+        let name = Some(name.trim())
+            .filter(|name| !name.is_empty())
+            .unwrap_or_else(|| profile_value(MappableField::DisplayName));
+        (name.to_owned(), profile_value(MappableField::Email).to_owned())
     }
 }
 
@@ -155,7 +156,7 @@ fn parse_attribute_mapping(
     }
     let mut parts = rest.split('|').map(str::trim);
     let from = parts.next().unwrap_or_default().to_owned();
-    let transform = |word: &str| match (word, word.strip_prefix("prefix:")) {
+    let parse_transform = |word: &str| match (word, word.strip_prefix("prefix:")) {
         ("lower", _) => Ok(ValueTransform::Lower),
         ("upper", _) => Ok(ValueTransform::Upper),
         (_, Some(prefix)) => Ok(ValueTransform::Prefix(prefix.to_owned())),
@@ -164,7 +165,7 @@ fn parse_attribute_mapping(
     Ok(AttributeMapping {
         name: name.to_owned(),
         source_attribute: from,
-        transforms: parts.map(transform).collect::<Result<_, _>>()?,
+        transforms: parts.map(parse_transform).collect::<Result<_, _>>()?,
     })
 }
 
@@ -174,14 +175,14 @@ impl UserMapping {
     /// # Errors
     /// The first invalid setting. Saved settings are always valid.
     pub fn from_source(source: &SourceConfig) -> Result<Self, InvalidSettingError> {
-        let non_empty = |setting| Some(source.text(setting)).filter(|text| !text.is_empty());
-        let pattern = |setting| {
-            non_empty(setting)
+        let optional_setting = |setting| Some(source.text(setting)).filter(|text| !text.is_empty());
+        let compile_pattern = |setting| {
+            optional_setting(setting)
                 .map(admission_rule::compile_full_match)
                 .transpose()
                 .map_err(|reason| InvalidSettingError::new(setting, reason))
         };
-        let field = |(name, from): (&str, &str)| {
+        let parse_field = |(name, from): (&str, &str)| {
             let field_names = MappableField::ALL.map(MappableField::name).join(", ");
             let invalid_setting = || {
                 InvalidSettingError::new(
@@ -206,14 +207,17 @@ impl UserMapping {
             .into_iter()
             .map(|(name, rest)| parse_attribute_mapping(source, name, rest));
         Ok(Self {
-            profile: parse_pairs(source, identity_source::PROFILE)?.into_iter().map(field).collect::<Result<_, _>>()?,
+            profile: parse_pairs(source, identity_source::PROFILE)?
+                .into_iter()
+                .map(parse_field)
+                .collect::<Result<_, _>>()?,
             attributes: attributes.collect::<Result<_, _>>()?,
-            rule: non_empty(identity_source::REQUIRE)
+            rule: optional_setting(identity_source::REQUIRE)
                 .map(AdmissionRule::parse)
                 .transpose()
                 .map_err(|reason| InvalidSettingError::new(identity_source::REQUIRE, reason))?,
-            include: pattern(identity_source::GROUPS_INCLUDE)?,
-            exclude: pattern(identity_source::GROUPS_EXCLUDE)?,
+            include: compile_pattern(identity_source::GROUPS_INCLUDE)?,
+            exclude: compile_pattern(identity_source::GROUPS_EXCLUDE)?,
             group_map,
             source: source.clone(),
         })
@@ -292,8 +296,8 @@ impl UserMapping {
         if !self.is_authoritative() {
             return Ok(user);
         }
-        let values = |mapping: &AttributeMapping| (mapping.name.clone(), mapping.values(claims));
-        user.attributes = Some(build_attributes(self.attributes.iter().map(values), &mut user.notes));
+        let map_attribute = |mapping: &AttributeMapping| (mapping.name.clone(), mapping.values(claims));
+        user.attributes = Some(build_attributes(self.attributes.iter().map(map_attribute), &mut user.notes));
         let claim = source.text(identity_source::GROUPS_FROM);
         let names = match (&source_attributes.groups, claims.get_all(claim)) {
             (Some(searched), _) => Some(searched.as_slice()),

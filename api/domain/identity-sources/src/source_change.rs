@@ -224,11 +224,12 @@ fn validate_against_stored(
     new: &SourceConfig,
     change: &SourceChange,
 ) -> Result<Option<InvalidSettingError>, AbortError> {
-    let differs = |setting: &SourceSetting| old.text(setting) != new.text(setting);
+    let has_changed = |setting: &SourceSetting| old.text(setting) != new.text(setting);
     for (secret, destinations) in SECRET_DESTINATIONS {
         let is_kept = !new.secret(secret).is_empty() && !change.values.contains_key(secret.name);
-        if let Some(destination) =
-            destinations.iter().find(|destination| is_kept && differs(destination) && !new.text(destination).is_empty())
+        if let Some(destination) = destinations
+            .iter()
+            .find(|destination| is_kept && has_changed(destination) && !new.text(destination).is_empty())
         {
             return Ok(Some(InvalidSettingError::new(
                 secret,
@@ -236,14 +237,14 @@ fn validate_against_stored(
             )));
         }
     }
-    if differs(identity_source::FEDERATION) {
+    if has_changed(identity_source::FEDERATION) {
         return Ok(Some(InvalidSettingError::new(
             identity_source::FEDERATION,
             "cannot be changed: create another identity source",
         )));
     }
     let would_orphan_users =
-        !old.kind.is_provider() && differs(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
+        !old.kind.is_provider() && has_changed(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
     Ok(would_orphan_users.then(|| {
         InvalidSettingError::new(
             identity_source::ID_FROM,

@@ -31,7 +31,7 @@ fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for()
         change.needs_saml_key() || change.is_joining_federation()
     };
     for preset in PRESETS.iter().filter(|preset| !needs_key(preset.id)) {
-        let filled = |setting: &&'static identity_source::SourceSetting| {
+        let fill_setting = |setting: &&'static identity_source::SourceSetting| {
             let value = match (setting.name, setting.value_type) {
                 ("servers", _) => "ldaps://dc.example",
                 ("tenants", _) => "11111111-2222-3333-4444-555555555555",
@@ -49,7 +49,7 @@ fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for()
                 first.name
             );
         }
-        fixture.save(preset.id, Some(preset.id), &preset.prompts.iter().map(filled).collect::<Vec<_>>()).unwrap();
+        fixture.save(preset.id, Some(preset.id), &preset.prompts.iter().map(fill_setting).collect::<Vec<_>>()).unwrap();
     }
     assert_eq!(fixture.save("staff", Some("openldap"), LDAP_SETTINGS), Err(SourceChangeError::AlreadyExists));
     assert_eq!(fixture.save("other", Some("novell"), &[]), Err(SourceChangeError::UnknownPreset));
@@ -129,10 +129,10 @@ fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
             && !format!("{events:?}").contains("115, 51, 99, 114")
     );
     let source = fixture.source("op");
-    let warned = || fixture.memory.with_view(|view| list_warnings(view, &source)).unwrap();
-    assert_eq!(warned(), []);
+    let load_warnings = || fixture.memory.with_view(|view| list_warnings(view, &source)).unwrap();
+    assert_eq!(load_warnings(), []);
     fixture.advance_time(Duration::from_secs(20 * 86_400));
-    assert!(matches!(warned()[..], [SourceWarning::SecretEnds { .. }]));
+    assert!(matches!(load_warnings()[..], [SourceWarning::SecretEnds { .. }]));
 }
 
 #[test]
@@ -140,8 +140,8 @@ fn source_with_users_cannot_change_id_from_or_be_deleted() {
     let fixture = Fixture::new();
     let mira = fixture.upsert(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
     assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("identified by it"));
-    let deleted = || fixture.memory.run(|tx| delete(tx, &vo(), &source_id("staff"), &Caller::system())).unwrap();
-    assert_eq!(deleted(), Err(SourceChangeError::HasUsers));
+    let delete_source = || fixture.memory.run(|tx| delete(tx, &vo(), &source_id("staff"), &Caller::system())).unwrap();
+    assert_eq!(delete_source(), Err(SourceChangeError::HasUsers));
     fixture.run_operation(|tx| crate::move_user(tx, &vo(), mira, None, &Caller::system()));
-    assert_eq!(deleted(), Ok(()));
+    assert_eq!(delete_source(), Ok(()));
 }

@@ -94,12 +94,12 @@ impl Fixture {
             fetched_at_ms: read_ms,
             allow_suspend: true,
         };
-        let step = || {
+        let run_upsert = || {
             self.commit_if_written(|tx| upsert_user(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller))
         };
-        let mut upserted = step();
+        let mut upserted = run_upsert();
         while upserted.has_more {
-            upserted.has_more = step().has_more;
+            upserted.has_more = run_upsert().has_more;
         }
         upserted.notes.extend(notes);
         upserted

@@ -89,24 +89,24 @@ pub fn upsert_user(
     caller: &Caller,
 ) -> Result<UpsertOutcome, AbortError> {
     let actor = source.as_caller(caller);
-    let skipped = |reason| Ok(UpsertOutcome::new(AccountChange::Skipped(reason), None));
+    let skip = |reason| Ok(UpsertOutcome::new(AccountChange::Skipped(reason), None));
     let mut notes = Vec::new();
     let (user, outcome) = match match_account(tx, source, update.user, update.account)? {
-        Err(reason) => return skipped(reason),
+        Err(reason) => return skip(reason),
         Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Unchanged, Some(user.key.1))),
         Ok(AccountMatch::Managed(user)) => (user, AccountChange::Unchanged),
         Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => {
-            return skipped(NoAccountReason::Inactive);
+            return skip(NoAccountReason::Inactive);
         }
         Ok(AccountMatch::Movable(user)) => {
             match reassign_user(tx, &user, Some((source, &update.user.external_id)), &actor)? {
                 Some(user) => (user, AccountChange::Moved),
-                None => return skipped(NoAccountReason::IdTaken),
+                None => return skip(NoAccountReason::IdTaken),
             }
         }
         Ok(AccountMatch::NotFound) => match create_user(tx, realm, source, update, &actor)? {
             Ok(user) => (user, AccountChange::Created),
-            Err(reason) => return skipped(reason),
+            Err(reason) => return skip(reason),
         },
     };
     // A synchronisation does not query the endpoint, and therefore brings no groups where there is one.

@@ -74,13 +74,17 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
     )
     .unwrap();
 
-    let owned = |patch| update_user(&fixture, user, &patch).unwrap_err();
+    let update_error = |patch| update_user(&fixture, user, &patch).unwrap_err();
     assert!(
-        owned(UserPatch { user_name: Some("m".into()), ..UserPatch::default() }).starts_with("userName is managed by")
+        update_error(UserPatch { user_name: Some("m".into()), ..UserPatch::default() })
+            .starts_with("userName is managed by")
     );
-    assert!(owned(UserPatch { emails: Some(vec![]), ..UserPatch::default() }).starts_with("emails is managed by"));
     assert!(
-        owned(UserPatch { attributes: Some(vec![]), ..UserPatch::default() }).starts_with("an attribute is managed by")
+        update_error(UserPatch { emails: Some(vec![]), ..UserPatch::default() }).starts_with("emails is managed by")
+    );
+    assert!(
+        update_error(UserPatch { attributes: Some(vec![]), ..UserPatch::default() })
+            .starts_with("an attribute is managed by")
     );
     let atlas = fixture.read_as_system(|item| item.group_by_full_name("staff/atlas")).unwrap().key.1;
     let left = fixture.memory.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
@@ -123,20 +127,20 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let fixture = Fixture::new();
     let user = fixture.upsert(&mira_attributes(&json!({}))).user.unwrap();
     let is_active = || fixture.row(user).status().unwrap() == UserStatus::Active;
-    let gone = || fixture.upsert(&mira_attributes(&json!({"disabled": 1})));
-    let back = || fixture.upsert(&mira_attributes(&json!({})));
-    assert_eq!((gone().change, is_active()), (AccountChange::Suspended, false));
+    let disable_at_source = || fixture.upsert(&mira_attributes(&json!({"disabled": 1})));
+    let enable_at_source = || fixture.upsert(&mira_attributes(&json!({})));
+    assert_eq!((disable_at_source().change, is_active()), (AccountChange::Suspended, false));
     let restored = fixture.memory.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
     assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));
-    assert_eq!((back().change, is_active()), (AccountChange::Changed, true));
+    assert_eq!((enable_at_source().change, is_active()), (AccountChange::Changed, true));
     for here_first in [true, false] {
         if here_first {
             fixture.set_user_active(user, false);
-            back();
+            enable_at_source();
         }
-        gone();
+        disable_at_source();
         fixture.set_user_active(user, false);
-        back();
+        enable_at_source();
         assert!(!is_active(), "the directory must not resume a user whom an administrator suspended");
         fixture.set_user_active(user, true);
     }
@@ -162,15 +166,15 @@ fn user_with_a_new_name_and_email_keeps_their_account() {
 fn name_and_email_conflicts_follow_the_settings() {
     let fixture = Fixture::new();
     fixture.insert_anna();
-    let anna = |id: &str, email: &str| fixture.upsert(&json!({"entryUUID": id, "uid": "Anna", "mail": email}));
-    assert_eq!(anna("1", "ANNA@example.org").change, AccountChange::Skipped(NoAccountReason::EmailTaken));
+    let upsert_anna = |id: &str, email: &str| fixture.upsert(&json!({"entryUUID": id, "uid": "Anna", "mail": email}));
+    assert_eq!(upsert_anna("1", "ANNA@example.org").change, AccountChange::Skipped(NoAccountReason::EmailTaken));
     fixture.set(&[("equal_addresses", "omit")]);
-    let upserted = anna("1", "anna@example.org");
+    let upserted = upsert_anna("1", "anna@example.org");
     let row = fixture.row(upserted.user.unwrap());
     assert_eq!((row.user_name.as_str(), row.emails.len(), upserted.notes.len()), ("Anna@staff", 0, 1));
-    assert_eq!(anna("2", "other@lab.org").change, AccountChange::Skipped(NoAccountReason::NameTaken));
+    assert_eq!(upsert_anna("2", "other@lab.org").change, AccountChange::Skipped(NoAccountReason::NameTaken));
     fixture.set(&[("equal_names", "refuse")]);
-    assert_eq!(anna("1", "anna@example.org").change, AccountChange::Unchanged);
+    assert_eq!(upsert_anna("1", "anna@example.org").change, AccountChange::Unchanged);
     assert_eq!(fixture.row(ANNA).managed, None);
 }
 

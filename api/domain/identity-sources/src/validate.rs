@@ -128,10 +128,10 @@ pub(crate) fn latest_certificate_expiry(pem: &str) -> Option<u64> {
 
 /// Validates that the settings are consistent with each other and with `sources`, the realm's identity sources.
 pub(crate) fn validate_source(source: &SourceConfig, sources: &[SourceConfig]) -> Result<(), InvalidSettingError> {
-    let others = || sources.iter().filter(|other| other.id != source.id);
+    let other_sources = || sources.iter().filter(|other| other.id != source.id);
     match source.kind {
         SourceKind::Ldap => validate_ldap(source)?,
-        SourceKind::Oidc | SourceKind::OAuth2 => validate_provider(source, &others().collect::<Vec<_>>())?,
+        SourceKind::Oidc | SourceKind::OAuth2 => validate_provider(source, &other_sources().collect::<Vec<_>>())?,
         SourceKind::Saml => crate::saml_sp::validate_settings(source)?,
         SourceKind::Endpoint => require_settings(source, &[identity_source::ENDPOINT])?,
         SourceKind::Scim => {}
@@ -167,7 +167,9 @@ pub(crate) fn validate_source(source: &SourceConfig, sources: &[SourceConfig]) -
             "must be the id of another identity source, or local",
         ));
     }
-    if others().any(|other| other.id.as_str() == from && other.text(identity_source::MOVE_FROM) == source.id.as_str()) {
+    if other_sources()
+        .any(|other| other.id.as_str() == from && other.text(identity_source::MOVE_FROM) == source.id.as_str())
+    {
         return Err(InvalidSettingError::new(
             identity_source::MOVE_FROM,
             format!("{from} already moves users from this identity source"),

@@ -55,8 +55,8 @@ impl TokenHash {
     /// Hashes a presented token. Returns `None` if the text is not a well-formed token.
     #[must_use]
     pub fn from_presented(text: &str) -> Option<Self> {
-        let alphabet = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
-        (text.len() == TEXT_LEN && text.bytes().all(alphabet)).then(|| Self::digest(text.as_bytes()))
+        let is_base64url = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
+        (text.len() == TEXT_LEN && text.bytes().all(is_base64url)).then(|| Self::digest(text.as_bytes()))
     }
 
     /// Reads a hash from the bytes in a record. Returns `None` if they hold no hash.

@@ -186,11 +186,11 @@ impl TestRealm {
 
     pub(crate) fn is_active(&self, token: &str) -> bool {
         let realm = self.realm();
-        let live = |view: &raft_store_core::View<'_>| match token::verify(view, &realm, &self.keys, token)? {
+        let check_token = |view: &raft_store_core::View<'_>| match token::verify(view, &realm, &self.keys, token)? {
             Ok(token) => Ok(token::check_active(view, &vo(), &token)?.is_ok()),
             Err(_) => Ok(false),
         };
-        self.store.with_view(live).unwrap()
+        self.store.with_view(check_token).unwrap()
     }
 
     pub(crate) fn revoke(&self, caller: &str, token: &str) -> RevocationOutcome {
@@ -240,9 +240,9 @@ impl TestRealm {
     ) -> bool {
         let now = self.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         let kv = self.store.kv().snapshot();
-        let view = || View::open(&kv, &PlainSealer, now).unwrap();
-        let mut first = Tx::new(view());
-        let mut second = Tx::new(view());
+        let open_view = || View::open(&kv, &PlainSealer, now).unwrap();
+        let mut first = Tx::new(open_view());
+        let mut second = Tx::new(open_view());
         assert!(matches!(first_write(&mut first).unwrap(), TxDecision::Commit(_)), "the first transaction must write");
         assert!(
             matches!(second_write(&mut second).unwrap(), TxDecision::Commit(_)),
@@ -250,7 +250,7 @@ impl TestRealm {
         );
         let mut overlay = Overlay::new(&kv);
         let mut outcomes = Outcomes::default();
-        let mut position = view().position();
+        let mut position = open_view().position();
         let verdicts = [first, second].map(|tx| {
             let index = Revision(position.applied.0 + 1);
             let mut attempt = [0xff; 16];

@@ -92,19 +92,19 @@ impl ResolvedPath {
 /// are still in use contain them.
 #[must_use]
 pub fn find_schema(kind: &ResourceType, id: &str) -> Option<&'static Schema> {
-    let equals = |name: &str| id.eq_ignore_ascii_case(name);
-    if equals(kind.core.id) || equals("urn:scim:schemas:core:1.0") {
+    let matches_id = |name: &str| id.eq_ignore_ascii_case(name);
+    if matches_id(kind.core.id) || matches_id("urn:scim:schemas:core:1.0") {
         return Some(kind.core);
     }
-    let id = if equals("urn:scim:schemas:extension:enterprise:1.0") { ENTERPRISE_USER.id } else { id };
+    let id = if matches_id("urn:scim:schemas:extension:enterprise:1.0") { ENTERPRISE_USER.id } else { id };
     kind.extension(id)
 }
 
 /// Returns whether `text` is an attribute name as defined by RFC 7643 §2.1, also allowing the `$` of `$ref`.
 pub(crate) fn is_attribute_name(text: &str) -> bool {
-    let first = |c: char| c.is_ascii_alphabetic() || c == '$';
-    let rest = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '$');
-    text.starts_with(first) && text.chars().all(rest)
+    let is_start_char = |c: char| c.is_ascii_alphabetic() || c == '$';
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '$');
+    text.starts_with(is_start_char) && text.chars().all(is_name_char)
 }
 
 /// Truncates client input so that it is short enough to echo.

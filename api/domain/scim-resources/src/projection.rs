@@ -33,11 +33,11 @@ impl ProjectionParams {
     /// Parses the comma-separated lists of a query string.
     #[must_use]
     pub fn from_query(included: Option<&str>, excluded: Option<&str>) -> Self {
-        let split = |text: Option<&str>| {
+        let split_names = |text: Option<&str>| {
             let names = text.unwrap_or_default().split(',').map(str::trim);
             names.filter(|name| !name.is_empty()).map(str::to_owned).collect()
         };
-        Self { included: split(included), excluded: split(excluded) }
+        Self { included: split_names(included), excluded: split_names(excluded) }
     }
 }
 
@@ -137,8 +137,8 @@ impl Projection {
             },
         });
         // List only the schemas whose attributes are present (RFC 7643 §3).
-        let absent = |id: &&str| !resource.contains_key(*id);
-        let absent: Vec<&str> = kind.extensions.iter().map(|extension| extension.id).filter(absent).collect();
+        let is_absent = |id: &&str| !resource.contains_key(*id);
+        let absent: Vec<&str> = kind.extensions.iter().map(|extension| extension.id).filter(is_absent).collect();
         if let Some(Value::Array(schemas)) = resource.get_mut("schemas") {
             schemas.retain(|schema| schema.as_str().is_none_or(|id| !absent.contains(&id)));
         }

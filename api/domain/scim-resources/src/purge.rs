@@ -10,8 +10,8 @@ use crate::limits::MAX_PURGE_STEPS;
 /// removes the rest.
 pub async fn purge(store: &Store, request: &StoreRequest, realm: &RealmId, id: UserId) {
     for _ in 0..MAX_PURGE_STEPS {
-        let step = |tx: &mut Tx<'_>| user::purge_step(tx, realm, id);
-        match store.transact(request, step).await {
+        let run_purge_step = |tx: &mut Tx<'_>| user::purge_step(tx, realm, id);
+        match store.transact(request, run_purge_step).await {
             Ok(committed) if committed.value == PurgeProgress::More => {}
             Ok(_) => return,
             Err(error) => {

@@ -52,16 +52,16 @@ impl RoleAssignmentView {
         assignment: EffectiveRole,
         user: Option<UserId>,
     ) -> Result<Self, AbortError> {
-        let name = |group: Option<GroupId>| group.map_or(Ok(None), |group| access.full_name(group));
+        let full_group_name = |group: Option<GroupId>| group.map_or(Ok(None), |group| access.full_name(group));
         let managed_group = assignment.role.group();
         Ok(Self {
             role: assignment.role.name(),
             of: managed_group.map(|id| id.to_string()),
-            of_name: name(managed_group)?,
+            of_name: full_group_name(managed_group)?,
             user: user.map(|id| id.to_string()),
             user_name: user.map_or(Ok(None), |id| access.user(id))?.map(|user| user.row.user_name),
             group: assignment.via_group.map(|id| id.to_string()),
-            group_name: name(assignment.via_group)?,
+            group_name: full_group_name(assignment.via_group)?,
             ends_ms: Some(assignment.ends_ms).filter(|end| *end != 0),
         })
     }
@@ -84,8 +84,8 @@ fn list_holder_roles(
             (access.user(id)?.map_or_else(|| Ok(Vec::new()), |user| access.user_roles(&user))?, Some(id))
         }
         RoleHolder::Group(id) => {
-            let via_group = |assignment: EffectiveRole| EffectiveRole { via_group: Some(id), ..assignment };
-            (access.group_roles(id)?.into_iter().map(via_group).collect(), None)
+            let mark_via_group = |assignment: EffectiveRole| EffectiveRole { via_group: Some(id), ..assignment };
+            (access.group_roles(id)?.into_iter().map(mark_via_group).collect(), None)
         }
     };
     Ok(ListRoleAssignmentsResponse {
@@ -101,11 +101,11 @@ fn list_realm_roles(
     access: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
 ) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
-    let permanent = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
+    let permanent_role = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
     let mut realm_roles: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
     for (authority, role) in [(Authority::Administrator, Role::Administrator), (Authority::Reader, Role::Reader)] {
         let user_ids = lists.users_with_authority(authority, 0..MAX_LISTED + 1).ids;
-        realm_roles.extend(user_ids.into_iter().map(|id| (permanent(role), Some(UserId(id)))));
+        realm_roles.extend(user_ids.into_iter().map(|id| (permanent_role(role), Some(UserId(id)))));
     }
     let mut after = None;
     while realm_roles.len() <= MAX_LISTED {
@@ -113,7 +113,7 @@ fn list_realm_roles(
         let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
         realm_roles.extend(batch.into_iter().map(|stored| {
-            let assignment = EffectiveRole { ends_ms: stored.row.ends_ms, ..permanent(stored.key.2) };
+            let assignment = EffectiveRole { ends_ms: stored.row.ends_ms, ..permanent_role(stored.key.2) };
             match stored.key.1 {
                 RoleHolder::User(id) => (assignment, Some(id)),
                 RoleHolder::Group(id) => (EffectiveRole { via_group: Some(id), ..assignment }, None),
@@ -126,7 +126,7 @@ fn list_realm_roles(
         let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
         realm_roles
-            .extend(batch.into_iter().map(|stored| (permanent(Role::Manager(stored.key.1)), Some(stored.key.2))));
+            .extend(batch.into_iter().map(|stored| (permanent_role(Role::Manager(stored.key.1)), Some(stored.key.2))));
     }
     if realm_roles.len() > MAX_LISTED {
         return Ok(None);

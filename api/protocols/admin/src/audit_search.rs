@@ -32,7 +32,7 @@ impl From<AuditSearchPage> for SearchAuditEventsResponse {
 
 /// Parses the search criteria in the query, except for the user and the IP address.
 fn parse_search(call: &ClusterCall) -> Result<AuditFilter<'static>, Problem> {
-    let number = |name| call.query_param(name).map(|_| call.number_query_param(name, 0)).transpose();
+    let number_param = |name| call.query_param(name).map(|_| call.number_query_param(name, 0)).transpose();
     let event = call
         .query_param("event")
         .map(EventName::parse)
@@ -41,9 +41,9 @@ fn parse_search(call: &ClusterCall) -> Result<AuditFilter<'static>, Problem> {
     Ok(AuditFilter {
         actor: call.query_param("actor").map(str::to_owned),
         event,
-        since: number("since_ms")?.map(Timestamp),
-        until: number("until_ms")?.map(Timestamp),
-        before: number("before")?,
+        since: number_param("since_ms")?.map(Timestamp),
+        until: number_param("until_ms")?.map(Timestamp),
+        before: number_param("before")?,
         limit: call.page_size(MAX_PAGE)?,
         ..AuditFilter::default()
     })
@@ -97,8 +97,8 @@ mod tests {
         let response = node.get(&format!("/v1/realms/vo/audit/search?{query}")).await;
         assert_eq!(response.status, 200, "{query}: {}", response.text);
         let response = response.json();
-        let name = |event: &Value| event["event"]["what"].as_str().unwrap().to_owned();
-        (response["events"].as_array().unwrap().iter().map(name).collect(), response["next"].clone())
+        let event_name = |event: &Value| event["event"]["what"].as_str().unwrap().to_owned();
+        (response["events"].as_array().unwrap().iter().map(event_name).collect(), response["next"].clone())
     }
 
     #[tokio::test]

@@ -143,13 +143,13 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
         },
     );
     let counted = counted.await.map_err(Problem::from)?;
-    let count = |predicate: fn(&(bool, bool)) -> bool| {
+    let count_users = |predicate: fn(&(bool, bool)) -> bool| {
         counted.as_ref().map(|users| users.iter().filter(|flags| predicate(flags)).count())
     };
     Ok(Json(AupChangeEffectView {
-        people: count(|_| true),
-        stopped: count(|(blocked, _)| *blocked),
-        to_sign: count(|(_, to_sign)| *to_sign),
+        people: count_users(|_| true),
+        stopped: count_users(|(blocked, _)| *blocked),
+        to_sign: count_users(|(_, to_sign)| *to_sign),
         sign_by_ms: after.grace_until_ms,
     }))
 }

@@ -50,15 +50,15 @@ async fn operators_set_the_aup_and_preview_which_users_it_blocks() {
     assert_eq!(rules["sign_by_ms"], rules["since_ms"].as_u64().unwrap() + 14 * 86_400_000);
     assert_eq!(node.get(AUP_PATH).await.json(), rules);
 
-    let signature = |name: &str| format!("/v1/realms/vo/users/name:{name}/rules-signature");
-    let signed = node.call("PUT", &signature("alice"), &[], "").await;
+    let signature_path = |name: &str| format!("/v1/realms/vo/users/name:{name}/rules-signature");
+    let signed = node.call("PUT", &signature_path("alice"), &[], "").await;
     assert!(signed.status == 200 && signed.json()["is_present"] == true, "{}", signed.text);
     let unsigned = node.get(&format!("{AUP_PATH}/signatures?unsigned=true")).await.json();
     assert_eq!(unsigned["signatures"].as_array().unwrap().len(), 1);
     node.store.set_now(Timestamp(1_800_000_060_000));
     assert_eq!(preview_effect(&node, json!({ "sign_by_ms": 0 })).await, [json!(2), json!(2), json!(2)]);
     assert!(list_blocked_users(&node).await.is_empty());
-    let response = node.call("DELETE", &signature("alice"), &[], "").await;
+    let response = node.call("DELETE", &signature_path("alice"), &[], "").await;
     assert!(response.status == 200 && response.json()["stopped"] == true, "{}", response.text);
     assert_eq!(list_blocked_users(&node).await, ["alice"]);
     set_aup(&node, json!({ "sign_by_ms": 0 })).await;

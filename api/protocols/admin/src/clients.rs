@@ -60,7 +60,7 @@ pub(crate) struct ClientView {
 impl ClientView {
     fn load(access: ReadAccess<'_, View<'_>>, client: &StoredRecord<Clients>) -> Result<Self, AbortError> {
         // A deleted user has no name, so the ID is shown instead.
-        let name = |id: UserId| {
+        let get_user_name = |id: UserId| {
             Ok::<_, AbortError>(access.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name))
         };
         let id = &client.key.1;
@@ -68,9 +68,9 @@ impl ClientView {
         let user_id = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
         Ok(Self {
             client: to_client_object(client)?,
-            owners: access.owners(id)?.into_iter().map(name).collect::<Result<_, _>>()?,
-            blocked_owners: access.blocked_owners(client)?.into_iter().map(name).collect::<Result<_, _>>()?,
-            registered_by: user_id.map(name).transpose()?,
+            owners: access.owners(id)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
+            blocked_owners: access.blocked_owners(client)?.into_iter().map(get_user_name).collect::<Result<_, _>>()?,
+            registered_by: user_id.map(get_user_name).transpose()?,
             unused_until_ms: registration.map(|registration| registration.expires_at_ms).filter(|ends| *ends != 0),
         })
     }

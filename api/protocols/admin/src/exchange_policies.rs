@@ -34,14 +34,14 @@ pub(crate) struct ExchangePolicyView {
 impl ExchangePolicyView {
     pub(crate) fn from_stored(stored: &StoredRecord<ExchangePolicies>) -> Result<Self, AbortError> {
         let fields = stored.row.to_fields()?;
-        let parts = |selector: ClientSelector| match selector {
+        let split_selector = |selector: ClientSelector| match selector {
             ClientSelector::Any => (None, None),
             ClientSelector::ById(client) => (Some(client.to_string()), None),
             ClientSelector::ByScope(scope) => (None, Some(scope.as_str().to_owned())),
         };
-        let (from, from_scope) = parts(fields.origin);
-        let (to, to_scope) = parts(fields.destination);
-        let rule = |rule: ScopeRule| ScopeRuleWire {
+        let (from, from_scope) = split_selector(fields.origin);
+        let (to, to_scope) = split_selector(fields.destination);
+        let to_wire_rule = |rule: ScopeRule| ScopeRuleWire {
             rule: rule.rule.name().to_owned(),
             matching: rule.matching.name().to_owned(),
             scope: rule.scope,
@@ -55,7 +55,7 @@ impl ExchangePolicyView {
                 from_scope,
                 to,
                 to_scope,
-                scopes: fields.scopes.into_iter().map(rule).collect(),
+                scopes: fields.scopes.into_iter().map(to_wire_rule).collect(),
             },
             created_ms: stored.row.created_ms,
             revision: stored.revision.0,
@@ -85,21 +85,22 @@ fn parse_client_selector(client: Option<&str>, scope: Option<&str>) -> Result<Cl
 }
 
 pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
-    let rule = |name: &str| PolicyRule::from_name(name).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"));
-    let scope = |item: &ScopeRuleWire| {
+    let parse_rule =
+        |name: &str| PolicyRule::from_name(name).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"));
+    let parse_scope_rule = |item: &ScopeRuleWire| {
         let matching = MatchingPolicy::from_name(&item.matching);
         Ok(ScopeRule {
-            rule: rule(&item.rule)?,
+            rule: parse_rule(&item.rule)?,
             matching: matching.ok_or_else(|| invalid_policy("matching must be EQ, PATH or REGEXP"))?,
             scope: item.scope.clone(),
         })
     };
     Ok(ExchangePolicyFields {
         description: policy.description.clone(),
-        rule: rule(&policy.rule)?,
+        rule: parse_rule(&policy.rule)?,
         origin: parse_client_selector(policy.from.as_deref(), policy.from_scope.as_deref())?,
         destination: parse_client_selector(policy.to.as_deref(), policy.to_scope.as_deref())?,
-        scopes: policy.scopes.iter().map(scope).collect::<Result<_, Problem>>()?,
+        scopes: policy.scopes.iter().map(parse_scope_rule).collect::<Result<_, Problem>>()?,
     })
 }
 

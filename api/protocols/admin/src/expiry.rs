@@ -157,14 +157,14 @@ mod tests {
         node.post("/v1/realms/vo/users", &json!({ "user_name": "mira" }).to_string()).await;
         assert_eq!(node.get(LIFECYCLE_PATH).await.json(), json!({ "ends": [] }));
         assert_eq!(node.post(&format!("{LIFECYCLE_PATH}/go-on"), "").await.json(), json!({ "approved": 0 }));
-        let spare =
+        let exempt =
             async |body: serde_json::Value| node.post(&format!("{LIFECYCLE_PATH}/spare"), &body.to_string()).await;
-        assert_eq!(spare(json!({ "user": "mira" })).await.status, 204);
+        assert_eq!(exempt(json!({ "user": "mira" })).await.status, 204);
         let labels = &node.get("/v1/realms/vo/users/name:mira").await.json()["labels"];
         assert_eq!(labels[0]["name"], "lifecycle.ignore", "{labels}");
-        assert_eq!(spare(json!({ "user": "unknown" })).await.problem(), (404, "no-such-user".to_owned()));
-        assert_eq!(spare(json!({ "client": "none" })).await.problem(), (404, "no-such-client".to_owned()));
-        assert_eq!(spare(json!({})).await.status, 400);
+        assert_eq!(exempt(json!({ "user": "unknown" })).await.problem(), (404, "no-such-user".to_owned()));
+        assert_eq!(exempt(json!({ "client": "none" })).await.problem(), (404, "no-such-client".to_owned()));
+        assert_eq!(exempt(json!({})).await.status, 400);
         assert_eq!(node.get(&format!("{LIFECYCLE_PATH}?after=x")).await.status, 400);
     }
 }

@@ -72,7 +72,7 @@ fn to_policy_decision_view(outcome: &'static str, reason: &'static str, by: Scop
 }
 
 fn to_scope_decision_view(explained: ScopeExplanation) -> ScopeDecisionView {
-    let plain = |outcome, reason: &str| ScopeDecisionView {
+    let simple_decision = |outcome, reason: &str| ScopeDecisionView {
         scope: String::new(),
         outcome,
         why: reason.to_owned(),
@@ -82,26 +82,27 @@ fn to_scope_decision_view(explained: ScopeExplanation) -> ScopeDecisionView {
     };
     let view = match explained.verdict {
         ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => {
-            plain("granted", "the client holds it and acts on its own behalf")
+            simple_decision("granted", "the client holds it and acts on its own behalf")
         }
-        ScopeVerdict::Granted(ScopeGrantReason::OpenId) => plain("granted", "no policy can remove openid"),
+        ScopeVerdict::Granted(ScopeGrantReason::OpenId) => simple_decision("granted", "no policy can remove openid"),
         ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => {
             to_policy_decision_view("granted", "a policy permits it", by)
         }
-        ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => {
-            plain("dropped", "it grants privileges over the realm, and the user has no role that includes all of them")
-        }
+        ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => simple_decision(
+            "dropped",
+            "it grants privileges over the realm, and the user has no role that includes all of them",
+        ),
         ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => {
             to_policy_decision_view("dropped", "a policy denies it", by)
         }
-        ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => plain("dropped", "no policy permits it"),
+        ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => simple_decision("dropped", "no policy permits it"),
         ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient) => {
-            plain("dropped", "the client no longer holds it")
+            simple_decision("dropped", "the client no longer holds it")
         }
         ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => {
-            plain("dropped", "the client's owners chose it, and one of them is not active or none is left")
+            simple_decision("dropped", "the client's owners chose it, and one of them is not active or none is left")
         }
-        ScopeVerdict::Rejected(reason) => plain("refused", &reason.to_string()),
+        ScopeVerdict::Rejected(reason) => simple_decision("refused", &reason.to_string()),
     };
     ScopeDecisionView { scope: explained.scope.to_string(), ..view }
 }
@@ -172,18 +173,19 @@ fn default_grant_type(client: &Client, has_user: bool) -> GrantType {
 
 /// Handles `POST /v1/realms/{realm}/explain-token`.
 pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Result<Json<TokenExplanationView>, Problem> {
-    let bad = |detail: String| bad_request(detail).with_kind("invalid-request");
+    let invalid_request = |detail: String| bad_request(detail).with_kind("invalid-request");
     let body = &call.body;
     let client = ClientId::parse(&body.client).map_err(|_| client_not_found())?;
     let grant = match &body.grant {
-        Some(name) => {
-            Some(GrantType::from_name(name).ok_or_else(|| bad("grant is not a known grant type".to_owned()))?)
-        }
+        Some(name) => Some(
+            GrantType::from_name(name).ok_or_else(|| invalid_request("grant is not a known grant type".to_owned()))?,
+        ),
         None => None,
     };
-    let scopes = body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|error| bad(error.to_string()))?;
+    let scopes =
+        body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|error| invalid_request(error.to_string()))?;
     let audience: Vec<&str> = body.audience.iter().map(String::as_str).collect();
-    let audience = Audience::from_params(&[], &audience, &[]).map_err(|error| bad(error.to_string()))?;
+    let audience = Audience::from_params(&[], &audience, &[]).map_err(|error| invalid_request(error.to_string()))?;
     let user = body.user.as_deref().map(UserRef::parse_lenient);
     let from = body.from.as_deref().map(ClientId::parse).transpose().map_err(|_| client_not_found())?;
     let explained = call.read(|view| {

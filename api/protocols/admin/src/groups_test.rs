@@ -24,8 +24,8 @@ fn group_path(group: &str, rest: &str) -> String {
 
 async fn list_member_names(node: &TestNode, group: &str) -> Vec<String> {
     let page = node.get(&group_path(group, "/members")).await.json();
-    let name = |member: &Value| member["user_name"].as_str().unwrap().to_owned();
-    let mut names: Vec<String> = page["members"].as_array().unwrap().iter().map(name).collect();
+    let user_name = |member: &Value| member["user_name"].as_str().unwrap().to_owned();
+    let mut names: Vec<String> = page["members"].as_array().unwrap().iter().map(user_name).collect();
     names.sort();
     names
 }
@@ -62,11 +62,11 @@ async fn groups_form_a_tree() {
         (&json!("a/x"), &json!(true), &labels)
     );
     assert_eq!(node.get(&group_path("a/x/c", "")).await.json()["full_name"], "a/x/c");
-    let below = async |group: &str| node.get(&format!("/v1/realms/vo/group-tree?below={group}")).await;
-    let tree = below("a").await.json();
+    let get_subtree = async |group: &str| node.get(&format!("/v1/realms/vo/group-tree?below={group}")).await;
+    let tree = get_subtree("a").await.json();
     let names = ["/groups/0/leaf", "/groups/0/groups/0/leaf"].map(|at| tree.pointer(at).cloned());
     assert_eq!(names, [Some(json!("x")), Some(json!("c"))], "{tree}");
-    assert_eq!(below("none").await.problem(), (404, "no-such-group".to_owned()));
+    assert_eq!(get_subtree("none").await.problem(), (404, "no-such-group".to_owned()));
 
     for (body, status, kind) in [
         (json!({"full_name": "a"}), 409, "exists"),
@@ -288,15 +288,16 @@ async fn a_token_is_explained_scope_by_scope() {
         (&json!("issued"), &json!("openid profile"), &json!(["a"]))
     );
     let scopes = response["scopes"].as_array().unwrap();
-    let outcome = |index: usize| (scopes[index]["scope"].as_str().unwrap(), scopes[index]["outcome"].as_str().unwrap());
-    assert_eq!(outcome(0), ("openid", "granted"));
-    assert_eq!(outcome(1), ("storage.read:/x", "dropped"));
+    let scope_outcome =
+        |index: usize| (scopes[index]["scope"].as_str().unwrap(), scopes[index]["outcome"].as_str().unwrap());
+    assert_eq!(scope_outcome(0), ("openid", "granted"));
+    assert_eq!(scope_outcome(1), ("storage.read:/x", "dropped"));
     assert_eq!(
         (&scopes[1]["policy"], &scopes[1]["rule"], &scopes[1]["level"]),
         (&json!(2), &json!("DENY"), &json!("group"))
     );
-    assert_eq!(outcome(2), ("scim:read", "dropped"));
-    assert_eq!(outcome(3), ("profile", "granted"));
+    assert_eq!(scope_outcome(2), ("scim:read", "dropped"));
+    assert_eq!(scope_outcome(3), ("profile", "granted"));
     assert_eq!((&scopes[3]["policy"], &scopes[3]["rule"]), (&json!(1), &json!("PERMIT")));
 
     let rejection = node.post(path, r#"{"client":"c","user":"alice","scope":"openid other"}"#).await.json();

@@ -81,12 +81,12 @@ async fn primary_identity_can_be_chosen() {
     let mut two = certificate_for("two");
     two["primary"] = json!(true);
     let fetched = post(&node, "alice", "certificates", two.clone()).await.json();
-    let primary = |fetched: &Value| -> Vec<bool> {
+    let primary_flags = |fetched: &Value| -> Vec<bool> {
         fetched["certificates"].as_array().unwrap().iter().map(|item| item["primary"].as_bool().unwrap()).collect()
     };
-    assert_eq!(primary(&fetched), [false, true]);
+    assert_eq!(primary_flags(&fetched), [false, true]);
     let fetched = post(&node, "alice", "certificates/remove", two).await.json();
-    assert_eq!(primary(&fetched), [true]);
+    assert_eq!(primary_flags(&fetched), [true]);
 }
 
 #[tokio::test]
@@ -167,19 +167,19 @@ async fn setting_one_attribute_or_label_keeps_the_others() {
 #[tokio::test]
 async fn email_addresses_from_an_administrator_or_an_import_are_verified() {
     let node = TestNode::with_realm().await;
-    let verified = |fetched: &Value| -> Vec<bool> {
+    let verified_flags = |fetched: &Value| -> Vec<bool> {
         fetched["emails"].as_array().unwrap().iter().map(|email| email["verified"].as_bool().unwrap()).collect()
     };
     for (name, provenance) in [("alice", "administrator"), ("bob", "import")] {
         let email = json!([{"value": format!("{name}@example.org"), "primary": true}]);
         let body = json!({"user_name": name, "provenance": provenance, "emails": email});
-        assert_eq!(verified(&node.post(USERS, &body.to_string()).await.json()), [true], "{name}");
+        assert_eq!(verified_flags(&node.post(USERS, &body.to_string()).await.json()), [true], "{name}");
     }
     // An address that is explicitly marked as unverified stays unverified.
     let emails = json!({"emails": [{"value": "new@example.org"}, {"value": "x@example.org", "verified": false}]});
     let changed = node.call("PATCH", &format!("{USERS}/name:alice"), &[], &emails.to_string()).await;
-    assert_eq!(verified(&changed.json()), [true, false], "{}", changed.text);
+    assert_eq!(verified_flags(&changed.json()), [true, false], "{}", changed.text);
     let first = r#"{"user_name":"root","email":"root@example.org"}"#;
     let created = node.post("/v1/realms/vo/administrators", first).await;
-    assert_eq!(verified(&created.json()["user"]), [true], "{}", created.text);
+    assert_eq!(verified_flags(&created.json()["user"]), [true], "{}", created.text);
 }

@@ -55,13 +55,17 @@ impl<'a> NodeQuery<'a> {
             "foreign-callers" => Self::ForeignCallers,
             "backup-status" => Self::BackupStatus,
             _ => {
-                let argument = |prefix: &str| text.strip_prefix(prefix);
-                let request = || argument("failed request ").map(Self::FailedRequest);
-                let level = || argument("set log level ").map(Self::SetLogLevel);
-                let restart = || argument("restart program ")?.parse().ok().map(Self::Restart);
-                let metrics = || argument("support metrics ")?.parse().ok().map(Self::SupportMetrics);
-                let target = || argument("backup-place ").map(Self::BackupTarget);
-                return request().or_else(level).or_else(restart).or_else(metrics).or_else(target);
+                let argument_after = |prefix: &str| text.strip_prefix(prefix);
+                let parse_failed_request = || argument_after("failed request ").map(Self::FailedRequest);
+                let parse_log_level = || argument_after("set log level ").map(Self::SetLogLevel);
+                let parse_restart = || argument_after("restart program ")?.parse().ok().map(Self::Restart);
+                let parse_metrics = || argument_after("support metrics ")?.parse().ok().map(Self::SupportMetrics);
+                let parse_backup_target = || argument_after("backup-place ").map(Self::BackupTarget);
+                return parse_failed_request()
+                    .or_else(parse_log_level)
+                    .or_else(parse_restart)
+                    .or_else(parse_metrics)
+                    .or_else(parse_backup_target);
             }
         })
     }

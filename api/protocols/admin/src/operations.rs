@@ -138,11 +138,11 @@ impl OperationRegistry {
         let operator = "The operator token; not required on the operations socket";
         let security = json!({ "operator": { "type": "http", "scheme": "bearer", "description": operator } });
         let document: Arc<str> = self.document.finish("Woad: administration", &error, &security).into();
-        let show = move |_: AdminState, _: NodeCall| {
+        let serve_document = move |_: AdminState, _: NodeCall| {
             let document = Arc::clone(&document);
             async move { json_response(&document) }
         };
-        self.routes.with(Route::get(OPENAPI_PATH, show))
+        self.routes.with(Route::get(OPENAPI_PATH, serve_document))
     }
 }
 

@@ -89,22 +89,22 @@ async fn realms_are_created_and_shown() {
 #[tokio::test]
 async fn invalid_realms_are_rejected() {
     let node = TestNode::with_realm().await;
-    let with = |issuer: &str, more: &str| format!(r#"{{"id":"b","issuer":"{issuer}"{more}}}"#);
+    let realm_body = |issuer: &str, more: &str| format!(r#"{{"id":"b","issuer":"{issuer}"{more}}}"#);
     let b = "https://b.example";
     let table = [
         (r#"{"id":"vo","issuer":"https://b.example"}"#.to_owned(), 409, "exists"),
-        (with("https://iam.example.org/", ""), 409, "host-taken"),
-        (with("http://b.example", ""), 400, "invalid-realm"),
-        (with("https://b.example/a//b", ""), 400, "invalid-realm"),
-        (with(b, r#","hosts":["c.example"]"#), 400, "invalid-realm"),
-        (with(b, r#","hosts":["b.example","a b"]"#), 400, "invalid-realm"),
-        (with(b, r#","settings":{"access_token_alg":"none"}"#), 400, "invalid-realm"),
-        (with(b, r#","settings":{"default_profile":"jwt"}"#), 400, "invalid-realm"),
-        (with(b, r#","settings":{"grace_ms":99999999}"#), 400, "invalid-realm"),
-        (with(b, r#","display_name":"a\u202eb""#), 400, "invalid-realm"),
+        (realm_body("https://iam.example.org/", ""), 409, "host-taken"),
+        (realm_body("http://b.example", ""), 400, "invalid-realm"),
+        (realm_body("https://b.example/a//b", ""), 400, "invalid-realm"),
+        (realm_body(b, r#","hosts":["c.example"]"#), 400, "invalid-realm"),
+        (realm_body(b, r#","hosts":["b.example","a b"]"#), 400, "invalid-realm"),
+        (realm_body(b, r#","settings":{"access_token_alg":"none"}"#), 400, "invalid-realm"),
+        (realm_body(b, r#","settings":{"default_profile":"jwt"}"#), 400, "invalid-realm"),
+        (realm_body(b, r#","settings":{"grace_ms":99999999}"#), 400, "invalid-realm"),
+        (realm_body(b, r#","display_name":"a\u202eb""#), 400, "invalid-realm"),
         (r#"{"id":"A B","issuer":"https://b.example"}"#.to_owned(), 400, "invalid-realm"),
-        (with(b, r#","unknown":1"#), 400, "about:blank"),
-        (with(b, r#","id":"c""#), 400, "about:blank"),
+        (realm_body(b, r#","unknown":1"#), 400, "about:blank"),
+        (realm_body(b, r#","id":"c""#), 400, "about:blank"),
         (r#"{"id":"b"}"#.to_owned(), 400, "about:blank"),
         (String::new(), 400, "about:blank"),
     ];
@@ -176,7 +176,7 @@ async fn clients_are_paginated() {
         let body = CLIENT.replace("\"job\"", &format!("\"{}\"", id.replace("%2F", "/")));
         assert_eq!(node.post("/v1/realms/vo/clients", &body).await.status, 201);
     }
-    let ids = |page: &serde_json::Value| -> Vec<String> {
+    let client_ids = |page: &serde_json::Value| -> Vec<String> {
         page["clients"]
             .as_array()
             .unwrap()
@@ -185,9 +185,9 @@ async fn clients_are_paginated() {
             .collect()
     };
     let first = node.get("/v1/realms/vo/clients?count=2").await.json();
-    assert_eq!((ids(&first), &first["next"]), (vec!["a".to_owned(), "b".to_owned()], &json!("b")));
+    assert_eq!((client_ids(&first), &first["next"]), (vec!["a".to_owned(), "b".to_owned()], &json!("b")));
     let second = node.get("/v1/realms/vo/clients?count=2&after=b").await.json();
-    assert_eq!((ids(&second), second.get("next")), (vec!["host/c".to_owned()], None));
+    assert_eq!((client_ids(&second), second.get("next")), (vec!["host/c".to_owned()], None));
     assert_eq!(node.get("/v1/realms/vo/clients/host%2Fc").await.json()["client_id"], "host/c");
     for bad in ["count=0", "count=101", "count=x", "count=-1", "after=", "after=%20", "count=1&count=2"] {
         let status = node.get(&format!("/v1/realms/vo/clients?{bad}")).await.status;
@@ -240,7 +240,7 @@ async fn idempotency_key_is_scoped_to_its_operator_and_realm() {
     let first = node.call("POST", path, &[("idempotency-key", "k")], body).await;
     let elsewhere = node.call("POST", "/v1/realms/b/clients", &[("idempotency-key", "k")], body).await;
     let other = post_with_operator_token(&node, path, "k", body).await;
-    let id =
+    let client_id =
         |response: &crate::testing::TestResponse| response.json()["client"]["client_id"].as_str().unwrap().to_owned();
     for response in [&first, &elsewhere, &other] {
         assert_eq!(response.status, 201, "{}", response.text);
@@ -248,11 +248,11 @@ async fn idempotency_key_is_scoped_to_its_operator_and_realm() {
             !response.headers.contains_key("idempotency-replayed") && response.json().get("client_secret").is_some()
         );
     }
-    assert!(id(&first) != id(&other) && id(&first) != id(&elsewhere));
+    assert!(client_id(&first) != client_id(&other) && client_id(&first) != client_id(&elsewhere));
     let again = post_with_operator_token(&node, path, "k", body).await;
-    assert_eq!((id(&again), again.json().get("client_secret")), (id(&other), None));
+    assert_eq!((client_id(&again), again.json().get("client_secret")), (client_id(&other), None));
     // A replay does not recreate an object that has been deleted.
-    assert_eq!(node.call("DELETE", &format!("{path}/{}", id(&first)), &[], "").await.status, 204);
+    assert_eq!(node.call("DELETE", &format!("{path}/{}", client_id(&first)), &[], "").await.status, 204);
     let gone = node.call("POST", path, &[("idempotency-key", "k")], body).await;
     assert_eq!(gone.problem(), (404, "no-such-client".to_owned()));
 }
@@ -292,17 +292,17 @@ async fn null_in_an_update_is_rejected() {
 #[tokio::test]
 async fn invalid_clients_are_rejected() {
     let node = TestNode::with_realm().await;
-    let client = |field: &str| format!(r#"{{"client":{{"client_name":"name",{field}}}}}"#);
+    let client_body = |field: &str| format!(r#"{{"client":{{"client_name":"name",{field}}}}}"#);
     let table = [
-        (client(r#""grant_types":["magic"]"#), "invalid-client"),
-        (client(r#""grant_types":["authorization_code"]"#), "invalid-client"),
-        (client(r#""redirect_uris":["javascript:alert(1)"]"#), "invalid-client"),
-        (client(r#""scope":"a\u0000""#), "invalid-client"),
-        (client(r#""token_endpoint_auth_method":"trust-me""#), "invalid-client"),
-        (client(r#""client_secret":"mine""#), "about:blank"),
-        (client(r#""active":true"#), "about:blank"),
-        (client(r#""scope":"a","scope":"b""#), "about:blank"),
-        (client(r#""scope":7"#), "about:blank"),
+        (client_body(r#""grant_types":["magic"]"#), "invalid-client"),
+        (client_body(r#""grant_types":["authorization_code"]"#), "invalid-client"),
+        (client_body(r#""redirect_uris":["javascript:alert(1)"]"#), "invalid-client"),
+        (client_body(r#""scope":"a\u0000""#), "invalid-client"),
+        (client_body(r#""token_endpoint_auth_method":"trust-me""#), "invalid-client"),
+        (client_body(r#""client_secret":"mine""#), "about:blank"),
+        (client_body(r#""active":true"#), "about:blank"),
+        (client_body(r#""scope":"a","scope":"b""#), "about:blank"),
+        (client_body(r#""scope":7"#), "about:blank"),
         (r#"{"client_id":"a b","client":{}}"#.to_owned(), "about:blank"),
         ("{} {}".to_owned(), "about:blank"),
         ("\u{feff}{}".to_owned(), "about:blank"),
@@ -313,7 +313,7 @@ async fn invalid_clients_are_rejected() {
         let fetched: String = body.chars().take(80).collect();
         assert_eq!(response.problem(), (400, kind.to_owned()), "{fetched}: {}", response.text);
     }
-    let uris = client(r#""redirect_uris":["https://a.example/","http://b.example/cb"]"#);
+    let uris = client_body(r#""redirect_uris":["https://a.example/","http://b.example/cb"]"#);
     let reply = node.post("/v1/realms/vo/clients", &uris).await.text;
     assert!(reply.contains("http://b.example/cb") && !reply.contains("https://a.example/"), "{reply}");
     let none = node.post("/v1/realms/none/clients", CLIENT).await;

@@ -24,9 +24,9 @@ async fn operators_test_read_and_drop_messages() {
         assert_eq!(node.get(&format!("{PATH}{none}")).await.json()["messages"], json!([]), "{none}");
     }
     assert_eq!(node.post(&format!("{PATH}/{id}/retry"), "").await.json()["state"], "waiting");
-    let drop = async || node.call("DELETE", &format!("{PATH}/{id}"), &[], "").await;
-    assert_eq!(drop().await.status, 204);
-    assert_eq!(drop().await.problem(), (409, "settled".to_owned()));
+    let delete_message = async || node.call("DELETE", &format!("{PATH}/{id}"), &[], "").await;
+    assert_eq!(delete_message().await.status, 204);
+    assert_eq!(delete_message().await.problem(), (409, "settled".to_owned()));
     assert_eq!(node.get(&format!("{PATH}/{id}")).await.json()["mail"], json!(null));
     let events = node.get("/v1/cluster/audit").await.json().to_string();
     assert!(events.contains("message.test") && !events.contains("ann@"), "{events}");
@@ -36,18 +36,18 @@ async fn operators_test_read_and_drop_messages() {
 async fn invalid_message_is_rejected() {
     let node = TestNode::new().await;
     let secret = format!("whsec_{}", "QUJD".repeat(8));
-    let hook = |to: &str, secret: &str| json!({ "kind": "webhook", "to": to, "secret": secret }).to_string();
+    let webhook_body = |to: &str, secret: &str| json!({ "kind": "webhook", "to": to, "secret": secret }).to_string();
     for (body, kind) in [
         (r#"{"kind":"fax","to":"1"}"#.to_owned(), "about:blank"),
         (r#"{"kind":"mail","to":"ann"}"#.to_owned(), "invalid-message"),
-        (hook("http://127.0.0.1/", &secret), "invalid-message"),
-        (hook("https://127.0.0.1/", "s3cret"), "invalid-message"),
+        (webhook_body("http://127.0.0.1/", &secret), "invalid-message"),
+        (webhook_body("https://127.0.0.1/", "s3cret"), "invalid-message"),
     ] {
         let response = node.post(PATH, &body).await;
         assert_eq!(response.problem(), (400, kind.to_owned()), "{body}");
         assert!(!response.text.contains("s3cret"));
     }
-    assert_eq!(node.post(PATH, &hook("https://127.0.0.1/", &secret)).await.status, 201);
+    assert_eq!(node.post(PATH, &webhook_body("https://127.0.0.1/", &secret)).await.status, 201);
     for path in [format!("{PATH}/x"), format!("{PATH}/00000000-0000-0000-0000-000000000000")] {
         assert_eq!(node.get(&path).await.problem(), (404, "no-such-message".to_owned()));
     }

@@ -121,11 +121,11 @@ impl TestNode {
 
     /// Returns the tables with a row that is not in `before` and contains one of the byte strings.
     fn find_tables_containing(&self, before: &RowSet, needles: &[&[u8]]) -> BTreeSet<TableId> {
-        let contains = |bytes: &[u8]| {
+        let contains_needle = |bytes: &[u8]| {
             needles.iter().any(|needle| bytes.windows(needle.len()).any(|part| part.eq_ignore_ascii_case(needle)))
         };
         let rows = self.rows();
-        let matching = rows.difference(before).filter(|(key, value)| contains(key) || contains(value));
+        let matching = rows.difference(before).filter(|(key, value)| contains_needle(key) || contains_needle(value));
         matching.map(|(key, _)| TableId(layout::parse_id(key).unwrap())).collect()
     }
 

@@ -81,18 +81,18 @@ pub(crate) fn parse_fields(
     policy: &ScopePolicyRequest,
     access: ReadAccess<'_, impl Read>,
 ) -> Result<PolicyFields, HandlerError<Problem>> {
-    let bad = |detail: &str| bad_request(detail).with_kind("invalid-policy");
+    let invalid_policy = |detail: &str| bad_request(detail).with_kind("invalid-policy");
     let selector = match (&policy.user, &policy.group) {
         (None, None) => UserSelector::AllUsers,
         (Some(user), None) => UserSelector::Account(UserRef::parse_lenient(user).load(access)?.key.1),
         (None, Some(group)) => UserSelector::Group(GroupRef::parse_lenient(group).load(access)?.key.1),
-        (Some(_), Some(_)) => return Err(bad("a policy is for a user or for a group, not for both").into()),
+        (Some(_), Some(_)) => return Err(invalid_policy("a policy is for a user or for a group, not for both").into()),
     };
     Ok(PolicyFields {
         description: policy.description.clone(),
-        rule: PolicyRule::from_name(&policy.rule).ok_or_else(|| bad("rule must be PERMIT or DENY"))?,
+        rule: PolicyRule::from_name(&policy.rule).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"))?,
         matching: MatchingPolicy::from_name(&policy.matching)
-            .ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
+            .ok_or_else(|| invalid_policy("matching must be EQ, PATH or REGEXP"))?,
         selector,
         attribute: policy.attribute.as_deref().map(PolicyFields::parse_attribute_condition),
         scopes: policy.scopes.clone(),

@@ -67,12 +67,12 @@ async fn history_shows_changes_and_allows_rollback() {
 #[tokio::test]
 async fn change_based_on_an_older_revision_is_rejected() {
     let node = TestNode::new().await;
-    let conditional = async |revision: &str| {
+    let patch_if_match = async |revision: &str| {
         let headers = [("if-match", revision)];
         node.call("PATCH", PATH, &headers, r#"{"backup":{"to":"/srv/backup","keep":3}}"#).await
     };
-    assert_eq!(conditional("\"0\"").await.status, 200);
-    assert_eq!(conditional("\"0\"").await.problem(), (412, "changed".to_owned()));
+    assert_eq!(patch_if_match("\"0\"").await.status, 200);
+    assert_eq!(patch_if_match("\"0\"").await.problem(), (412, "changed".to_owned()));
 }
 
 #[tokio::test]

@@ -34,7 +34,7 @@ struct FakeCluster;
 
 impl ClusterControl for FakeCluster {
     fn status(&self) -> ClusterStatus {
-        let member = |id, leader| MemberStatus {
+        let member_status = |id, leader| MemberStatus {
             id: NodeId(id),
             peer_address: format!("127.0.0.{id}:7000"),
             voter: true,
@@ -68,7 +68,7 @@ impl ClusterControl for FakeCluster {
             disk: raft_store_core::cluster::DiskSpace::Ample,
             disk_free: 9,
             fatal_error: None,
-            members: vec![member(1, true), member(2, false)],
+            members: vec![member_status(1, true), member_status(2, false)],
             health: raft_store_core::health::ClusterHealth::default(),
         }
     }

@@ -93,8 +93,8 @@ async fn users_are_paginated_and_filtered() {
 async fn fields_are_updated_individually() {
     let node = setup_with_alice().await;
     let at = "/v1/realms/vo/users/name:alice";
-    let change = |body: Value| body.to_string();
-    let changed = node.call("PATCH", at, &[], &change(json!({"display_name": "A", "emails": []}))).await.json();
+    let to_body = |body: Value| body.to_string();
+    let changed = node.call("PATCH", at, &[], &to_body(json!({"display_name": "A", "emails": []}))).await.json();
     assert_eq!((&changed["display_name"], &changed["emails"]), (&json!("A"), &json!([])));
     assert_eq!(changed["name"]["given"], "Alice");
 
@@ -207,31 +207,31 @@ async fn import_sets_all_user_data_in_one_request() {
 #[tokio::test]
 async fn user_states_are_set() {
     let node = setup_with_alice().await;
-    let at = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
-    assert_eq!(node.post(&at("/suspend"), "").await.json()["status"], "suspended");
-    assert_eq!(node.post(&at("/restore"), "").await.json()["status"], "active");
-    let ended = node.call("PUT", &at("/end-time"), &[], r#"{"end_time_ms":1900000000000}"#).await.json();
+    let user_path = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
+    assert_eq!(node.post(&user_path("/suspend"), "").await.json()["status"], "suspended");
+    assert_eq!(node.post(&user_path("/restore"), "").await.json()["status"], "active");
+    let ended = node.call("PUT", &user_path("/end-time"), &[], r#"{"end_time_ms":1900000000000}"#).await.json();
     assert_eq!(ended["end_time_ms"], 1_900_000_000_000_u64);
-    assert_eq!(node.call("PUT", &at("/end-time"), &[], r#"{"end_time_ms":0}"#).await.status, 400);
-    assert_eq!(node.call("DELETE", &at("/end-time"), &[], "").await.json().get("end_time_ms"), None);
-    let granted = node.call("PUT", &at("/authorities/reader"), &[], "").await.json();
+    assert_eq!(node.call("PUT", &user_path("/end-time"), &[], r#"{"end_time_ms":0}"#).await.status, 400);
+    assert_eq!(node.call("DELETE", &user_path("/end-time"), &[], "").await.json().get("end_time_ms"), None);
+    let granted = node.call("PUT", &user_path("/authorities/reader"), &[], "").await.json();
     assert_eq!(granted["reader"], true);
-    assert_eq!(node.call("DELETE", &at("/authorities/reader"), &[], "").await.json()["reader"], false);
-    let wrong = node.call("PUT", &at("/authorities/root"), &[], "").await;
+    assert_eq!(node.call("DELETE", &user_path("/authorities/reader"), &[], "").await.json()["reader"], false);
+    let wrong = node.call("PUT", &user_path("/authorities/root"), &[], "").await;
     assert_eq!(wrong.problem(), (404, "no-such-authority".to_owned()));
-    assert_eq!(node.get(&at("/sessions")).await.json(), json!({"sessions": []}));
-    assert_eq!(node.call("DELETE", &at("/sessions"), &[], "").await.json(), json!({"ended": 0}));
+    assert_eq!(node.get(&user_path("/sessions")).await.json(), json!({"sessions": []}));
+    assert_eq!(node.call("DELETE", &user_path("/sessions"), &[], "").await.json(), json!({"ended": 0}));
     assert_eq!(
         list_event_names(&node, 0).await.last().unwrap(),
         "user.end_access",
         "tokens are revoked even if the user has no session"
     );
-    let none = node.call("DELETE", &at("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
+    let none = node.call("DELETE", &user_path("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
     assert_eq!(none.problem(), (404, "no-such-session".to_owned()));
-    assert_eq!(node.call("DELETE", &at(""), &[], "").await.status, 204);
+    assert_eq!(node.call("DELETE", &user_path(""), &[], "").await.status, 204);
     for (method, event_name) in [("GET", ""), ("DELETE", ""), ("POST", "/suspend"), ("GET", "/sessions")] {
         assert_eq!(
-            node.call(method, &at(event_name), &[], "").await.problem(),
+            node.call(method, &user_path(event_name), &[], "").await.problem(),
             (404, "no-such-user".to_owned()),
             "{event_name}"
         );
@@ -245,8 +245,8 @@ async fn user_states_are_set() {
 #[tokio::test]
 async fn a_realm_keeps_its_last_administrator() {
     let node = setup_with_alice().await;
-    let at = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
-    node.call("PUT", &at("/authorities/administrator"), &[], "").await;
+    let user_path = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
+    node.call("PUT", &user_path("/authorities/administrator"), &[], "").await;
     for (method, event_name, body) in [
         ("POST", "/suspend", ""),
         ("DELETE", "", ""),
@@ -254,7 +254,7 @@ async fn a_realm_keeps_its_last_administrator() {
         ("PUT", "/end-time", r#"{"end_time_ms":1900000000000}"#),
         ("PATCH", "", r#"{"active":false}"#),
     ] {
-        let response = node.call(method, &at(event_name), &[], body).await;
+        let response = node.call(method, &user_path(event_name), &[], body).await;
         assert_eq!(response.problem(), (409, "last-administrator".to_owned()), "{method} {event_name}");
     }
 }
@@ -263,18 +263,19 @@ async fn a_realm_keeps_its_last_administrator() {
 async fn a_password_is_set_under_the_policy_and_never_shown() {
     let node = setup_with_alice().await;
     let at = "/v1/realms/vo/users/name:alice/password";
-    let set = async |password: &str| node.call("PUT", at, &[], &json!({ "password": password }).to_string()).await;
+    let set_password =
+        async |password: &str| node.call("PUT", at, &[], &json!({ "password": password }).to_string()).await;
     for bad in ["", "s0 few", "password123", "alice@example.org", "Alice Doe", &"x".repeat(1025), "tab\tin the midst"] {
-        let response = set(bad).await;
+        let response = set_password(bad).await;
         assert_eq!(response.problem(), (400, "password-refused".to_owned()), "{bad}: {}", response.text);
         assert!(bad.is_empty() || !response.text.contains(bad), "{}", response.text);
     }
-    assert_eq!(set("correct horse battery").await.status, 204);
+    assert_eq!(set_password("correct horse battery").await.status, 204);
     let pattern = r#"{"settings":{"password_pattern":".*[0-9].*","password_min_length":12}}"#;
     assert_eq!(node.call("PATCH", "/v1/realms/vo", &[], pattern).await.status, 200);
-    assert_eq!(set("correct horse battery").await.status, 400);
-    assert_eq!(set("horse 7").await.status, 400);
-    assert_eq!(set("correct horse 7").await.status, 204);
+    assert_eq!(set_password("correct horse battery").await.status, 400);
+    assert_eq!(set_password("horse 7").await.status, 400);
+    assert_eq!(set_password("correct horse 7").await.status, 204);
     let temporary = r#"{"password":"correct horse 8","temporary":true}"#;
     assert_eq!(node.call("PUT", at, &[], temporary).await.status, 204);
     let events = node.get("/v1/realms/vo/audit").await.text;
@@ -292,11 +293,11 @@ async fn a_password_is_set_under_the_policy_and_never_shown() {
 async fn replayed_create_is_matched_without_its_password() {
     let node = TestNode::with_realm().await;
     let key = [("idempotency-key", "k")];
-    let body = |name: &str, password: &str| json!({"user_name": name, "password": password}).to_string();
-    let first = node.call("POST", USERS, &key, &body("alice", "correct horse 1")).await;
-    let again = node.call("POST", USERS, &key, &body("alice", "correct horse 2")).await;
+    let user_body = |name: &str, password: &str| json!({"user_name": name, "password": password}).to_string();
+    let first = node.call("POST", USERS, &key, &user_body("alice", "correct horse 1")).await;
+    let again = node.call("POST", USERS, &key, &user_body("alice", "correct horse 2")).await;
     assert_eq!((first.status.as_u16(), &again.headers["idempotency-replayed"]), (201, &"true".parse().unwrap()));
-    let other = node.call("POST", USERS, &key, &body("bob", "correct horse 1")).await;
+    let other = node.call("POST", USERS, &key, &user_body("bob", "correct horse 1")).await;
     assert_eq!(other.problem(), (422, "idempotency-key-reused".to_owned()));
 }
 

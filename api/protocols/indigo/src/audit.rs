@@ -80,14 +80,14 @@ async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamErr
             .map(str::parse::<IpNetwork>)
             .transpose()
             .map_err(IamError::bad_request)?;
-        let in_network = |address| network.is_some_and(|network| network.contains(address));
+        let is_in_network = |address| network.is_some_and(|network| network.contains(address));
         Ok(access.audit_events(&AuditFilter {
             user: non_empty_param(&call, "person").map(|text| resolve_user_id(access, text)).transpose()?,
             actor: non_empty_param(&call, "actor").map(str::to_owned),
             event: event.map_err(|unknown| IamError::bad_request(unknown.to_string()))?,
             since: parse_time_param(&call, "since")?,
             until: parse_time_param(&call, "until")?,
-            ip_filter: network.is_some().then_some(&in_network),
+            ip_filter: network.is_some().then_some(&is_in_network),
             before: call.integer_param("before")?.map(|before| u64::try_from(before).unwrap_or_default()),
             limit: PageRange::parse_for_search(&call)?.count(),
         })?)
@@ -111,12 +111,15 @@ mod tests {
             let names = page["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].clone());
             (names.collect::<Vec<_>>(), page["next"].clone())
         };
-        let ended = || (vec![json!("user.set_end_time")], Value::Null);
-        assert_eq!(search_events("person=mira&actor=robot").await, ended());
-        assert_eq!(search_events(&format!("person={MIRA}&event=user.set_end_time&since=2027-01-01")).await, ended());
+        let end_time_page = || (vec![json!("user.set_end_time")], Value::Null);
+        assert_eq!(search_events("person=mira&actor=robot").await, end_time_page());
+        assert_eq!(
+            search_events(&format!("person={MIRA}&event=user.set_end_time&since=2027-01-01")).await,
+            end_time_page()
+        );
         assert_eq!(search_events("event=user.&until=2026-12-31T00:00:00").await, (vec![], Value::Null));
         let first = search_events("person=mira&count=1").await;
-        assert_eq!(first.0, ended().0);
+        assert_eq!(first.0, end_time_page().0);
         assert_eq!(
             search_events(&format!("person=mira&count=1&before={}", first.1)).await.0,
             [json!("group.add_member")]

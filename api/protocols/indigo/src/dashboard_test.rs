@@ -45,13 +45,13 @@ const fn step(
 }
 
 fn registration_steps() -> Vec<DashboardStep> {
-    let lena = |name: &str| {
+    let registration_body = |name: &str| {
         json!({
             "username": name, "givenname": "Lena", "familyname": "Holm", "email": format!("{name}@lab.example"),
             "notes": "I work on the pixel detector.",
         })
     };
-    let pending = |name: &str| {
+    let expected_pending = |name: &str| {
         json!({
             "/0/uuid": null, "/0/accountId": null, "/0/username": name, "/0/givenname": "Lena", "/0/familyname": "Holm",
             "/0/email": format!("{name}@lab.example"), "/0/notes": "I work on the pixel detector.",
@@ -59,11 +59,11 @@ fn registration_steps() -> Vec<DashboardStep> {
         })
     };
     vec![
-        step(Applicant, "POST", "/registration/create", lena("lena"), 200, NULL),
-        step(Administrator, "GET", "/registration/list/pending", NULL, 200, pending("lena")),
+        step(Applicant, "POST", "/registration/create", registration_body("lena"), 200, NULL),
+        step(Administrator, "GET", "/registration/list/pending", NULL, 200, expected_pending("lena")),
         step(Administrator, "POST", "/registration/approve/{shown}", NULL, 200, NULL),
-        step(Applicant, "POST", "/registration/create", lena("lena2"), 200, NULL),
-        step(Administrator, "GET", "/registration/list/pending", NULL, 200, pending("lena2")),
+        step(Applicant, "POST", "/registration/create", registration_body("lena2"), 200, NULL),
+        step(Administrator, "GET", "/registration/list/pending", NULL, 200, expected_pending("lena2")),
         step(Administrator, "POST", "/registration/reject/{shown}", json!({ "motivation": "Twice" }), 200, NULL),
     ]
 }
@@ -73,7 +73,7 @@ fn group_request_steps() -> Vec<DashboardStep> {
     const WAITING: &str = "/iam/group_requests?status=PENDING";
     const OWN: &str = "/iam/group_requests?status=PENDING&username=pat";
     let new_request = || json!({ "notes": "I run the shifts.", "username": "pat", "groupName": "cms" });
-    let single_request = || {
+    let expected_requests = || {
         json!({
             "/totalResults": 1, "/Resources/0/uuid": null, "/Resources/0/userUuid": USER.to_string(),
             "/Resources/0/userFullName": "pat", "/Resources/0/username": "pat", "/Resources/0/groupName": "cms",
@@ -84,13 +84,13 @@ fn group_request_steps() -> Vec<DashboardStep> {
     vec![
         step(Member, "GET", OWN, NULL, 200, json!({ "/totalResults": 0, "/Resources": [] })),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Administrator, "GET", WAITING, NULL, 200, single_request()),
+        step(Administrator, "GET", WAITING, NULL, 200, expected_requests()),
         step(Administrator, "POST", "/iam/group_requests/{shown}/reject?motivation=Ask%20Max", NULL, 200, NULL),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Member, "GET", OWN, NULL, 200, single_request()),
+        step(Member, "GET", OWN, NULL, 200, expected_requests()),
         step(Member, "DELETE", "/iam/group_requests/{shown}", NULL, 204, NULL),
         step(Member, "POST", ALL, new_request(), 200, NULL),
-        step(Administrator, "GET", WAITING, NULL, 200, single_request()),
+        step(Administrator, "GET", WAITING, NULL, 200, expected_requests()),
         step(Administrator, "POST", "/iam/group_requests/{shown}/approve", NULL, 200, NULL),
     ]
 }
@@ -100,7 +100,7 @@ fn aup_steps() -> Vec<DashboardStep> {
     const URL: &str = "https://example.org/aup";
     const TIME: &str = "2027-01-15T08:00:00.000Z";
     // Without a validity period, the form has no field for reminders.
-    let form = |days: u32, reminders: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": reminders });
+    let aup_body = |days: u32, reminders: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": reminders });
     let expected_aup = |days: u32, reminders: &str| {
         json!({
             "/url": URL, "/signatureValidityInDays": days, "/aupRemindersInDays": reminders, "/creationTime": TIME,
@@ -109,10 +109,10 @@ fn aup_steps() -> Vec<DashboardStep> {
     };
     vec![
         step(Member, "GET", AUP, NULL, 404, NULL),
-        step(Administrator, "POST", AUP, form(0, ""), 201, NULL),
-        step(Administrator, "POST", AUP, form(0, ""), 409, json!({ "/error": "AUP already exists" })),
+        step(Administrator, "POST", AUP, aup_body(0, ""), 201, NULL),
+        step(Administrator, "POST", AUP, aup_body(0, ""), 409, json!({ "/error": "AUP already exists" })),
         step(Member, "GET", AUP, NULL, 200, expected_aup(0, "")),
-        step(Administrator, "PATCH", AUP, form(365, "30,15,1"), 200, NULL),
+        step(Administrator, "PATCH", AUP, aup_body(365, "30,15,1"), 200, NULL),
         step(Administrator, "GET", AUP, NULL, 200, expected_aup(365, "30,15,1")),
         step(Administrator, "POST", "/iam/aup/touch", NULL, 200, NULL),
         step(Member, "POST", "/iam/aup/signature", json!({ "signatureTime": TIME }), 201, NULL),

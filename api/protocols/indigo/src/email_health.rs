@@ -56,18 +56,18 @@ mod tests {
     #[tokio::test]
     async fn stuck_email_is_reported_as_down() {
         let fixture = Fixture::new();
-        let health = async || {
+        let get_health = async || {
             let response = fixture.send(TestCaller::Anonymous, "GET", "/actuator/health/mail", &[], "").await;
             (response.status, response.text)
         };
-        assert_eq!(health().await, (200, r#"{"status":"UP"}"#.to_owned()));
+        assert_eq!(get_health().await, (200, r#"{"status":"UP"}"#.to_owned()));
         let to = "ann@example.org".into();
         let subject = "Hello".into();
         let text = "Hello".into();
         let email = MessageContent::Email(EmailContent { to, subject, text, html: String::new() });
         fixture.run_operation(|tx| outbox::enqueue_test_message(tx, &email, [1; 10], &Caller::system()));
-        assert_eq!(health().await.0, 200);
+        assert_eq!(get_health().await.0, 200);
         fixture.advance_time(Duration::from_secs(300));
-        assert_eq!(health().await, (503, r#"{"status":"DOWN"}"#.to_owned()));
+        assert_eq!(get_health().await, (503, r#"{"status":"DOWN"}"#.to_owned()));
     }
 }

@@ -13,18 +13,18 @@ use crate::testing::{ADMIN, CMS, Fixture, MANAGER, MIRA, PROD, TestCaller};
 #[tokio::test]
 async fn labels_and_attributes_are_set_listed_and_removed() {
     let fixture = Fixture::new();
-    let at = |resource: &str| format!("/iam/account/{MIRA}/{resource}");
+    let account_path = |resource: &str| format!("/iam/account/{MIRA}/{resource}");
     let empty = json!("");
     assert_eq!(
-        fixture.send_change("PUT", &at("labels"), json!({ "name": "voms.test.id", "value": 123 })).await,
+        fixture.send_change("PUT", &account_path("labels"), json!({ "name": "voms.test.id", "value": 123 })).await,
         (200, empty.clone())
     );
     assert_eq!(
-        fixture.send_change("PUT", &at("labels"), json!({ "prefix": "hr.cern", "name": "ignore" })).await,
+        fixture.send_change("PUT", &account_path("labels"), json!({ "prefix": "hr.cern", "name": "ignore" })).await,
         (200, empty.clone())
     );
     let labels = json!([{ "name": "voms.test.id", "value": "123" }, { "prefix": "hr.cern", "name": "ignore" }]);
-    assert_eq!(fixture.get(&at("labels")).await, labels);
+    assert_eq!(fixture.get(&account_path("labels")).await, labels);
     let page = fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=123").await;
     assert_eq!((&page["totalResults"], &page["Resources"][0]["userName"]), (&json!(1), &json!("mira")));
     assert_eq!(fixture.get("/iam/account/find/bylabel?name=voms.test.id&value=124").await["totalResults"], 0);
@@ -32,18 +32,18 @@ async fn labels_and_attributes_are_set_listed_and_removed() {
     let form = [("content-type", "application/x-www-form-urlencoded")];
     let by = TestCaller::ClientToken("iam:admin.write");
     for body in ["prefix=hr.cern&name=ignore", "prefix=&name=nothing"] {
-        assert_eq!(fixture.send(by, "DELETE", &at("labels"), &form, body).await.status, 204, "{body}");
+        assert_eq!(fixture.send(by, "DELETE", &account_path("labels"), &form, body).await.status, 204, "{body}");
     }
-    assert_eq!(fixture.get(&at("labels")).await.as_array().map(Vec::len), Some(1));
+    assert_eq!(fixture.get(&account_path("labels")).await.as_array().map(Vec::len), Some(1));
 
     assert_eq!(
-        fixture.send_change("PUT", &at("attributes"), json!({ "name": "nickname", "value": "mimi" })).await.0,
+        fixture.send_change("PUT", &account_path("attributes"), json!({ "name": "nickname", "value": "mimi" })).await.0,
         200
     );
-    assert_eq!(fixture.send_change("PUT", &at("attributes"), json!({ "name": "site" })).await.0, 200);
+    assert_eq!(fixture.send_change("PUT", &account_path("attributes"), json!({ "name": "site" })).await.0, 200);
     let attributes = json!([{ "name": "nickname", "value": "mimi" }, { "name": "site", "value": null }]);
-    assert_eq!(fixture.get(&at("attributes")).await, attributes);
-    assert_eq!(fixture.call_as_admin("DELETE", &at("attributes?name=site"), &Value::Null).await.status, 204);
+    assert_eq!(fixture.get(&account_path("attributes")).await, attributes);
+    assert_eq!(fixture.call_as_admin("DELETE", &account_path("attributes?name=site"), &Value::Null).await.status, 204);
 }
 
 #[tokio::test]
@@ -209,10 +209,10 @@ async fn groups_are_created_updated_and_found() {
     let managers = fixture.get(&format!("/iam/group/{CMS}/group-managers")).await;
     assert_eq!(managers[0]["userName"], "max");
     // Joining a group also joins its parent groups, and leaving one also leaves its subgroups.
-    let member = |group| format!("/iam/account/{ADMIN}/groups/{group}");
-    assert_eq!(fixture.send_change("POST", &member(PROD), json!(null)).await.0, 201);
+    let membership_path = |group| format!("/iam/account/{ADMIN}/groups/{group}");
+    assert_eq!(fixture.send_change("POST", &membership_path(PROD), json!(null)).await.0, 201);
     assert_eq!(fixture.get(&format!("/iam/account/{ADMIN}/groups")).await["totalResults"], 2);
-    assert_eq!(fixture.send_change("DELETE", &member(CMS), json!(null)).await.0, 204);
+    assert_eq!(fixture.send_change("DELETE", &membership_path(CMS), json!(null)).await.0, 204);
     assert_eq!(fixture.get(&format!("/iam/account/{ADMIN}/groups")).await["totalResults"], 0);
 }
 

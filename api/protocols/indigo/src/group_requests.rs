@@ -153,8 +153,9 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
     let id = RequestId::from_random(call.services.random()?);
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::ManageSessions(user_id))?;
-        let no_group = || IamError::bad_request("Invalid membership request: group does not exist");
-        let group = call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(no_group)?;
+        let group_not_found = || IamError::bad_request("Invalid membership request: group does not exist");
+        let group =
+            call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(group_not_found)?;
         let realm = call.load_realm(tx)?;
         let error = match create_request(tx, &realm, group.key.1, &new.notes, id, &call.caller)?.into_inner() {
             Ok(created) => return Ok(created),
@@ -168,7 +169,7 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
             CreateGroupRequestError::AlreadyMember => {
                 IamError::bad_request(format!("User [{user}] is already member of the group [{name}]"))
             }
-            CreateGroupRequestError::GroupNotFound => no_group(),
+            CreateGroupRequestError::GroupNotFound => group_not_found(),
             CreateGroupRequestError::MissingNotes => {
                 IamError::bad_request("Invalid membership request: notes cannot be empty")
             }

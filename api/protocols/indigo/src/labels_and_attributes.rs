@@ -114,20 +114,22 @@ impl From<LabelObject> for LabelView {
 }
 
 pub(crate) fn is_valid_name(text: &str) -> bool {
-    let rest = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-    text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(rest)
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+    text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(is_name_char)
 }
 
 /// Returns whether the text looks like a domain name whose last part has two to six letters.
 fn is_valid_prefix(text: &str) -> bool {
     let Some((labels, last)) = text.rsplit_once('.') else { return false };
-    let label = |label: &str| {
+    let is_dns_label = |label: &str| {
         (1..=63).contains(&label.len())
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
             && !label.starts_with('-')
             && !label.ends_with('-')
     };
-    labels.split('.').all(label) && (2..=6).contains(&last.len()) && last.bytes().all(|byte| byte.is_ascii_alphabetic())
+    labels.split('.').all(is_dns_label)
+        && (2..=6).contains(&last.len())
+        && last.bytes().all(|byte| byte.is_ascii_alphabetic())
 }
 
 const NEWLINE_MESSAGE: &str = "The string must not contain any new line or carriage return";
@@ -181,8 +183,8 @@ impl SetLabelRequest {
 
     /// Parses the label that the query or a form specifies.
     pub(crate) fn parse_params(call: &AuthenticatedCall) -> Result<Label, IamError> {
-        let text = |name: &str| LenientString(call.param(name).unwrap_or_default().to_owned());
-        Self { prefix: text("prefix"), name: text("name"), value: LenientString::default() }.validate()
+        let string_param = |name: &str| LenientString(call.param(name).unwrap_or_default().to_owned());
+        Self { prefix: string_param("prefix"), name: string_param("name"), value: LenientString::default() }.validate()
     }
 }
 

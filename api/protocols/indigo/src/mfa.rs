@@ -208,18 +208,18 @@ mod tests {
         let offered: serde_json::Value = serde_json::from_str(&offered).unwrap();
         assert!(offered["dataUri"].as_str().unwrap().starts_with("data:image/svg+xml;base64,"));
         let app = AuthenticatorApp::new(offered["secret"].as_str().unwrap());
-        let with = async |step: &str, seconds: u64| {
+        let send_code = async |step: &str, seconds: u64| {
             let code = app.code_at(NOW_MS / 1000 + seconds);
             send(&fixture, "POST", &format!("authenticator-app/{step}?code={code}")).await
         };
         let bad = (400, "Bad TOTP".to_owned());
-        assert_eq!(with("enable", 300).await, bad);
-        assert_eq!([with("enable", 0).await.0, with("enable", 0).await.0], [200, 409]);
+        assert_eq!(send_code("enable", 300).await, bad);
+        assert_eq!([send_code("enable", 0).await.0, send_code("enable", 0).await.0], [200, 409]);
         assert_eq!(send(&fixture, "PUT", "authenticator-app/add-secret").await.0, 409);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":true"#));
-        assert_eq!(with("disable", 0).await, bad, "a code cannot be used twice");
+        assert_eq!(send_code("disable", 0).await, bad, "a code cannot be used twice");
         fixture.advance_time(Duration::from_secs(30));
-        assert_eq!(with("disable", 30).await.0, 200);
+        assert_eq!(send_code("disable", 30).await.0, 200);
         assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":false"#));
     }
 }

@@ -58,9 +58,9 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
     let Ok(id) = call.require_user() else {
         return Ok(UpdatePasswordResponse::Rejected(StatusCode::FORBIDDEN, "Access is denied".into()));
     };
-    let field = |name: &str| Zeroizing::new(call.param(name).unwrap_or_default().to_owned());
-    let current = field("currentPassword");
-    let new = field("updatedPassword");
+    let secret_param = |name: &str| Zeroizing::new(call.param(name).unwrap_or_default().to_owned());
+    let current = secret_param("currentPassword");
+    let new = secret_param("updatedPassword");
     let user =
         call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
     let user = user.await?.ok_or_else(|| crate::labels_and_attributes::account_not_found(&id.to_string()))?;
@@ -172,10 +172,10 @@ mod tests {
     #[tokio::test]
     async fn multipart_form_is_accepted() {
         let fixture = Fixture::new();
-        let part = |name: &str, value: &str| {
+        let form_part = |name: &str, value: &str| {
             format!("--b\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n")
         };
-        let body = format!("{}{}--b--\r\n", part("currentPassword", PASSWORD), part("updatedPassword", NEW));
+        let body = format!("{}{}--b--\r\n", form_part("currentPassword", PASSWORD), form_part("updatedPassword", NEW));
         let form = [("content-type", "multipart/form-data; boundary=b")];
         let response = fixture.send(token(ADMIN), "POST", "/iam/password-update", &form, &body).await;
         assert_eq!((response.status, response.text.as_str()), (200, ""));

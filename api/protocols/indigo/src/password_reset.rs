@@ -195,11 +195,11 @@ mod tests {
                 .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
                 .collect::<Result<Vec<_>, _>>()
         });
-        let secret = |content| {
+        let extract_token = |content| {
             let MessageContent::Email(email) = content else { return None };
             Some(email.text.lines().find_map(|line| line.split_once("/link/"))?.1.to_owned())
         };
-        read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(secret).collect()
+        read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(extract_token).collect()
     }
 
     async fn reset_password(fixture: &Fixture, by: TestCaller, body: &str) -> u16 {
@@ -217,20 +217,23 @@ mod tests {
         let fixture = new_fixture();
         assert_eq!(request_link(&fixture, "mira@example.org").await, (200, String::new()));
         let [token] = emailed_tokens(&fixture).try_into().unwrap();
-        let body = |token: &str| format!(r#"{{"updatedPassword":"{NEW}","token":"{token}"}}"#);
+        let reset_body = |token: &str| format!(r#"{{"updatedPassword":"{NEW}","token":"{token}"}}"#);
         let made_up = "x".repeat(token.len());
         // Even the session of the password's owner grants nothing.
         for by in [TestCaller::Anonymous, TestCaller::Session(MIRA)] {
-            for wrong in [format!(r#"{{"updatedPassword":"{NEW}"}}"#), body(""), body(&made_up), body("x")] {
+            for wrong in
+                [format!(r#"{{"updatedPassword":"{NEW}"}}"#), reset_body(""), reset_body(&made_up), reset_body("x")]
+            {
                 assert_eq!(reset_password(&fixture, by, &wrong).await, 400, "{wrong}");
             }
         }
         let short = format!(r#"{{"updatedPassword":"short","token":"{token}"}}"#);
         assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &short).await, 400);
         assert!(is_miras_password(&fixture, OLD));
-        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &body(&token)).await, 201);
+        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &reset_body(&token)).await, 201);
         assert_eq!(
-            reset_password(&fixture, TestCaller::Anonymous, &body(&token).replace(NEW, "Another one, 3 words")).await,
+            reset_password(&fixture, TestCaller::Anonymous, &reset_body(&token).replace(NEW, "Another one, 3 words"))
+                .await,
             400,
             "used"
         );

@@ -56,7 +56,7 @@ async fn users_unlink_their_own_certificates() {
         let path = format!("/iam/account-linking/X509?{query}");
         fixture.send(by, "DELETE", &path, &[], "").await.status
     };
-    let left = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.certificates.len()));
+    let count_certificates = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.certificates.len()));
     assert_eq!(unlink("").await, 400);
     for (query, then) in [
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DElse,C%3DIT", 2),
@@ -64,6 +64,6 @@ async fn users_unlink_their_own_certificates() {
         ("certificateSubject=CN%3DMira,C%3DIT", 1),
         ("certificateSubject=CN%3DOther,C%3DIT", 0),
     ] {
-        assert_eq!((unlink(query).await, left()), (204, then), "{query}");
+        assert_eq!((unlink(query).await, count_certificates()), (204, then), "{query}");
     }
 }

@@ -56,8 +56,8 @@ fn runtime() -> Runtime {
 fn token_request_stays_within_allocation_budget() {
     let runtime = runtime();
     let fixture = Fixture::new();
-    let token = async || fixture.post_form("/token", "reader", "grant_type=client_credentials").await;
-    assert_within_budget("token", measure_allocations(&runtime, token), TOKEN_BUDGET);
+    let request_token = async || fixture.post_form("/token", "reader", "grant_type=client_credentials").await;
+    assert_within_budget("token", measure_allocations(&runtime, request_token), TOKEN_BUDGET);
 }
 
 #[test]
@@ -65,6 +65,6 @@ fn introspection_stays_within_allocation_budget() {
     let runtime = runtime();
     let fixture = Fixture::new();
     let form = format!("token={}", runtime.block_on(fixture.obtain_client_token("reader", "")));
-    let introspection = async || fixture.post_form("/introspect", "watcher", &form).await;
-    assert_within_budget("introspection", measure_allocations(&runtime, introspection), INTROSPECTION_BUDGET);
+    let post_introspection = async || fixture.post_form("/introspect", "watcher", &form).await;
+    assert_within_budget("introspection", measure_allocations(&runtime, post_introspection), INTROSPECTION_BUDGET);
 }

@@ -26,8 +26,8 @@ impl SigningClient {
     fn new() -> Self {
         let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
         let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
-        let text = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
-        let jwk = json!({"kty": "EC", "crv": "P-256", "x": text(x), "y": text(y)});
+        let to_base64url = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+        let jwk = json!({"kty": "EC", "crv": "P-256", "x": to_base64url(x), "y": to_base64url(y)});
         Self { key: EncodingKey::from_ec_der(pair.to_pkcs8v1().unwrap().as_ref()), jwk }
     }
 
@@ -141,7 +141,7 @@ async fn invalid_assertions_are_throttled_like_wrong_secrets() {
         "signer",
         &json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": service.jwk.to_string()}),
     );
-    let from = async |address: &str, assertion: &str| {
+    let post_from = async |address: &str, assertion: &str| {
         let peer = Peer::Tcp(format!("{address}:4711").parse().unwrap());
         let request =
             Request::post("/token").header("host", HOST_NAME).header("content-type", FORM_CONTENT_TYPE).extension(peer);
@@ -149,15 +149,15 @@ async fn invalid_assertions_are_throttled_like_wrong_secrets() {
     };
     let home = "198.51.100.1";
     let elsewhere = "203.0.113.1";
-    assert_eq!(from(home, &service.assertion_params("signer", "right")).await, 200);
+    assert_eq!(post_from(home, &service.assertion_params("signer", "right")).await, 200);
     let wrong = other.assertion_params("signer", "wrong");
     for _ in 0..AUTH_FAILURE_LIMITS.burst {
-        assert_eq!(from(home, &wrong).await, 401);
+        assert_eq!(post_from(home, &wrong).await, 401);
     }
-    assert_eq!(from(home, &service.assertion_params("signer", "right too")).await, 200);
+    assert_eq!(post_from(home, &service.assertion_params("signer", "right too")).await, 200);
     // Some failures expire while this loop runs.
     let mut tries = 0;
-    while from(elsewhere, &wrong).await != 429 {
+    while post_from(elsewhere, &wrong).await != 429 {
         tries += 1;
         assert!(tries < 2 * AUTH_FAILURE_LIMITS.burst);
     }

@@ -121,32 +121,32 @@ async fn proof_for_another_request_yields_no_token() {
     let key = ClientKey::new();
     let empty = json!({});
     let url = format!("https://{HOST_NAME}/token");
-    let header = |header: Value| key.proof_with(&header, &empty);
-    let claims = |claims: Value| key.proof_with(&empty, &claims);
+    let proof_with_header = |header: Value| key.proof_with(&header, &empty);
+    let proof_with_claims = |claims: Value| key.proof_with(&empty, &claims);
     let before = fixture.revision();
     for (name, proof) in [
         ("no JWT", "x".to_owned()),
-        ("no type", header(json!({"typ": null}))),
-        ("no algorithm", header(json!({"alg": "none"}))),
-        ("a secret", header(json!({"alg": "HS256"}))),
-        ("no key", header(json!({"jwk": null}))),
-        ("another's key", header(json!({"jwk": ClientKey::new().jwk}))),
-        ("a private key", header(json!({"jwk": merge_json(key.jwk.clone(), &json!({"d": "AA"}))}))),
-        ("no id", claims(json!({"jti": null}))),
-        ("small letters", claims(json!({"htm": "post"}))),
-        ("a query", claims(json!({"htu": format!("{url}?a=b")}))),
-        ("another path", claims(json!({"htu": format!("{url}s")}))),
-        ("another host", claims(json!({"htu": "https://elsewhere.example/token"}))),
-        ("without TLS", claims(json!({"htu": url.replace("https", "http")}))),
-        ("an hour ago", claims(json!({"iat": NOW - 3600}))),
-        ("in an hour", claims(json!({"iat": NOW + 3600}))),
+        ("no type", proof_with_header(json!({"typ": null}))),
+        ("no algorithm", proof_with_header(json!({"alg": "none"}))),
+        ("a secret", proof_with_header(json!({"alg": "HS256"}))),
+        ("no key", proof_with_header(json!({"jwk": null}))),
+        ("another's key", proof_with_header(json!({"jwk": ClientKey::new().jwk}))),
+        ("a private key", proof_with_header(json!({"jwk": merge_json(key.jwk.clone(), &json!({"d": "AA"}))}))),
+        ("no id", proof_with_claims(json!({"jti": null}))),
+        ("small letters", proof_with_claims(json!({"htm": "post"}))),
+        ("a query", proof_with_claims(json!({"htu": format!("{url}?a=b")}))),
+        ("another path", proof_with_claims(json!({"htu": format!("{url}s")}))),
+        ("another host", proof_with_claims(json!({"htu": "https://elsewhere.example/token"}))),
+        ("without TLS", proof_with_claims(json!({"htu": url.replace("https", "http")}))),
+        ("an hour ago", proof_with_claims(json!({"iat": NOW - 3600}))),
+        ("in an hour", proof_with_claims(json!({"iat": NOW + 3600}))),
     ] {
         let response = fixture.post_with_proofs("/token", "reader", GRANT, &[&proof]).await;
         assert_eq!(response.error(), (400, "invalid_dpop_proof".to_owned()), "{name}");
     }
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&key.proof(), &key.proof()]).await.status, 400);
     assert_eq!(fixture.revision(), before);
-    let spelled = claims(json!({"htu": format!("HTTPS://{}:443/token", HOST_NAME.to_uppercase())}));
+    let spelled = proof_with_claims(json!({"htu": format!("HTTPS://{}:443/token", HOST_NAME.to_uppercase())}));
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&spelled]).await.json()["token_type"], "DPoP");
 }
 
@@ -213,11 +213,11 @@ async fn code_is_bound_to_key_from_request_or_par_proof() {
     let key = ClientKey::new();
     let cookie = fixture.sign_in();
     fixture.consent(&cookie, WEB, WEB_SCOPES, ConsentDuration::UntilRevoked);
-    let for_push = || key.proof_with(&json!({}), &json!({"htu": format!("https://{HOST_NAME}/par")}));
+    let par_proof = || key.proof_with(&json!({}), &json!({"htu": format!("https://{HOST_NAME}/par")}));
     let request = WEB.replace("client_id=web&", "");
     let other = format!("{request}&dpop_jkt={}", ClientKey::new().thumbprint());
-    assert_eq!(fixture.post_with_proofs("/par", "web", &other, &[&for_push()]).await.status, 400);
-    let pushed = fixture.post_with_proofs("/par", "web", &request, &[&for_push()]).await.json();
+    assert_eq!(fixture.post_with_proofs("/par", "web", &other, &[&par_proof()]).await.status, 400);
+    let pushed = fixture.post_with_proofs("/par", "web", &request, &[&par_proof()]).await.json();
     let pushed = format!("client_id=web&request_uri={}", string_field(&pushed, "request_uri"));
     for query in [pushed, format!("{WEB}&dpop_jkt={}", key.thumbprint())] {
         let code = fixture.authorize(&query, Some(&cookie)).await.redirect_parameter("code").unwrap();
@@ -265,17 +265,18 @@ async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     fixture.update_client("web", json!({"tls_client_certificate_bound_access_tokens": true}));
     let plain = fixture.router.clone();
     let alice_chain = certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem"));
-    let with =
+    let router_with_chain =
         |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
-    fixture.router = with(&alice_chain);
+    fixture.router = router_with_chain(&alice_chain);
     let tokens = fixture.obtain_user_tokens().await;
     let token = string_field(&tokens, "access_token");
     assert_eq!(tokens["token_type"], "Bearer");
     assert_eq!(fixture.introspect(token).await["cnf"], json!({"x5t#S256": hash(&alice_chain[0])}));
     assert_eq!(fixture.userinfo(token).await.status, 200);
-    for router in
-        [with(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))), plain.clone()]
-    {
+    for router in [
+        router_with_chain(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))),
+        plain.clone(),
+    ] {
         fixture.router = router;
         assert_eq!(fixture.userinfo(token).await.error(), (401, "invalid_token".to_owned()));
     }

@@ -103,11 +103,11 @@ async fn basic_credentials_are_accepted_encoded_or_raw() {
 #[tokio::test]
 async fn id_tokens_are_signed_as_relying_parties_expect() {
     let fixture = Fixture::with_user();
-    let alg = |body: &Value, name: &str| decode_jwt_part(&body[name], 0)["alg"].clone();
+    let signing_alg = |body: &Value, name: &str| decode_jwt_part(&body[name], 0)["alg"].clone();
     let body = fixture.obtain_user_tokens().await;
-    assert_eq!((alg(&body, "id_token"), alg(&body, "access_token")), (json!("RS256"), json!("ES256")));
+    assert_eq!((signing_alg(&body, "id_token"), signing_alg(&body, "access_token")), (json!("RS256"), json!("ES256")));
     let again = fixture.refresh("web", body["refresh_token"].as_str().unwrap(), "").await.json();
-    assert_eq!(alg(&again, "id_token"), "RS256");
+    assert_eq!(signing_alg(&again, "id_token"), "RS256");
     let document = fixture.get("/.well-known/openid-configuration").await.json();
     assert_eq!(
         document["id_token_signing_alg_values_supported"][0], "RS256",

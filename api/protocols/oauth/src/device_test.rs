@@ -128,16 +128,16 @@ async fn each_poll_error_has_its_error_code() {
     fixture.decide_device_request(&denied, false);
     let pending = string_field(&pending, "device_code");
     let denied = string_field(&denied, "device_code");
-    let form = |code: &str| format!("grant_type={DEVICE}{code}");
+    let device_form = |code: &str| format!("grant_type={DEVICE}{code}");
     for (client, form, error) in [
-        ("web", form(&format!("&device_code={denied}")), "access_denied"),
-        ("app", form(&format!("&device_code={pending}")), "invalid_grant"),
-        ("web", form("&device_code=unknown"), "invalid_grant"),
-        ("web", form("&device_code="), "invalid_request"),
-        ("web", form(""), "invalid_request"),
-        ("web", form(&format!("&device_code={pending}&expires_in=x")), "invalid_request"),
-        ("web", form(&format!("&device_code={pending}&resource=x")), "invalid_target"),
-        ("web", form(&format!("&device_code={pending}")), "authorization_pending"),
+        ("web", device_form(&format!("&device_code={denied}")), "access_denied"),
+        ("app", device_form(&format!("&device_code={pending}")), "invalid_grant"),
+        ("web", device_form("&device_code=unknown"), "invalid_grant"),
+        ("web", device_form("&device_code="), "invalid_request"),
+        ("web", device_form(""), "invalid_request"),
+        ("web", device_form(&format!("&device_code={pending}&expires_in=x")), "invalid_request"),
+        ("web", device_form(&format!("&device_code={pending}&resource=x")), "invalid_target"),
+        ("web", device_form(&format!("&device_code={pending}")), "authorization_pending"),
     ] {
         let response = match client {
             "app" => fixture.post_plain_form("/token", &format!("{form}&client_id=app")).await,
@@ -146,9 +146,10 @@ async fn each_poll_error_has_its_error_code() {
         assert_eq!(response.error(), (400, error.to_owned()), "{client} {form}: {}", response.text);
     }
     let wrong = [("authorization", &*basic("web", "wrong")), ("content-type", FORM_CONTENT_TYPE)];
-    let response = fixture.call("POST", "/token", &wrong, &form(&format!("&device_code={pending}"))).await;
+    let response = fixture.call("POST", "/token", &wrong, &device_form(&format!("&device_code={pending}"))).await;
     assert_eq!(response.error(), (401, "invalid_client".to_owned()));
-    let response = fixture.post_plain_form("/token", &form(&format!("&device_code={pending}&client_id=web"))).await;
+    let response =
+        fixture.post_plain_form("/token", &device_form(&format!("&device_code={pending}&client_id=web"))).await;
     assert_eq!(response.error(), (401, "invalid_client".to_owned()), "a confidential client must authenticate");
     fixture.advance_time(Duration::from_secs(600));
     assert_eq!(fixture.poll("web", &pending).await.error(), (400, "expired_token".to_owned()));

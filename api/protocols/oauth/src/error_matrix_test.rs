@@ -96,11 +96,15 @@ async fn unsigned_token_is_rejected_everywhere() {
     }
     assert_eq!(fixture.introspect(access).await["active"], true, "no forged token revoked the real token");
 
-    let hinted =
+    let authorize_with_hint =
         async |hint: &str| fixture.authorize(&format!("{WEB}&prompt=none&id_token_hint={hint}"), Some(&cookie)).await;
-    assert!(hinted(id_token).await.redirect_parameter("code").is_some());
+    assert!(authorize_with_hint(id_token).await.redirect_parameter("code").is_some());
     for forged in unsigned_variants(id_token) {
-        assert_eq!(hinted(&forged).await.redirect_parameter("error").as_deref(), Some("login_required"), "{forged}");
+        assert_eq!(
+            authorize_with_hint(&forged).await.redirect_parameter("error").as_deref(),
+            Some("login_required"),
+            "{forged}"
+        );
     }
 }
 
@@ -112,35 +116,39 @@ async fn invalid_assertion_yields_invalid_client() {
     let now = NOW_MS / 1000;
     let issuer = format!("https://{HOST_NAME}/");
     let endpoint = format!("https://{HOST_NAME}/token");
-    let signed = |by: &str, changes: &Value| {
+    let sign_assertion = |by: &str, changes: &Value| {
         let mut claims = json!({"iss": "signer", "sub": "signer", "aud": endpoint, "jti": "one", "exp": now + 60});
         claims.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let key = EncodingKey::from_secret(secret(by).as_bytes());
         encode(&Header::new(Algorithm::HS256), &claims, &key).unwrap()
     };
-    let present = async |assertion: &str| {
+    let post_assertion = async |assertion: &str| {
         let proof = format!("client_assertion_type={ASSERTION_TYPE}&client_assertion={assertion}");
         post(&fixture, "/token", &format!("{GRANT}&{proof}")).await
     };
-    let good = signed("signer", &json!({}));
+    let good = sign_assertion("signer", &json!({}));
     let mut faulty = unsigned_variants(&good);
     faulty.extend([
-        signed("another", &json!({})),
-        signed("signer", &json!({"exp": now + 10 * 365 * 86_400})),
-        signed("signer", &json!({"exp": now - 60})),
-        signed("signer", &json!({"exp": "never"})),
-        signed("signer", &json!({"aud": [issuer, "https://other.example/"]})),
-        signed("signer", &json!({"aud": "https://other.example/token"})),
-        signed("signer", &json!({"sub": "reader"})),
-        signed("signer", &json!({"jti": ""})),
+        sign_assertion("another", &json!({})),
+        sign_assertion("signer", &json!({"exp": now + 10 * 365 * 86_400})),
+        sign_assertion("signer", &json!({"exp": now - 60})),
+        sign_assertion("signer", &json!({"exp": "never"})),
+        sign_assertion("signer", &json!({"aud": [issuer, "https://other.example/"]})),
+        sign_assertion("signer", &json!({"aud": "https://other.example/token"})),
+        sign_assertion("signer", &json!({"sub": "reader"})),
+        sign_assertion("signer", &json!({"jti": ""})),
     ]);
     for assertion in &faulty {
-        let response = present(assertion).await;
+        let response = post_assertion(assertion).await;
         assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{assertion}: {}", response.text);
         assert!(response.header("www-authenticate").starts_with("Basic "), "{assertion}");
     }
-    assert_eq!(present(&good).await.status, 200, "no rejected assertion consumed the jti");
-    assert_eq!(present(&good).await.error(), (401, "invalid_client".to_owned()), "an assertion cannot be reused");
+    assert_eq!(post_assertion(&good).await.status, 200, "no rejected assertion consumed the jti");
+    assert_eq!(
+        post_assertion(&good).await.error(),
+        (401, "invalid_client".to_owned()),
+        "an assertion cannot be reused"
+    );
 }
 
 #[tokio::test]
@@ -258,18 +266,18 @@ async fn registration_token_is_valid_only_for_its_own_client() {
     let other_client = register_anonymously(&fixture).await.json();
     let path = format!("{REGISTRATION}/{}", string_field(&own_client, "client_id"));
     let change = json!({"client_name": "Changed", "redirect_uris": ["https://app.example/cb"]}).to_string();
-    let call = async |method: &str, token: &str| {
+    let call_with_token = async |method: &str, token: &str| {
         let bearer = format!("Bearer {token}");
         fixture.call(method, &path, &[("authorization", &bearer), ("content-type", "application/json")], &change).await
     };
     for method in ["GET", "PUT", "DELETE"] {
         for token in [string_field(&other_client, "registration_access_token"), "nonsense"] {
-            let response = call(method, token).await;
+            let response = call_with_token(method, token).await;
             assert_eq!(response.error(), (401, "invalid_token".to_owned()), "{method} {token}");
             assert!(response.header("www-authenticate").contains("error=\"invalid_token\""), "{method} {token}");
         }
     }
-    let read = call("GET", string_field(&own_client, "registration_access_token")).await;
+    let read = call_with_token("GET", string_field(&own_client, "registration_access_token")).await;
     assert_eq!((read.status, &read.json()["client_name"]), (200, &json!("App")), "nothing was changed or deleted");
 }
 

@@ -89,17 +89,17 @@ async fn invalid_exchanges_are_rejected_with_a_reason() {
     let subject = fixture.obtain_client_token("reader", "").await;
     let id_token = fixture.obtain_user_tokens().await["id_token"].as_str().unwrap().to_owned();
     let subject_param = format!("&subject_token={subject}");
-    let with = |more: &str| format!("{subject_param}{more}");
+    let exchange_form = |more: &str| format!("{subject_param}{more}");
     for (client, more, status, error) in [
         ("fts", String::new(), 400, "invalid_request"),
         ("fts", "&subject_token=x.y.z".to_owned(), 400, "invalid_request"),
         ("fts", format!("&subject_token={id_token}"), 400, "invalid_request"),
-        ("fts", with(&format!("&subject_token_type={TYPE}id_token")), 400, "invalid_request"),
-        ("fts", with(&format!("&requested_token_type={TYPE}saml2")), 400, "invalid_request"),
-        ("fts", with("&actor_token=x"), 400, "invalid_request"),
-        ("fts", with("&resource=https%3A%2F%2Fa%23f"), 400, "invalid_target"),
-        ("fts", with("&scope=openid%20scim:read"), 400, "invalid_scope"),
-        ("fts", with("&scope=storage.read:/other"), 400, "invalid_scope"),
+        ("fts", exchange_form(&format!("&subject_token_type={TYPE}id_token")), 400, "invalid_request"),
+        ("fts", exchange_form(&format!("&requested_token_type={TYPE}saml2")), 400, "invalid_request"),
+        ("fts", exchange_form("&actor_token=x"), 400, "invalid_request"),
+        ("fts", exchange_form("&resource=https%3A%2F%2Fa%23f"), 400, "invalid_target"),
+        ("fts", exchange_form("&scope=openid%20scim:read"), 400, "invalid_scope"),
+        ("fts", exchange_form("&scope=storage.read:/other"), 400, "invalid_scope"),
         ("web", subject_param.clone(), 400, "unauthorized_client"),
     ] {
         let response = fixture.post_form("/token", client, &format!("{EXCHANGE}{more}")).await;

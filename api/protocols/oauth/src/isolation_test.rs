@@ -42,15 +42,15 @@ async fn token_is_valid_only_in_its_own_realm() {
     let fixture = two_realm_fixture();
     let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", GRANT).await.json();
     let token = response["access_token"].as_str().unwrap();
-    let active =
+    let introspect_at =
         async |host| post_to_host(&fixture, host, "/introspect", "watcher", &format!("token={token}")).await.text;
-    assert!(active(HOST_NAME).await.contains("\"active\":true"));
-    assert_eq!(active(OTHER_HOST).await, r#"{"active":false}"#);
+    assert!(introspect_at(HOST_NAME).await.contains("\"active\":true"));
+    assert_eq!(introspect_at(OTHER_HOST).await, r#"{"active":false}"#);
     // The client of the same name in the other realm cannot revoke it either.
     assert_eq!(post_to_host(&fixture, OTHER_HOST, "/revoke", "reader", &format!("token={token}")).await.status, 200);
-    assert!(active(HOST_NAME).await.contains("\"active\":true"));
+    assert!(introspect_at(HOST_NAME).await.contains("\"active\":true"));
     assert_eq!(post_to_host(&fixture, HOST_NAME, "/revoke", "reader", &format!("token={token}")).await.status, 200);
-    assert_eq!(active(HOST_NAME).await, r#"{"active":false}"#);
+    assert_eq!(introspect_at(HOST_NAME).await, r#"{"active":false}"#);
 }
 
 #[tokio::test]

@@ -183,7 +183,7 @@ async fn request_object_with_wrong_signer_audience_or_time_is_rejected() {
     let es256 = json!({"alg": "ES256"});
     let other = ClientKey::new();
     let now = NOW_MS / 1000;
-    let changed = |overrides: Value| key.sign(&es256, &merge_json(request_object_claims(), &overrides));
+    let sign_with_overrides = |overrides: Value| key.sign(&es256, &merge_json(request_object_claims(), &overrides));
     let unsigned = key.sign(&json!({"alg": "none"}), &request_object_claims());
     for (name, object) in [
         ("no signature", format!("{}.", unsigned.rsplit_once('.').unwrap().0)),
@@ -195,18 +195,18 @@ async fn request_object_with_wrong_signer_audience_or_time_is_rejected() {
         ("another key", other.sign(&es256, &request_object_claims())),
         ("a key of its own", other.sign(&json!({"alg": "ES256", "jwk": other.jwk}), &request_object_claims())),
         ("another type", key.sign(&json!({"alg": "ES256", "typ": "dpop+jwt"}), &request_object_claims())),
-        ("another issuer", changed(json!({"iss": "other"}))),
-        ("another client", changed(json!({"client_id": "other"}))),
-        ("another audience", changed(json!({"aud": "https://elsewhere.example"}))),
-        ("no end", changed(json!({"exp": null}))),
-        ("ended", changed(json!({"exp": now - 60}))),
-        ("for days", changed(json!({"exp": now + 86_400}))),
-        ("early", changed(json!({"nbf": now + 61}))),
+        ("another issuer", sign_with_overrides(json!({"iss": "other"}))),
+        ("another client", sign_with_overrides(json!({"client_id": "other"}))),
+        ("another audience", sign_with_overrides(json!({"aud": "https://elsewhere.example"}))),
+        ("no end", sign_with_overrides(json!({"exp": null}))),
+        ("ended", sign_with_overrides(json!({"exp": now - 60}))),
+        ("for days", sign_with_overrides(json!({"exp": now + 86_400}))),
+        ("early", sign_with_overrides(json!({"nbf": now + 61}))),
     ] {
         let response = fixture.authorize(&format!("{WEB}&request={object}"), Some(&cookie)).await;
         assert_eq!(response.redirect_parameter("error").as_deref(), Some("invalid_request_object"), "{name}");
     }
-    let nested = changed(json!({"request": changed(json!({}))}));
+    let nested = sign_with_overrides(json!({"request": sign_with_overrides(json!({}))}));
     let response = fixture.authorize(&format!("{WEB}&request={nested}"), Some(&cookie)).await;
     assert_eq!(response.redirect_parameter("error").as_deref(), Some("request_not_supported"));
 }

@@ -26,8 +26,8 @@ fn evaluate(
 /// Responds with 200 once the revocation is on a quorum's disks, or immediately if the token is unknown, is already
 /// invalid, or belongs to another client.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
-    let missing = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
-    let token = call.form.get("token").ok_or_else(missing)?;
+    let missing_token = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
+    let token = call.form.get("token").ok_or_else(missing_token)?;
     let outcome =
         transact_as_client(&services, &call, |tx, authenticated| evaluate(&services, tx, &call, authenticated, token))
             .await?;

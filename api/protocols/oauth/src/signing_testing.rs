@@ -15,8 +15,8 @@ impl ClientKey {
     pub(crate) fn new() -> Self {
         let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
         let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
-        let text = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
-        let jwk = json!({"crv": "P-256", "kty": "EC", "x": text(x), "y": text(y)});
+        let to_base64url = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+        let jwk = json!({"crv": "P-256", "kty": "EC", "x": to_base64url(x), "y": to_base64url(y)});
         Self { pair, jwk }
     }
 

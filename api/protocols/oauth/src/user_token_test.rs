@@ -93,23 +93,23 @@ async fn code_is_bound_to_client_redirect_uri_and_verifier() {
     let cookie = fixture.sign_in();
     let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let public = fixture.obtain_code(&cookie, APP, "openid offline_access").await;
-    let at = |code: &str, more: &str| format!("grant_type=authorization_code&code={code}{more}");
+    let code_form = |code: &str, more: &str| format!("grant_type=authorization_code&code={code}{more}");
     let cb = "&redirect_uri=https%3A%2F%2Frp.example%2Fcb";
     let app = "&client_id=app&redirect_uri=https%3A%2F%2Fapp.example%2Fcb";
     let long = "a".repeat(60_000);
     for (client, form) in [
-        ("other", at(&code, cb)),
-        ("web", at(&code, "")),
-        ("web", at(&code, "&redirect_uri=https%3A%2F%2Frp.example%2Fcb%2F")),
-        ("web", at(&code, &format!("{cb}&code_verifier={VERIFIER}"))),
-        ("web", at(&code[..42], cb)),
-        ("web", at("%27%20OR%201%3D1", cb)),
-        ("web", at(&long, cb)),
-        ("app", at(&public, app)),
-        ("app", at(&public, &format!("{app}&code_verifier={}", "x".repeat(43)))),
-        ("app", at(&public, &format!("{app}&code_verifier={CHALLENGE}"))),
-        ("app", at(&public, &format!("{app}&code_verifier=short"))),
-        ("app", at(&code, &format!("{cb}&client_id=app"))),
+        ("other", code_form(&code, cb)),
+        ("web", code_form(&code, "")),
+        ("web", code_form(&code, "&redirect_uri=https%3A%2F%2Frp.example%2Fcb%2F")),
+        ("web", code_form(&code, &format!("{cb}&code_verifier={VERIFIER}"))),
+        ("web", code_form(&code[..42], cb)),
+        ("web", code_form("%27%20OR%201%3D1", cb)),
+        ("web", code_form(&long, cb)),
+        ("app", code_form(&public, app)),
+        ("app", code_form(&public, &format!("{app}&code_verifier={}", "x".repeat(43)))),
+        ("app", code_form(&public, &format!("{app}&code_verifier={CHALLENGE}"))),
+        ("app", code_form(&public, &format!("{app}&code_verifier=short"))),
+        ("app", code_form(&code, &format!("{cb}&client_id=app"))),
     ] {
         let response = match client {
             "app" => fixture.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &form).await,

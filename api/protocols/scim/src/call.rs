@@ -230,10 +230,10 @@ impl ScimCall {
         id: [u8; 16],
         mut create: impl FnMut(&mut Tx<'_>, WriteAccess<'c>) -> Result<(), HandlerError<ScimApiError>> + Send,
     ) -> Result<StoreResponse<(WriteAccess<'c>, CreateOutcome<[u8; 16]>)>, ScimApiError> {
-        let text = |id: &[u8; 16]| uuid::Uuid::from_bytes(*id).to_string();
+        let format_id = |id: &[u8; 16]| uuid::Uuid::from_bytes(*id).to_string();
         let created = self.transact(services, |tx| {
             let write_access = self.authorize(tx, permission)?;
-            Ok((write_access, create_once(tx, key, text, |tx| create(tx, write_access).map(|()| id))?))
+            Ok((write_access, create_once(tx, key, format_id, |tx| create(tx, write_access).map(|()| id))?))
         });
         created.await
     }

@@ -9,14 +9,14 @@ use crate::testing::Fixture;
 #[tokio::test]
 async fn creating_a_user_has_expected_reads_guards_mutations_and_bytes() {
     let fixture = Fixture::new();
-    let fields = |name: &str| {
+    let user_fields = |name: &str| {
         let email = json!({ "value": format!("{name}@example.org"), "primary": true });
         json!({ "name": { "givenName": "Anna", "familyName": "Example" }, "emails": [email], "active": true })
     };
-    assert_eq!(fixture.create_user("ann0", fields("ann0")).await.status, 201);
+    assert_eq!(fixture.create_user("ann0", user_fields("ann0")).await.status, 201);
     let reads = fixture.memory.read_counts();
     let before = fixture.revision();
-    assert_eq!(fixture.create_user("ann1", fields("ann1")).await.status, 201);
+    assert_eq!(fixture.create_user("ann1", user_fields("ann1")).await.status, 201);
     let after = fixture.memory.read_counts();
     // `revision` itself counts as a read, so the reads were counted before it.
     assert_eq!(fixture.revision().0, before.0 + 1, "one transaction");

@@ -48,11 +48,11 @@ impl InputError {
 
     /// Prefixes the sub-attribute name in the error with the name of its parent attribute.
     fn with_parent(self, attribute: &Attribute) -> Self {
-        let path = |name: String| format!("{}.{name}", attribute.name);
+        let qualify_name = |name: String| format!("{}.{name}", attribute.name);
         match self {
-            Self::WrongType(name, expected) => Self::WrongType(path(name), expected),
-            Self::Missing(name) => Self::Missing(path(name)),
-            Self::Duplicate(name) => Self::Duplicate(path(name)),
+            Self::WrongType(name, expected) => Self::WrongType(qualify_name(name), expected),
+            Self::Missing(name) => Self::Missing(qualify_name(name)),
+            Self::Duplicate(name) => Self::Duplicate(qualify_name(name)),
             other => other,
         }
     }
@@ -77,8 +77,8 @@ pub(crate) fn parse_resource(
         }
     }
     check_schemas(kind, schemas.as_ref(), ignored)?;
-    let required = |attribute: &&Attribute| attribute.required && !matches!(attribute.name, "schemas" | "active");
-    match kind.attributes().filter(required).find(|attribute| !out.contains_key(attribute.name)) {
+    let is_required = |attribute: &&Attribute| attribute.required && !matches!(attribute.name, "schemas" | "active");
+    match kind.attributes().filter(is_required).find(|attribute| !out.contains_key(attribute.name)) {
         Some(missing) => Err(InputError::Missing(missing.name.to_owned())),
         None => Ok(out),
     }

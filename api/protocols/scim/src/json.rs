@@ -119,8 +119,8 @@ mod tests {
     fn only_well_formed_objects_are_accepted() {
         assert_eq!(parse(br#"{"a":[1,-2,0.5,true,null,"x"],"b":{"a":1}}"#).unwrap().len(), 2);
         assert_eq!(parse("\u{feff}{}".as_bytes()), Ok(Map::new()));
-        let deep = |n: usize| format!("{{\"a\":{}1{}}}", "[".repeat(n), "]".repeat(n));
-        assert!(parse(deep(MAX_JSON_DEPTH - 1).as_bytes()).is_ok());
+        let nested_json = |n: usize| format!("{{\"a\":{}1{}}}", "[".repeat(n), "]".repeat(n));
+        assert!(parse(nested_json(MAX_JSON_DEPTH - 1).as_bytes()).is_ok());
         for bad in [
             "",
             "{",
@@ -134,8 +134,8 @@ mod tests {
             r#"{"a":1e999}"#,
             r#"{"a":"\ud800"}"#,
             "\u{feff}\u{feff}{}",
-            &deep(MAX_JSON_DEPTH),
-            &deep(100_000),
+            &nested_json(MAX_JSON_DEPTH),
+            &nested_json(100_000),
         ] {
             assert!(parse(bad.as_bytes()).is_err(), "{bad:.40}");
         }

@@ -63,8 +63,9 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
     for n in 10..30 {
         fixture.insert_user(UserId([n; 16]), &format!("user{n}"));
     }
-    let member = |n: u8| json!({ "value": UserId([n; 16]).to_string() });
-    let group = fixture.create_group("g", json!({ "members": (10..22).map(member).collect::<Vec<_>>() })).await.id();
+    let member_value = |n: u8| json!({ "value": UserId([n; 16]).to_string() });
+    let group =
+        fixture.create_group("g", json!({ "members": (10..22).map(member_value).collect::<Vec<_>>() })).await.id();
     let in_group = format!("groups.value eq \"{group}\"");
     let in_memory = build_lists(&fixture);
     for (users, filter, expected_count, without_lists) in [
@@ -85,9 +86,10 @@ async fn cursor_pages_through_more_records_than_the_scan_limit() {
             assert_eq!((ids.len(), total), (expected_count, expected_count), "{filter}");
         }
     }
-    let ordered = |by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": by }));
-    assert_eq!(ordered("title"), Err(ListError::TooManyToScan));
-    assert_eq!(ordered("userName").unwrap()["totalResults"], 21);
+    let list_sorted_by =
+        |by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": by }));
+    assert_eq!(list_sorted_by("title"), Err(ListError::TooManyToScan));
+    assert_eq!(list_sorted_by("userName").unwrap()["totalResults"], 21);
     let one = run_query(&fixture, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
     assert_eq!(one.unwrap()["totalResults"], 1);
 }
@@ -177,13 +179,13 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
         json!({ "sortBy": "name.familyName" }),
         json!({ "sortBy": "emails" }),
     ];
-    let turned = |by: &str| json!({ "sortBy": by, "sortOrder": "descending" });
+    let descending_query = |by: &str| json!({ "sortBy": by, "sortOrder": "descending" });
     let orders = orders
         .into_iter()
-        .chain(["userName", "displayName", "name.familyName", "meta.created", "active", "title"].map(turned));
+        .chain(["userName", "displayName", "name.familyName", "meta.created", "active", "title"].map(descending_query));
     let orders: Vec<Value> = orders.collect();
     let in_memory = build_lists(&fixture);
-    let same = |users: bool, query: &Value| {
+    let assert_same_results = |users: bool, query: &Value| {
         let [records, lists] = [None, Some(&in_memory)].map(|lists| run_query(&fixture, lists, 100, users, query));
         assert_eq!(records, lists, "{query}");
         lists.unwrap()
@@ -198,18 +200,18 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
                 }
                 fields.insert("count".into(), 2.into());
                 fields.insert("startIndex".into(), 2.into());
-                same(users, &query);
+                assert_same_results(users, &query);
                 query.as_object_mut().unwrap().remove("startIndex");
                 query["cursor"] = "".into();
-                let mut pages = vec![same(users, &query)];
+                let mut pages = vec![assert_same_results(users, &query)];
                 while let Some(next) = pages.last().unwrap()["nextCursor"].as_str().map(str::to_owned) {
                     query["cursor"] = next.into();
-                    pages.push(same(users, &query));
+                    pages.push(assert_same_results(users, &query));
                     assert!(pages.len() < 10, "{query}");
                 }
                 if let Some(previous) = pages.last().unwrap()["previousCursor"].as_str() {
                     query["cursor"] = previous.into();
-                    same(users, &query);
+                    assert_same_results(users, &query);
                 }
             }
         }

@@ -210,8 +210,11 @@ async fn me_returns_only_attributes_released_by_scopes() {
         let body = json!({ "schemas": [PATCH], "Operations": [operation] }).to_string();
         let changed = fixture.send("PATCH", "/Me", Some(&token), &[], &body).await;
         assert_eq!(changed.status, 200, "{}", changed.text);
-        let names = |record: &Value| record.as_object().unwrap().keys().cloned().collect::<Vec<_>>();
-        assert_eq!(names(&changed.json()), names(&fixture.send("GET", "/Me", Some(&token), &[], "").await.json()));
+        let field_names = |record: &Value| record.as_object().unwrap().keys().cloned().collect::<Vec<_>>();
+        assert_eq!(
+            field_names(&changed.json()),
+            field_names(&fixture.send("GET", "/Me", Some(&token), &[], "").await.json())
+        );
     }
 }
 
@@ -230,26 +233,27 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
         fixture.run_operation(|tx| admin_role::grant(tx, &vo(), role, holder, None, &Caller::system()));
     }
     let token = fixture.issue_token(Some(pia), "openid scim:read scim:write");
-    let patch = |op: &str, path: &str, value: Value| json!({ "schemas": [PATCH], "Operations": [{ "op": op, "path": path, "value": value }] });
-    let joins = |id: UserId| patch("add", "members", json!([{ "value": id.to_string() }]));
+    let patch_body = |op: &str, path: &str, value: Value| json!({ "schemas": [PATCH], "Operations": [{ "op": op, "path": path, "value": value }] });
+    let add_member_patch = |id: UserId| patch_body("add", "members", json!([{ "value": id.to_string() }]));
     let address = json!([{ "value": "pia@elsewhere.example" }]);
-    let user = |name: &str| json!({ "schemas": [USER], "userName": name });
-    let below = |parent: &str| json!({ "parentGroup": { "value": parent } });
-    let group = |name: &str, members: Value| json!({ "schemas": [GROUP], "displayName": name, "members": members });
+    let user_body = |name: &str| json!({ "schemas": [USER], "userName": name });
+    let parent_extension = |parent: &str| json!({ "parentGroup": { "value": parent } });
+    let group_body =
+        |name: &str, members: Value| json!({ "schemas": [GROUP], "displayName": name, "members": members });
     for (method, path, body, status) in [
         ("GET", "/Users".to_owned(), Value::Null, 200),
-        ("POST", "/Users".to_owned(), user("new"), 201),
-        ("PATCH", format!("/Users/{ben}"), patch("replace", "emails", address.clone()), 200),
-        ("PATCH", format!("/Users/{ADMIN}"), patch("replace", "emails", address), 403),
-        ("PATCH", format!("/Users/{ADMIN}"), patch("replace", "active", json!(false)), 403),
-        ("PATCH", format!("/Users/{ADMIN}"), patch("replace", "password", json!("correct horse battery")), 403),
-        ("PUT", format!("/Users/{ADMIN}"), user("ada"), 403),
+        ("POST", "/Users".to_owned(), user_body("new"), 201),
+        ("PATCH", format!("/Users/{ben}"), patch_body("replace", "emails", address.clone()), 200),
+        ("PATCH", format!("/Users/{ADMIN}"), patch_body("replace", "emails", address), 403),
+        ("PATCH", format!("/Users/{ADMIN}"), patch_body("replace", "active", json!(false)), 403),
+        ("PATCH", format!("/Users/{ADMIN}"), patch_body("replace", "password", json!("correct horse battery")), 403),
+        ("PUT", format!("/Users/{ADMIN}"), user_body("ada"), 403),
         ("DELETE", format!("/Users/{ADMIN}"), Value::Null, 403),
-        ("PATCH", format!("/Groups/{ours}"), joins(ben), 200),
-        ("PATCH", format!("/Groups/{staff}"), joins(ben), 403),
-        ("PATCH", format!("/Groups/{staff}"), joins(pia), 403),
-        ("PUT", format!("/Groups/{staff}"), group("staff", json!([{ "value": pia.to_string() }])), 403),
-        ("PATCH", format!("/Groups/{ours}"), patch("replace", INDIGO_GROUP, below(&staff)), 403),
+        ("PATCH", format!("/Groups/{ours}"), add_member_patch(ben), 200),
+        ("PATCH", format!("/Groups/{staff}"), add_member_patch(ben), 403),
+        ("PATCH", format!("/Groups/{staff}"), add_member_patch(pia), 403),
+        ("PUT", format!("/Groups/{staff}"), group_body("staff", json!([{ "value": pia.to_string() }])), 403),
+        ("PATCH", format!("/Groups/{ours}"), patch_body("replace", INDIGO_GROUP, parent_extension(&staff)), 403),
         ("DELETE", format!("/Groups/{staff}"), Value::Null, 403),
         ("DELETE", format!("/Users/{ben}"), Value::Null, 204),
     ] {
@@ -278,16 +282,16 @@ async fn group_managers_create_subgroups_of_their_groups() {
     let managed = GroupId::parse(&ours).unwrap();
     fixture.run_operation(|tx| woad_identity::users::group::add_manager(tx, &vo(), managed, max, &Caller::system()));
     let token = fixture.issue_token(Some(max), "openid iam:self.write");
-    let make = async |parent: Option<&str>| {
+    let create_group = async |parent: Option<&str>| {
         let mut body = json!({ "schemas": [GROUP, INDIGO_GROUP], "displayName": "night" });
         if let Some(parent) = parent {
             body[INDIGO_GROUP] = json!({ "parentGroup": { "value": parent } });
         }
         fixture.send("POST", "/Groups", Some(&token), &[], &body.to_string()).await
     };
-    assert_eq!(make(None).await.status, 403);
-    assert_eq!(make(Some(&theirs)).await.status, 403);
-    let created = make(Some(&ours)).await;
+    assert_eq!(create_group(None).await.status, 403);
+    assert_eq!(create_group(Some(&theirs)).await.status, 403);
+    let created = create_group(Some(&ours)).await;
     assert_eq!(created.status, 201, "{}", created.text);
     assert_eq!(fixture.send("DELETE", &format!("/Groups/{}", created.id()), Some(&token), &[], "").await.status, 204);
 }

@@ -164,13 +164,13 @@ impl AttributeAuthority {
     ) -> Result<Result<IssuancePlan, VomsError>, VomsError> {
         let store = &self.services.store;
         let request = client.context.store_request();
-        let settings = |view: &View<'_>| {
+        let load_settings = |view: &View<'_>| {
             let realm = voms::find_by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
             let Some(realm) = realm else { return Ok((Duration::ZERO, None)) };
             Ok((realm.row.grace(), has_queryable_source(view, &realm.key)?.then_some(realm.key)))
         };
         let (grace, realm_with_source) =
-            store.view(&request, Freshness::Local, settings).await.map_err(unavailable)?.value;
+            store.view(&request, Freshness::Local, load_settings).await.map_err(unavailable)?.value;
         let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, requested);
         let decision = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
         // Without a quorum a source's response could not be stored, so the realm's grace covers the source too.
@@ -246,12 +246,12 @@ impl AttributeAuthority {
         plan: &IssuancePlan,
         params: &AttributeRequest,
     ) -> Result<Vec<u8>, VomsError> {
-        let seconds = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
-        let now = seconds(plan.now.seconds());
-        let requested = params.lifetime_seconds.map(seconds);
-        let lifetime = requested.unwrap_or(i64::MAX).min(seconds(plan.max_lifetime.as_secs()));
+        let to_i64 = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
+        let now = to_i64(plan.now.seconds());
+        let requested = params.lifetime_seconds.map(to_i64);
+        let lifetime = requested.unwrap_or(i64::MAX).min(to_i64(plan.max_lifetime.as_secs()));
         let VomsAttributes { fqans, generic_attributes: generic, expires_ms: ends_ms, .. } = &plan.attributes;
-        let expires_at = if *ends_ms == 0 { i64::MAX } else { seconds(Timestamp(*ends_ms).seconds()) };
+        let expires_at = if *ends_ms == 0 { i64::MAX } else { to_i64(Timestamp(*ends_ms).seconds()) };
         let generic: Vec<_> = generic
             .iter()
             .map(|(name, value)| GenericAttribute {
@@ -326,11 +326,11 @@ impl AttributeAuthority {
         let mut subjects = Vec::new();
         let mut after = None;
         loop {
-            let page = |view: &View<'_>| {
+            let load_page = |view: &View<'_>| {
                 let Some(vo) = voms::find_by_name(view, vo)? else { return Ok(Err(MemberListError::NotPublished)) };
                 voms::list_published_members(view, &vo, fqan.as_ref(), after, PAGE_SIZE)
             };
-            let page = store.view(&request, Freshness::Linearizable, page).await.map_err(unavailable)?.value?;
+            let page = store.view(&request, Freshness::Linearizable, load_page).await.map_err(unavailable)?.value?;
             subjects.extend(page.members.into_iter().flat_map(|member| member.subjects));
             if subjects.len() > MAX_MEMBERS {
                 let failure = format!("more than {MAX_MEMBERS} members match: request a single group");

@@ -44,8 +44,8 @@ impl Fixture {
         let fixture = Self(TestRealm::new(woad_http::tables()));
         let settings = VoSettings::new("voms.test.example", 15000);
         fixture.run_operation(|tx| voms::create(tx, &realm(), &vo(), &settings, &Caller::system()));
-        let pem = |file: &str| std::fs::read_to_string(test_data_path(file)).unwrap();
-        let files = SignerFiles::from_pem(&pem("pki/host.cert.pem"), Some(&pem("pki/host.key.pem"))).unwrap();
+        let read_pem = |file: &str| std::fs::read_to_string(test_data_path(file)).unwrap();
+        let files = SignerFiles::from_pem(&read_pem("pki/host.cert.pem"), Some(&read_pem("pki/host.key.pem"))).unwrap();
         fixture.run_operation(|tx| voms::import(tx, &realm(), &vo(), &files, &Caller::system()));
         for (id, name, parent, labels) in GROUPS {
             let labels = labels.iter().map(|name| Label { name: (*name).to_owned(), ..Label::default() }).collect();

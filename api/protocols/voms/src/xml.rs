@@ -72,8 +72,9 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
 
 /// Resolves a reference such as `&lt;` or `&#60;` to its character.
 fn resolve_reference(reference: &BytesRef<'_>) -> Result<char, String> {
-    let unknown = || format!("the XML has the entity &{};, which is not accepted", String::from_utf8_lossy(reference));
-    if let Some(c) = reference.resolve_char_ref().map_err(|_| unknown())? {
+    let unknown_entity =
+        || format!("the XML has the entity &{};, which is not accepted", String::from_utf8_lossy(reference));
+    if let Some(c) = reference.resolve_char_ref().map_err(|_| unknown_entity())? {
         return Ok(c);
     }
     match &**reference {
@@ -82,7 +83,7 @@ fn resolve_reference(reference: &BytesRef<'_>) -> Result<char, String> {
         b"amp" => Ok('&'),
         b"quot" => Ok('"'),
         b"apos" => Ok('\''),
-        _ => Err(unknown()),
+        _ => Err(unknown_entity()),
     }
 }
 

@@ -135,8 +135,9 @@ impl SourceConnector {
     pub(crate) async fn send_https(&self, request: HttpsRequest<'_>) -> Result<OutgoingResponse, ConnectorError> {
         let mut headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json"))]);
         if !request.authorization.is_empty() {
-            let unusable = |_| ConnectorError::BadResponse("the credentials cannot be sent in a header".to_owned());
-            headers.insert(AUTHORIZATION, HeaderValue::from_str(request.authorization).map_err(unusable)?);
+            let invalid_credentials =
+                |_| ConnectorError::BadResponse("the credentials cannot be sent in a header".to_owned());
+            headers.insert(AUTHORIZATION, HeaderValue::from_str(request.authorization).map_err(invalid_credentials)?);
         }
         let method = if request.form.is_empty() { Method::GET } else { Method::POST };
         if method == Method::POST {

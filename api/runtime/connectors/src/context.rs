@@ -137,13 +137,13 @@ impl<'a> SourceRequestContext<'a> {
         source: &SourceConfig,
         update: &UpsertRequest<'_>,
     ) -> Result<UpsertOutcome, ConnectorError> {
-        let step = || {
+        let run_upsert = || {
             self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller))
         };
-        let first = step().await?;
+        let first = run_upsert().await?;
         let mut more = first.has_more;
         while more {
-            more = step().await?.has_more;
+            more = run_upsert().await?.has_more;
         }
         Ok(first)
     }

@@ -34,11 +34,11 @@ fn candidate_sources(
         return Ok(key.map(|key| (connector, key)).into_iter().collect());
     }
     // A user whose name is already taken here signs in with the source's ID as a suffix.
-    let suffixed = |source: &SourceConfig| {
+    let strip_source_suffix = |source: &SourceConfig| {
         login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'))
     };
     let selected = connectors.iter().find_map(|connector| {
-        Some((Arc::clone(connector), LookupKey::Login(suffixed(connector.source())?.to_owned())))
+        Some((Arc::clone(connector), LookupKey::Login(strip_source_suffix(connector.source())?.to_owned())))
     });
     Ok(match selected {
         Some(selected) => vec![selected],

@@ -239,10 +239,10 @@ impl SourceRequestContext<'_> {
             let find = |view: &View<'_>| {
                 let Some(realm) = realm::get(view, realm)? else { return Ok((None, Vec::new())) };
                 let holders = presented.find_holders(view, &realm, &self.services.keys)?;
-                let target = |user| load_target(self.services, view, user).transpose();
+                let load_user_target = |user| load_target(self.services, view, user).transpose();
                 Ok((
-                    holders.user.and_then(target).transpose()?,
-                    holders.owners.into_iter().filter_map(target).collect::<Result<_, _>>()?,
+                    holders.user.and_then(load_user_target).transpose()?,
+                    holders.owners.into_iter().filter_map(load_user_target).collect::<Result<_, _>>()?,
                 ))
             };
             let (user, owners) = self.view(Freshness::Linearizable, find).await?;

@@ -40,8 +40,8 @@ impl Services {
         id: &str,
         secret: &str,
     ) -> Result<(), HttpRequestError> {
-        let credential = |throttle: &Throttle| throttle.hash_credential(id.as_bytes(), secret.as_bytes());
-        match self.admit_attempt(context, id.as_bytes(), credential) {
+        let hash_credential = |throttle: &Throttle| throttle.hash_credential(id.as_bytes(), secret.as_bytes());
+        match self.admit_attempt(context, id.as_bytes(), hash_credential) {
             Err(throttled) if throttled.unknown_principals_only => {
                 // Boxed, so that this future does not enlarge the futures of all other requests.
                 let request = context.store_request();

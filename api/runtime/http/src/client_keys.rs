@@ -181,8 +181,8 @@ fn cache_ttl(headers: &HeaderMap) -> Duration {
     if directives.iter().any(|directive| matches!(directive.as_str(), "no-store" | "no-cache")) {
         return MIN_TTL;
     }
-    let seconds = |directive: &String| directive.strip_prefix("max-age=")?.trim_matches('"').parse().ok();
-    let max_age = directives.iter().find_map(seconds).map(Duration::from_secs);
+    let parse_max_age = |directive: &String| directive.strip_prefix("max-age=")?.trim_matches('"').parse().ok();
+    let max_age = directives.iter().find_map(parse_max_age).map(Duration::from_secs);
     max_age.unwrap_or(DEFAULT_TTL).clamp(MIN_TTL, MAX_TTL)
 }
 
@@ -199,23 +199,23 @@ mod tests {
         let server = Server::start().await;
         let outgoing = OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], Some(server.certificate()));
         let keys = ClientKeyCache::new(Some(Arc::new(outgoing)), Metrics::register(&Registry::new()).unwrap());
-        let client = || (RealmId::parse("vo").unwrap(), ClientId::parse("robot").unwrap());
+        let client_ref = || (RealmId::parse("vo").unwrap(), ClientId::parse("robot").unwrap());
         let uri = server.url("localhost");
         server.set_response(
             "200 OK",
             "",
             r#"{"keys": [{"kty": "OKP", "crv": "Ed25519", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#,
         );
-        let first = keys.find_matching(client(), &uri, |_| true).await.unwrap();
-        let slot = keys.slot(client());
+        let first = keys.find_matching(client_ref(), &uri, |_| true).await.unwrap();
+        let slot = keys.slot(client_ref());
         slot.cached.lock().as_mut().unwrap().refresh_at = Instant::now();
         server.set_response("503 Service Unavailable", "", "");
         for _ in 0..3 {
-            assert_eq!(keys.find_matching(client(), &uri, |_| true).await.unwrap().keys, first.keys);
+            assert_eq!(keys.find_matching(client_ref(), &uri, |_| true).await.unwrap().keys, first.keys);
         }
         assert_eq!(server.connections(), 2, "a failed fetch is not retried immediately");
         slot.cached.lock().as_mut().unwrap().expires_at = Instant::now();
-        assert!(matches!(keys.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::BackingOff)));
+        assert!(matches!(keys.find_matching(client_ref(), &uri, |_| true).await, Err(KeyFetchError::BackingOff)));
     }
 
     #[test]

@@ -19,8 +19,9 @@ use crate::test_server::Server;
 fn generate_key_set() -> String {
     let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
     let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
-    let text = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
-    json!({"keys": [{"kty": "EC", "crv": "P-256", "kid": "one", "x": text(x), "y": text(y)}]}).to_string()
+    let to_base64url = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+    json!({"keys": [{"kty": "EC", "crv": "P-256", "kid": "one", "x": to_base64url(x), "y": to_base64url(y)}]})
+        .to_string()
 }
 
 fn client() -> (RealmId, ClientId) {

@@ -88,9 +88,9 @@ mod tests {
 
     #[test]
     fn cookie_needs_an_exact_name_and_a_single_occurrence() {
-        let value = |lines: &[&str]| SESSION.get(&headers(lines)).map(str::to_owned);
-        assert_eq!(value(&["a=b; __Host-woad=x; c=d"]), Some("x".into()));
-        assert_eq!(value(&["a=b", "__Host-woad=x=y"]), Some("x=y".into()));
+        let session_cookie = |lines: &[&str]| SESSION.get(&headers(lines)).map(str::to_owned);
+        assert_eq!(session_cookie(&["a=b; __Host-woad=x; c=d"]), Some("x".into()));
+        assert_eq!(session_cookie(&["a=b", "__Host-woad=x=y"]), Some("x=y".into()));
         for none in [
             &["__Host-woad-csrf=x"][..],
             &["x__Host-woad=x"],
@@ -101,7 +101,7 @@ mod tests {
             &["__Host-woad=x", "__Host-woad=x"],
             &[],
         ] {
-            assert_eq!(value(none), None, "{none:?}");
+            assert_eq!(session_cookie(none), None, "{none:?}");
         }
     }
 

@@ -223,33 +223,34 @@ mod tests {
 
     #[test]
     fn basic_and_form_credentials_are_parsed() {
-        let basic = |id: &str, secret: &str| Ok((id.to_owned(), secret.to_owned(), AuthMethod::ClientSecretBasic));
-        assert_eq!(parse(Some(&header(b"a:b")), ""), basic("a", "b"));
-        assert_eq!(parse(Some(&header(b"a:b:c")), ""), basic("a", "b:c"));
-        assert_eq!(parse(Some(&header(b"host%3Ase.org:x%2By+z")), ""), basic("host:se.org", "x+y z"));
+        let basic_credentials =
+            |id: &str, secret: &str| Ok((id.to_owned(), secret.to_owned(), AuthMethod::ClientSecretBasic));
+        assert_eq!(parse(Some(&header(b"a:b")), ""), basic_credentials("a", "b"));
+        assert_eq!(parse(Some(&header(b"a:b:c")), ""), basic_credentials("a", "b:c"));
+        assert_eq!(parse(Some(&header(b"host%3Ase.org:x%2By+z")), ""), basic_credentials("host:se.org", "x+y z"));
         for id in [&b"a+b:c"[..], b"a%2Bb:c"] {
-            assert_eq!(parse(Some(&header(id)), "client_id=a%2Bb"), basic("a+b", "c"));
+            assert_eq!(parse(Some(&header(id)), "client_id=a%2Bb"), basic_credentials("a+b", "c"));
         }
-        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a"), basic("a", "b"));
-        assert_eq!(parse(Some(&[b"basic  ".as_slice(), b"YTpi"].concat()), ""), basic("a", "b"));
-        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a&client_secret=b"), basic("a", "b"));
+        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a"), basic_credentials("a", "b"));
+        assert_eq!(parse(Some(&[b"basic  ".as_slice(), b"YTpi"].concat()), ""), basic_credentials("a", "b"));
+        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a&client_secret=b"), basic_credentials("a", "b"));
         assert_eq!(
             parse(Some(&header(b"a%zz:b%00")), ""),
-            basic("a%zz", "b%00"),
+            basic_credentials("a%zz", "b%00"),
             "invalid percent-encoding is taken literally"
         );
         let post = Ok(("a".to_owned(), "b".to_owned(), AuthMethod::ClientSecretPost));
         assert_eq!(parse(None, "client_id=a&client_secret=b"), post);
-        let public = || Ok(("a".to_owned(), String::new(), AuthMethod::None));
-        assert_eq!(parse(None, "client_id=a"), public());
-        assert_eq!(parse(None, "client_id=a&client_secret="), public());
-        assert_eq!(parse(Some(&header(b"a:")), ""), public());
-        assert_eq!(parse(Some(&header(b"a:")), "client_id=a"), public());
+        let public_credentials = || Ok(("a".to_owned(), String::new(), AuthMethod::None));
+        assert_eq!(parse(None, "client_id=a"), public_credentials());
+        assert_eq!(parse(None, "client_id=a&client_secret="), public_credentials());
+        assert_eq!(parse(Some(&header(b"a:")), ""), public_credentials());
+        assert_eq!(parse(Some(&header(b"a:")), "client_id=a"), public_credentials());
     }
 
     #[test]
     fn ambiguous_basic_header_yields_both_readings() {
-        let readings = |pair: &[u8]| {
+        let parse_candidates = |pair: &[u8]| {
             let found = parse_basic(&header(pair)).unwrap();
             found
                 .into_iter()
@@ -258,10 +259,10 @@ mod tests {
                 .collect::<Vec<_>>()
         };
         let pair = |id: &str, secret: &str| (id.to_owned(), secret.to_owned());
-        assert_eq!(readings(b"a:b"), [pair("a", "b")]);
-        assert_eq!(readings(b"a+b:c"), [pair("a+b", "c")]);
-        assert_eq!(readings(b"a+b:c%2B"), [pair("a+b", "c+"), pair("a+b", "c%2B")]);
-        assert_eq!(readings(b"a:b+c%41"), [pair("a", "b cA"), pair("a", "b+c%41")]);
+        assert_eq!(parse_candidates(b"a:b"), [pair("a", "b")]);
+        assert_eq!(parse_candidates(b"a+b:c"), [pair("a+b", "c")]);
+        assert_eq!(parse_candidates(b"a+b:c%2B"), [pair("a+b", "c+"), pair("a+b", "c%2B")]);
+        assert_eq!(parse_candidates(b"a:b+c%41"), [pair("a", "b cA"), pair("a", "b+c%41")]);
     }
 
     #[test]

@@ -101,9 +101,12 @@ fn parse_forwarded_for(element: &str) -> Option<IpAddr> {
 fn parse_ip(text: &str) -> Option<IpAddr> {
     let text = text.trim();
     let bracketed = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
-    let plain = || text.parse().ok();
-    let port = || text.parse::<SocketAddr>().ok().map(|ip| ip.ip());
-    bracketed.map_or_else(|| plain().or_else(port), |bracketed| bracketed.parse().ok().filter(IpAddr::is_ipv6))
+    let parse_without_port = || text.parse().ok();
+    let parse_with_port = || text.parse::<SocketAddr>().ok().map(|ip| ip.ip());
+    bracketed.map_or_else(
+        || parse_without_port().or_else(parse_with_port),
+        |bracketed| bracketed.parse().ok().filter(IpAddr::is_ipv6),
+    )
 }
 
 #[cfg(test)]

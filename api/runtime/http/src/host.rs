@@ -112,23 +112,23 @@ mod tests {
         let fixture = TestRealm::new(crate::tables());
         let services = Services::new(fixture.store(), Metrics::register(&prometheus::Registry::new()).unwrap());
         let (parts, ()) = http::Request::get("/token").header(HOST, HOST_NAME).body(()).unwrap().into_parts();
-        let name = async || {
+        let realm_name = async || {
             let found = resolve_realm(&services, &RequestContext::new(Peer::Unknown), &parts).await;
             found.unwrap().row.display_name
         };
-        let before = name().await;
-        assert_eq!(name().await, before);
+        let before = realm_name().await;
+        assert_eq!(realm_name().await, before);
         let patch = RealmPatch { display_name: Some("Renamed".to_owned()), ..RealmPatch::default() };
         fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        assert_eq!(name().await, "Renamed");
+        assert_eq!(realm_name().await, "Renamed");
     }
 
     #[test]
     fn uri_authority_and_host_header_must_agree() {
-        let expected = || Ok("iam.example".to_owned());
-        assert_eq!(parse("/token", &["IAM.example"]), expected());
-        assert_eq!(parse("https://iam.example/token", &[]), expected());
-        assert_eq!(parse("https://iam.example/token", &["iam.example:443"]), expected());
+        let expected_host = || Ok("iam.example".to_owned());
+        assert_eq!(parse("/token", &["IAM.example"]), expected_host());
+        assert_eq!(parse("https://iam.example/token", &[]), expected_host());
+        assert_eq!(parse("https://iam.example/token", &["iam.example:443"]), expected_host());
         for (uri, hosts, error) in [
             ("https://iam.example/token", &["evil.example"][..], HttpRequestError::ConflictingHeaders),
             ("/token", &[], HttpRequestError::ConflictingHeaders),

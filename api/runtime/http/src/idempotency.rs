@@ -165,12 +165,12 @@ mod tests {
         let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<IdempotencyRecords>()]);
         let saved_key = key("k", "me", b"{}").unwrap().unwrap();
         store.run(|tx| saved_key.save(tx, "c").map(TxDecision::Commit)).unwrap();
-        let created = |key: &IdempotencyKey| store.with_view(|view| key.find_created(view)).unwrap();
-        assert_eq!(created(&saved_key), Ok(Some("c".to_owned())));
-        assert_eq!(created(&key("k", "me", b"{ }").unwrap().unwrap()), Err(KeyReusedError));
-        assert_eq!(created(&key("k", "you", b"{}").unwrap().unwrap()), Ok(None));
+        let created_id = |key: &IdempotencyKey| store.with_view(|view| key.find_created(view)).unwrap();
+        assert_eq!(created_id(&saved_key), Ok(Some("c".to_owned())));
+        assert_eq!(created_id(&key("k", "me", b"{ }").unwrap().unwrap()), Err(KeyReusedError));
+        assert_eq!(created_id(&key("k", "you", b"{}").unwrap().unwrap()), Ok(None));
         store.set_now(Timestamp(1 + RETENTION_MS));
-        assert_eq!(created(&saved_key), Ok(None));
+        assert_eq!(created_id(&saved_key), Ok(None));
     }
 
     #[test]

@@ -40,8 +40,8 @@ impl MediaType {
     /// [`HttpRequestError::UnsupportedMediaType`], [`HttpRequestError::UnsupportedEncoding`],
     /// [`HttpRequestError::ConflictingHeaders`].
     pub fn check(self, headers: &HeaderMap) -> Result<(), HttpRequestError> {
-        let identity = |value: &http::HeaderValue| value.as_bytes().eq_ignore_ascii_case(b"identity");
-        if !headers.get_all(CONTENT_ENCODING).iter().all(identity) {
+        let is_identity = |value: &http::HeaderValue| value.as_bytes().eq_ignore_ascii_case(b"identity");
+        if !headers.get_all(CONTENT_ENCODING).iter().all(is_identity) {
             return Err(HttpRequestError::UnsupportedEncoding);
         }
         let mut values = headers.get_all(CONTENT_TYPE).iter();

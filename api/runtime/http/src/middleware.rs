@@ -182,9 +182,9 @@ fn validate_request(uri: &Uri, headers: &HeaderMap, format: ErrorFormat) -> Resu
     if headers.len() > MAX_HEADERS || bytes > MAX_HEADER_BYTES {
         return Err(HttpRequestError::HeadersTooLarge);
     }
-    let repeated = |name: &HeaderName| headers.get_all(name).iter().nth(1).is_some();
+    let is_repeated = |name: &HeaderName| headers.get_all(name).iter().nth(1).is_some();
     let framed_twice = headers.contains_key(CONTENT_LENGTH) && headers.contains_key(TRANSFER_ENCODING);
-    if framed_twice || SINGLETON_HEADERS.iter().any(repeated) {
+    if framed_twice || SINGLETON_HEADERS.iter().any(is_repeated) {
         return Err(HttpRequestError::ConflictingHeaders);
     }
     let doubled =
@@ -192,8 +192,8 @@ fn validate_request(uri: &Uri, headers: &HeaderMap, format: ErrorFormat) -> Resu
     if !is_canonical(if doubled { strip_double_slash(path) } else { path }, format) {
         return Err(HttpRequestError::InvalidPath);
     }
-    let name_of = |pair: &str| pair.split('=').next().unwrap_or_default().to_ascii_lowercase();
-    if query.split('&').any(|pair| FORBIDDEN_QUERY_PARAMS.contains(&name_of(pair).as_str())) {
+    let parameter_name = |pair: &str| pair.split('=').next().unwrap_or_default().to_ascii_lowercase();
+    if query.split('&').any(|pair| FORBIDDEN_QUERY_PARAMS.contains(&parameter_name(pair).as_str())) {
         return Err(HttpRequestError::ForbiddenQuery);
     }
     Ok(())

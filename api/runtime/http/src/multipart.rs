@@ -75,20 +75,20 @@ mod tests {
 
     #[tokio::test]
     async fn fields_are_read_in_their_order() {
-        let part = |name: &str, value: &str| {
+        let form_part = |name: &str, value: &str| {
             format!("--x y\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n")
         };
-        let body = format!("{}{}--x y--\r\n", part("a", "1 & 2\r\n\u{e9}"), part("b", ""));
+        let body = format!("{}{}--x y--\r\n", form_part("a", "1 & 2\r\n\u{e9}"), form_part("b", ""));
         let expected = [("a", "1 & 2\r\n\u{e9}"), ("b", "")].map(|(name, value)| (name.to_owned(), value.to_owned()));
         assert_eq!(parse(MEDIA, &body).await, Ok(expected.to_vec()));
-        let crowd: String = (0..=MAX_PARAMETERS).map(|n| part(&n.to_string(), "")).collect();
+        let crowd: String = (0..=MAX_PARAMETERS).map(|n| form_part(&n.to_string(), "")).collect();
         assert_eq!(parse(MEDIA, &format!("{crowd}--x y--\r\n")).await, Err(FormError::LimitExceeded));
     }
 
     #[tokio::test]
     async fn files_are_separated_and_text_fields_are_validated() {
         let headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(MEDIA))]);
-        let body_with = |text: &str| {
+        let build_body = |text: &str| {
             let file = "Content-Disposition: form-data; name=\"logo\"; filename=\"a.png\"\r\nContent-Type: image/png";
             let body =
                 format!("--x y\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n{text}\r\n--x y\r\n{file}\r\n\r\n");
@@ -96,9 +96,9 @@ mod tests {
             body.extend_from_slice(b"\x89PNG\r\n--x y--\r\n");
             Bytes::from(body)
         };
-        let (form, files) = parse_with_files(&headers, body_with("1")).await.unwrap();
+        let (form, files) = parse_with_files(&headers, build_body("1")).await.unwrap();
         assert_eq!((form.get("a"), files), (Some("1"), vec![("logo".to_owned(), Bytes::from_static(b"\x89PNG"))]));
-        assert_eq!(parse_with_files(&headers, body_with("\u{1b}")).await.err(), Some(FormError::ControlCharacter));
+        assert_eq!(parse_with_files(&headers, build_body("\u{1b}")).await.err(), Some(FormError::ControlCharacter));
     }
 
     #[tokio::test]

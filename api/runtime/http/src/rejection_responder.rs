@@ -51,8 +51,8 @@ impl RejectionResponder {
     /// Returns whether errors are rendered as HTML pages for this client.
     #[must_use]
     pub fn should_render_page(&self, headers: &HeaderMap) -> bool {
-        let html = |value: &http::HeaderValue| value.to_str().is_ok_and(|value| value.contains("text/html"));
-        self.pages.is_some() && headers.get_all(ACCEPT).iter().any(html)
+        let accepts_html = |value: &http::HeaderValue| value.to_str().is_ok_and(|value| value.contains("text/html"));
+        self.pages.is_some() && headers.get_all(ACCEPT).iter().any(accepts_html)
     }
 
     /// Builds the response to a rejected request.

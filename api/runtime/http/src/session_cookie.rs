@@ -49,13 +49,13 @@ mod tests {
     #[test]
     fn session_needs_indigo_cookie_when_dashboard_is_enabled() {
         let token = OpaqueToken::from_random(&[7; 32]);
-        let realm = |include: &str| Realm { scim_include: include.into(), ..Realm::default() };
-        let default_cookies: Vec<_> = set(&token, &realm("managed-groups")).collect();
+        let realm_including = |include: &str| Realm { scim_include: include.into(), ..Realm::default() };
+        let default_cookies: Vec<_> = set(&token, &realm_including("managed-groups")).collect();
         assert_eq!(
             (default_cookies.len(), read_token_hash(&to_request_headers(&default_cookies))),
             (1, Some(token.hash()))
         );
-        let both: Vec<_> = set(&token, &realm("authorities")).collect();
+        let both: Vec<_> = set(&token, &realm_including("authorities")).collect();
         assert!(both[1].to_str().unwrap().starts_with("SESSION="));
         assert_eq!((both.len(), read_token_hash(&to_request_headers(&both))), (2, Some(token.hash())));
         for one in &both {

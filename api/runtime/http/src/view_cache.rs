@@ -56,14 +56,17 @@ mod tests {
     #[test]
     fn entry_is_valid_until_the_next_write() {
         let cache = ViewCache::default();
-        let now = |revision| Some(Revision(revision));
+        let revision_at = |revision| Some(Revision(revision));
         cache.insert("a", 1, Revision(5));
         cache.insert("b", 2, Revision(5));
-        assert_eq!([now(5), now(4), now(6), None].map(|now| cache.get(&"a", now)), [Some(1), Some(1), None, None]);
+        assert_eq!(
+            [revision_at(5), revision_at(4), revision_at(6), None].map(|now| cache.get(&"a", now)),
+            [Some(1), Some(1), None, None]
+        );
         cache.insert("c", 3, Revision(4));
-        assert_eq!(cache.get(&"c", now(4)), None, "a value from an older revision is not cached");
+        assert_eq!(cache.get(&"c", revision_at(4)), None, "a value from an older revision is not cached");
         cache.insert("a", 4, Revision(7));
-        assert_eq!((cache.get(&"a", now(7)), cache.get(&"b", now(7))), (Some(4), None));
+        assert_eq!((cache.get(&"a", revision_at(7)), cache.get(&"b", revision_at(7))), (Some(4), None));
     }
 
     #[test]

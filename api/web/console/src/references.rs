@@ -10,7 +10,7 @@ use woad_ui::i18n::Lang;
 const MAX_LISTED: usize = 20;
 
 fn format_referrers(lang: Lang, references: &[Reference]) -> String {
-    let label = |reference: &Reference| {
+    let format_reference = |reference: &Reference| {
         let key = match reference.kind {
             ReferrerKind::RealmSetting => "referrer-setting",
             ReferrerKind::IdentitySource => "referrer-source",
@@ -27,7 +27,7 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
         lang.with(key, "name", reference.location().as_str())
     };
     let more = (references.len() > MAX_LISTED).then(|| "…".to_owned());
-    references.iter().take(MAX_LISTED).map(label).chain(more).collect::<Vec<_>>().join(", ")
+    references.iter().take(MAX_LISTED).map(format_reference).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 /// The sentences about the referrers of objects that are to be deleted.
@@ -52,10 +52,13 @@ impl DeletionNotice {
         let (blocking, removed) =
             references.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
         let lang = visitor.lang();
-        let sentence = |key, references: Vec<Reference>| {
+        let describe_references = |key, references: Vec<Reference>| {
             (!references.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &references).as_str()))
         };
-        Ok(Self { error: sentence("referrers-reject", blocking), cascade: sentence("referrers-cascade", removed) })
+        Ok(Self {
+            error: describe_references("referrers-reject", blocking),
+            cascade: describe_references("referrers-cascade", removed),
+        })
     }
 }
 

@@ -36,12 +36,12 @@ async fn session_can_be_terminated_from_another_session() {
         "another user cannot terminate these sessions"
     );
     let csrf = page.field_value("csrf");
-    let id = |browser: &Browser<'_>| {
+    let session_id = |browser: &Browser<'_>| {
         let token = browser.jar.borrow()["__Host-woad"].clone();
         SessionId::from_hash(&TokenHash::from_presented(&token).unwrap()).to_string()
     };
-    let other_id = id(&second);
-    let own_id = id(&first);
+    let other_id = session_id(&second);
+    let own_id = session_id(&first);
     assert!(ids.contains(&other_id.as_str()) && ids.contains(&own_id.as_str()));
     let response = first.post("/account/sessions/end", &[("csrf", &csrf), ("session", &other_id)]).await;
     assert!(first.get(response.location()).await.contains_text("The session is ended."));
@@ -83,16 +83,16 @@ async fn password_change_terminates_all_sessions() {
     let first = fixture.signed_in("alice").await;
     let second = fixture.signed_in("alice").await;
     let csrf = first.get("/account").await.field_value("csrf");
-    let change =
+    let password_fields =
         |current, new, again| vec![("csrf", csrf.as_str()), ("current", current), ("password", new), ("again", again)];
     for (fields, status, text) in [
-        (change("", NEW_PASSWORD, NEW_PASSWORD), 400, "Enter your current password."),
-        (change(PASSWORD, "", ""), 400, "Enter a new password."),
-        (change(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The two new passwords are not the same."),
-        (change(PASSWORD, "short", "short"), 400, "it needs at least 8 characters."),
-        (change(PASSWORD, "password123", "password123"), 400, "one of those that are tried first"),
-        (change(PASSWORD, "alice123456", "alice123456"), 400, "too close to your user name"),
-        (change("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is not right."),
+        (password_fields("", NEW_PASSWORD, NEW_PASSWORD), 400, "Enter your current password."),
+        (password_fields(PASSWORD, "", ""), 400, "Enter a new password."),
+        (password_fields(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The two new passwords are not the same."),
+        (password_fields(PASSWORD, "short", "short"), 400, "it needs at least 8 characters."),
+        (password_fields(PASSWORD, "password123", "password123"), 400, "one of those that are tried first"),
+        (password_fields(PASSWORD, "alice123456", "alice123456"), 400, "too close to your user name"),
+        (password_fields("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is not right."),
     ] {
         let response = first.post("/account/password", &fields).await;
         assert_eq!(response.status, status, "{text}");
@@ -102,7 +102,7 @@ async fn password_change_terminates_all_sessions() {
             "the response must not echo a password"
         );
     }
-    let response = first.post("/account/password", &change(PASSWORD, NEW_PASSWORD, NEW_PASSWORD)).await;
+    let response = first.post("/account/password", &password_fields(PASSWORD, NEW_PASSWORD, NEW_PASSWORD)).await;
     assert_eq!((response.status, response.location()), (303, "/login?done=password&login_hint=alice"));
     assert!(is_login_redirect(&second.get("/account").await));
     assert_eq!(first.sign_in("/login?done=password", "alice", PASSWORD).await.status, 403);

@@ -89,15 +89,15 @@ pub(crate) struct SignatureStatus {
 
 /// Describes whether and until when the user's signature is valid, or by when they have to sign.
 pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &User, now: Timestamp) -> SignatureStatus {
-    let day = |ms| time_format::format_date(lang, ms).text;
+    let format_day = |ms| time_format::format_date(lang, ms).text;
     let signed_ms = aup::signed_ms(user).filter(|at| aup.terms.is_current_version(*at));
     let (message, is_due) = match (aup.terms.blocked_from_ms(user), signed_ms) {
         (Some(deadline), _) if deadline <= now.0 => (lang.text("aup-due-now"), true),
         (Some(deadline), None) => {
             (lang.with("aup-due-by", "day", time_format::format_date_time(lang, deadline).text), true)
         }
-        (Some(deadline), Some(_)) => (lang.with("aup-signed-until", "day", day(deadline)), false),
-        (None, Some(signed)) => (lang.with("aup-signed", "day", day(signed)), false),
+        (Some(deadline), Some(_)) => (lang.with("aup-signed-until", "day", format_day(deadline)), false),
+        (None, Some(signed)) => (lang.with("aup-signed", "day", format_day(signed)), false),
         // A service account, which does not sign.
         (None, None) => (lang.text("aup-not-needed"), false),
     };
@@ -106,12 +106,12 @@ pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &Use
 
 impl AupView {
     fn new(lang: Lang, aup: &AcceptableUsePolicy) -> Self {
-        let paragraph = |text: &str| text.lines().map(str::to_owned).collect::<Vec<_>>();
+        let split_lines = |text: &str| text.lines().map(str::to_owned).collect::<Vec<_>>();
         let url = Some(aup.document.url.as_str()).filter(|url| !url.is_empty());
         Self {
             description: aup.document.description.clone(),
             since: lang.with("aup-since", "day", time_format::format_date(lang, aup.terms.effective_at_ms).text),
-            paragraphs: aup.document.text.split("\n\n").map(paragraph).filter(|lines| !lines.is_empty()).collect(),
+            paragraphs: aup.document.text.split("\n\n").map(split_lines).filter(|lines| !lines.is_empty()).collect(),
             link: url.map(|url| message_with_link(lang, "aup-there", "address", url, url)),
         }
     }

@@ -82,15 +82,15 @@ async fn member_can_sign_again_before_signature_expires() {
     assert!(account.contains_text("Please sign by"), "{}", account.text);
     assert_eq!(browser.open_and_submit("/rules", &[]).await.location(), "/account?done=rules");
     assert!(browser.get("/account?done=rules").await.contains_text("You have signed the rules of use."));
-    let ends = || {
+    let blocked_from_ms = || {
         let terms = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap().terms;
         terms.blocked_from_ms(&fixture.read_as_system(|item| item.user(ALICE)).unwrap().row).unwrap()
     };
-    let before = ends();
+    let before = blocked_from_ms();
     fixture.advance_time(300 * DAY);
     let browser = fixture.signed_in("alice").await;
     browser.open_and_submit("/iam/aup/sign", &[]).await;
-    assert_eq!(ends(), before + 300 * 86_400_000);
+    assert_eq!(blocked_from_ms(), before + 300 * 86_400_000);
 }
 
 #[tokio::test]

@@ -179,9 +179,9 @@ async fn user_links_and_unlinks_their_certificate() {
 
     let subject = account.field_value("subject");
     let issuer = account.field_value("issuer");
-    let fields = |csrf: String| [("csrf", csrf), ("subject", subject.clone()), ("issuer", issuer.clone())];
+    let unlink_fields = |csrf: String| [("csrf", csrf), ("subject", subject.clone()), ("issuer", issuer.clone())];
     let remove = async |browser: &crate::testing::Browser<'_>| {
-        let fields = fields(browser.get("/account").await.field_value("csrf"));
+        let fields = unlink_fields(browser.get("/account").await.field_value("csrf"));
         let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
         browser.post("/account/certificates/remove", &fields).await
     };

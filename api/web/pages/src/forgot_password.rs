@@ -39,8 +39,8 @@ struct ForgotPasswordPage {
 
 /// Returns the page's URL with this username prefilled, or `None` if the realm sends no email.
 pub(crate) fn page_url(realm: &Realm, username: &str) -> Option<String> {
-    let query = || Serializer::new(String::new()).append_pair(LOGIN, username).finish();
-    let url = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", query()) };
+    let login_query = || Serializer::new(String::new()).append_pair(LOGIN, username).finish();
+    let url = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", login_query()) };
     forgotten_password::is_available(realm).then_some(url)
 }
 

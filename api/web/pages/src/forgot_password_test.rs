@@ -23,11 +23,11 @@ fn emailed_links(fixture: &Fixture) -> Vec<String> {
         let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
         found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
     });
-    let link = |content| {
+    let extract_link = |content| {
         let MessageContent::Email(email) = content else { return None };
         Some(email.text.lines().find_map(|line| line.strip_prefix("https://iam.example.org"))?.to_owned())
     };
-    read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(link).collect()
+    read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(extract_link).collect()
 }
 
 #[tokio::test]

@@ -105,15 +105,15 @@ async fn every_page_links_to_the_privacy_policy() {
 async fn autofocus_is_on_the_first_missing_field() {
     let fixture = Fixture::new();
     let browser = fixture.browser();
-    let focus = |response: &crate::testing::TestResponse| {
+    let focused_id = |response: &crate::testing::TestResponse| {
         let page = response.elements();
         let focused: Vec<_> = page.iter().filter(|element| element.get("autofocus").is_some()).collect();
         assert_eq!(focused.len(), 1);
         focused[0].get("id").unwrap().to_owned()
     };
-    assert_eq!(focus(&browser.get("/login").await), "username");
+    assert_eq!(focused_id(&browser.get("/login").await), "username");
     let hint = fixture.continuation("rp", &[("login_hint", "alice")]);
-    assert_eq!(focus(&browser.get(&format!("/login?continue={hint}")).await), "password");
-    assert_eq!(focus(&browser.sign_in("/login", "alice", "wrong horse").await), "password");
-    assert_eq!(focus(&browser.sign_in("/login", "", "").await), "username");
+    assert_eq!(focused_id(&browser.get(&format!("/login?continue={hint}")).await), "password");
+    assert_eq!(focused_id(&browser.sign_in("/login", "alice", "wrong horse").await), "password");
+    assert_eq!(focused_id(&browser.sign_in("/login", "", "").await), "username");
 }

@@ -105,9 +105,9 @@ async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     let other = fixture.browser();
     let other_csrf = other.get("/login").await.field_value("csrf");
     let own_csrf = mine.get("/login").await.field_value("csrf");
-    let fields = |csrf: &'static str| [("username", "alice"), ("password", PASSWORD), ("csrf", csrf)];
+    let login_fields = |csrf: &'static str| [("username", "alice"), ("password", PASSWORD), ("csrf", csrf)];
     for csrf in ["", "x", Box::leak(other_csrf.into_boxed_str())] {
-        let response = mine.post("/login", &fields(csrf)).await;
+        let response = mine.post("/login", &login_fields(csrf)).await;
         assert_eq!(response.status, 403, "{csrf}");
         assert!(response.contains_text("This form had expired."), "{csrf}");
         assert_eq!(response.field_value("username"), "alice");
@@ -117,12 +117,13 @@ async fn form_without_this_browsers_csrf_token_does_not_sign_in() {
     for headers in [[("origin", "https://evil.example")], [("sec-fetch-site", "cross-site")]] {
         let [header] = headers;
         let headers = [header, ("content-type", crate::testing::FORM_CONTENT_TYPE)];
-        let response = mine.send("POST", "/login", &headers, &crate::testing::encode_form(&fields(own_csrf))).await;
+        let response =
+            mine.send("POST", "/login", &headers, &crate::testing::encode_form(&login_fields(own_csrf))).await;
         assert_eq!(response.status, 403, "{header:?}");
     }
     // The cookie is gone: the entered text is kept, and the form works again.
     mine.jar.borrow_mut().clear();
-    let again = mine.post("/login", &fields(own_csrf)).await;
+    let again = mine.post("/login", &login_fields(own_csrf)).await;
     assert_eq!(again.status, 403);
     let response = mine.submit_form("/login", &again, &[("username", "alice"), ("password", PASSWORD)]).await;
     assert_eq!(response.status, 303, "{}", response.text);

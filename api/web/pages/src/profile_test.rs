@@ -36,16 +36,16 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
             && page.contains_text("Institute")
             && !page.contains_text("Telephone")
     );
-    let filled = async |orcid: &str| {
+    let submit_profile = async |orcid: &str| {
         browser.open_and_submit("/login/profile", &[("affiliation", "<b>CERN"), ("attribute:orcid", orcid)]).await
     };
-    let empty = filled("").await;
+    let empty = submit_profile("").await;
     assert!(
         empty.status == 400
             && empty.contains_text("Please fill this in.")
             && empty.field_value("affiliation") == "<b>CERN"
     );
-    let saved = filled("0000-0002").await;
+    let saved = submit_profile("0000-0002").await;
     assert_eq!((saved.status, saved.location()), (303, format!("/authorize?continue={request}").as_str()));
     assert_eq!((load_alice(&fixture).affiliation.as_str(), load_alice(&fixture).attributes.len()), ("<b>CERN", 1));
     assert_eq!(
@@ -59,20 +59,23 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
 async fn user_can_edit_only_the_fields_the_realm_allows() {
     let fixture = Fixture::new();
     set_profile_settings(&fixture, "phone=mandatory", "name phone");
-    let change = async |fields: &[(&str, &str)]| {
+    let update_profile = async |fields: &[(&str, &str)]| {
         let browser = fixture.browser();
         if browser.sign_in("/login", "alice", PASSWORD).await.location() == "/login/profile" {
             browser.open_and_submit("/login/profile", &[("phone", "1")]).await;
         }
         browser.open_and_submit("/account/profile", fields).await
     };
-    let saved = change(&[("given_name", "Alice"), ("family_name", "Liddell"), ("phone", "2"), ("website", "x")]).await;
+    let saved =
+        update_profile(&[("given_name", "Alice"), ("family_name", "Liddell"), ("phone", "2"), ("website", "x")]).await;
     assert_eq!((saved.status, saved.location()), (303, "/account?done=profile"), "{}", saved.text);
     let row = load_alice(&fixture);
     assert_eq!((row.phones[0].value.as_str(), row.website.as_str()), ("2", ""));
     assert_eq!(row.name.unwrap().family, "Liddell");
     assert!(
-        change(&[("given_name", "A"), ("family_name", "L"), ("phone", "")]).await.contains_text("Please fill this in.")
+        update_profile(&[("given_name", "A"), ("family_name", "L"), ("phone", "")])
+            .await
+            .contains_text("Please fill this in.")
     );
 
     set_profile_settings(&fixture, "", "none");

@@ -146,9 +146,10 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     let page = alice.get(&item_path).await;
     let csrf = page.field_value("csrf");
     let before = page.field_value("before");
-    let again = |email| [("csrf", csrf.clone()), ("act", "again".into()), ("before", before.clone()), ("email", email)];
+    let resend_fields =
+        |email| [("csrf", csrf.clone()), ("act", "again".into()), ("before", before.clone()), ("email", email)];
     for (email, status) in [("ann", 400), ("ann.lund@lab.example", 303)] {
-        let fields = again(email.to_owned());
+        let fields = resend_fields(email.to_owned());
         let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
         assert_eq!(alice.post(&item_path, &fields).await.status, status, "{email}");
     }

@@ -48,7 +48,7 @@ impl Deref for Fixture {
 /// Returns the recipient and text of each queued email, oldest first.
 pub(crate) fn queued_emails(fixture: &Fixture) -> Vec<(String, String)> {
     let system = Caller::system();
-    let text = |view: &View<'_>| {
+    let load_emails = |view: &View<'_>| {
         let queued = outbox::list(view, outbox::MessageKind::Mail, &[outbox::MessageState::Waiting], 99, &system)?;
         let to_entry = |stored: &StoredRecord<outbox::Outbox>| match outbox::load_entry(view, &stored.key, &system)?
             .unwrap()
@@ -59,7 +59,7 @@ pub(crate) fn queued_emails(fixture: &Fixture) -> Vec<(String, String)> {
         };
         queued.iter().rev().map(to_entry).collect::<Result<Vec<_>, AbortError>>()
     };
-    fixture.memory.with_view(text).unwrap()
+    fixture.memory.with_view(load_emails).unwrap()
 }
 
 /// Returns whether the response redirects to the sign-in page, with a continuation for returning.

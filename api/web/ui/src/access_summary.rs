@@ -103,14 +103,14 @@ fn describe_disclosures(
     scopes: &ScopeList,
     profile: JwtProfile,
 ) -> Option<String> {
-    let requested = |name: &str| {
+    let is_requested = |name: &str| {
         let mut scope_names = scopes.iter().map(Scope::as_str);
         scope_names.any(|scope| split_scope(scope).0 == name && !custom.has_description(scope))
     };
     // Tokens of these profiles include groups even if they were not requested.
     let groups = profile == JwtProfile::Kc || profile == JwtProfile::Iam && scopes.has("profile");
     let items =
-        DISCLOSING_SCOPES.iter().filter(|(name, message)| requested(name) || groups && *message == GROUPS_MESSAGE);
+        DISCLOSING_SCOPES.iter().filter(|(name, message)| is_requested(name) || groups && *message == GROUPS_MESSAGE);
     let mut items: Vec<&str> = items.map(|(_, message)| *message).collect();
     let single = scopes.iter().filter(|scope| !custom.has_description(scope.as_str()));
     items.extend(
@@ -153,8 +153,9 @@ impl ScopeGroup<'_> {
     fn describe(&self, lang: Lang, custom: &CustomScopeDescriptions) -> PermissionLine {
         let action = match (self.scopes.as_slice(), self.resource) {
             ([_, _, ..], Some((message, path))) => {
-                let has = |name: &str| self.scopes.iter().any(|scope| split_scope(scope).0 == name);
-                let verbs = GROUPED_SCOPES.iter().filter(|(name, ..)| has(name)).map(|(.., verb)| lang.text(verb));
+                let has_scope = |name: &str| self.scopes.iter().any(|scope| split_scope(scope).0 == name);
+                let verbs =
+                    GROUPED_SCOPES.iter().filter(|(name, ..)| has_scope(name)).map(|(.., verb)| lang.text(verb));
                 let verbs = escape_text(&lang.format_list(&verbs.collect::<Vec<_>>()));
                 message_with_html(lang, message, &[("verbs", verbs), ("path", scopes::render_path(lang, path))])
             }

@@ -21,9 +21,9 @@ impl FieldChange {
     /// Compares a field of the form with its stored value `stored`.
     #[must_use]
     pub fn from_form(form: &Form, field: &str, stored: &str) -> Self {
-        let value = |name: &str| normalize(form.get(name).unwrap_or_default());
-        let submitted = value(field);
-        let original = value(&format!("was-{field}"));
+        let field_value = |name: &str| normalize(form.get(name).unwrap_or_default());
+        let submitted = field_value(field);
+        let original = field_value(&format!("was-{field}"));
         let stored = normalize(stored);
         if submitted == original || submitted == stored {
             Self::Unchanged
@@ -55,12 +55,12 @@ mod tests {
 
     #[test]
     fn form_updates_only_edited_fields() {
-        let change =
+        let parse_change =
             |form: &str, stored: &str| FieldChange::from_form(&Form::parse(form.as_bytes()).unwrap(), "name", stored);
-        assert_eq!(change("name=a&was-name=a", "b"), FieldChange::Unchanged);
-        assert_eq!(change("name=b&was-name=a", "a"), FieldChange::Updated("b".to_owned()));
-        assert_eq!(change("name=&was-name=a", "a"), FieldChange::Updated(String::new()));
-        assert_eq!(change("name=c&was-name=a", "b"), FieldChange::Conflict("b".to_owned()));
-        assert_eq!(change("name=b&was-name=a", "b"), FieldChange::Unchanged);
+        assert_eq!(parse_change("name=a&was-name=a", "b"), FieldChange::Unchanged);
+        assert_eq!(parse_change("name=b&was-name=a", "a"), FieldChange::Updated("b".to_owned()));
+        assert_eq!(parse_change("name=&was-name=a", "a"), FieldChange::Updated(String::new()));
+        assert_eq!(parse_change("name=c&was-name=a", "b"), FieldChange::Conflict("b".to_owned()));
+        assert_eq!(parse_change("name=b&was-name=a", "b"), FieldChange::Unchanged);
     }
 }

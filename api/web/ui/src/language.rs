@@ -42,11 +42,11 @@ pub fn handle_switch(call: &PageCall) -> Option<Response> {
 pub fn list_links(call: &PageCall, current: Lang) -> Vec<LanguageLink> {
     let url = reopen_url(call);
     let separator = if url.contains('?') { '&' } else { '?' };
-    let link = |lang: Lang| {
+    let language_link = |lang: Lang| {
         let href = (lang != current).then(|| format!("{url}{separator}{LANGUAGE_PARAMETER}={}", lang.tag()));
         LanguageLink { lang, href }
     };
-    Lang::ALL.into_iter().map(link).collect()
+    Lang::ALL.into_iter().map(language_link).collect()
 }
 
 /// Returns the URL at which the page can be opened again. For a response to a form, this is based on the URL that the

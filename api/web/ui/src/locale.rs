@@ -13,10 +13,10 @@ const MAX_RANGES: usize = 16;
 /// Returns the language for a request.
 pub fn negotiate(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
     let chosen = cookie::LANGUAGE.get(headers).and_then(parse_language_range);
-    let requested = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(parse_language_range);
-    let accepted =
+    let from_ui_locales = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(parse_language_range);
+    let from_accept_language =
         || headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).and_then(parse_accept_language);
-    chosen.or_else(requested).or_else(accepted).unwrap_or(Lang::En)
+    chosen.or_else(from_ui_locales).or_else(from_accept_language).unwrap_or(Lang::En)
 }
 
 /// Returns the best supported language in an `Accept-Language` header (RFC 9110 §12.5.4). Among ranges of equal weight,

@@ -158,7 +158,7 @@ impl Menu {
         let is_granted = |permission: &Permission| {
             permissions.iter().zip(&granted).any(|(known, granted)| known == permission && *granted)
         };
-        let entry = |section: MenuSection| MenuEntry {
+        let to_entry = |section: MenuSection| MenuEntry {
             href: section.href(),
             text: lang.text(section.message_key()),
             here: current == Some(section),
@@ -168,9 +168,9 @@ impl Menu {
         Ok(Self {
             user_name: session.user().row.user_name.clone(),
             csrf: csrf::issue_token(read, realm, session.hash())?,
-            personal: MenuSection::PERSONAL.map(entry).into(),
+            personal: MenuSection::PERSONAL.map(to_entry).into(),
             searches: [MenuSection::Users, MenuSection::Applications].iter().any(|section| admin.contains(section)),
-            of_all: admin.into_iter().map(entry).collect(),
+            of_all: admin.into_iter().map(to_entry).collect(),
         })
     }
 }

@@ -26,8 +26,8 @@ fn help_page_url(realm: &Realm) -> Option<String> {
 fn mailto_url(realm: &Realm) -> Option<String> {
     let (local, domain) = realm.support_mail.split_once('@')?;
     // RFC 6068 §2: a `?` or `&` in the address would start the email's headers.
-    let encoded = |part: &str| byte_serialize(part.as_bytes()).collect::<String>();
-    Some(format!("mailto:{}@{}", encoded(local), encoded(domain)))
+    let percent_encode = |part: &str| byte_serialize(part.as_bytes()).collect::<String>();
+    Some(format!("mailto:{}@{}", percent_encode(local), percent_encode(domain)))
 }
 
 /// Renders a message that tells users whom to contact. Its `$contact` is the support email address or help page. If the

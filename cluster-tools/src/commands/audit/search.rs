@@ -39,13 +39,13 @@ pub(super) struct SearchAuditArgs {
 impl SearchAuditArgs {
     /// Returns the query parameters, without the cursor.
     fn parameters(&self) -> impl Iterator<Item = (&'static str, String)> {
-        let timestamp = |timestamp: Option<EpochMillis>| timestamp.map(|timestamp| timestamp.0.to_string());
+        let format_millis = |timestamp: Option<EpochMillis>| timestamp.map(|timestamp| timestamp.0.to_string());
         let parameters = [
             ("person", self.user.clone()),
             ("actor", self.actor.clone()),
             ("event", self.event.clone()),
-            ("since_ms", timestamp(self.since)),
-            ("until_ms", timestamp(self.until)),
+            ("since_ms", format_millis(self.since)),
+            ("until_ms", format_millis(self.until)),
             ("address", self.address.clone()),
         ];
         parameters.into_iter().filter_map(|(name, value)| Some((name, value?)))

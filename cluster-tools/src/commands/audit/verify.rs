@@ -75,15 +75,17 @@ struct ChainVerification(Option<ChainVerifier>);
 
 impl ChainVerification {
     fn verify_line(&mut self, part: ExportLine) -> Result<(), CliError> {
-        let broken = |broken: crate::audit_chain::ChainError| {
+        let broken_chain_error = |broken: crate::audit_chain::ChainError| {
             CliError::ReplicaMismatch(format!("the chain is broken: {broken}"))
         };
         match (part, &mut self.0) {
             (ExportLine::Anchors(anchors), slot @ None) => {
-                *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?);
+                *slot = Some(ChainVerifier::start(&anchors).map_err(broken_chain_error)?);
             }
-            (ExportLine::Record(record), Some(verifier)) => verifier.verify_record(&record).map_err(broken)?,
-            (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken)?,
+            (ExportLine::Record(record), Some(verifier)) => {
+                verifier.verify_record(&record).map_err(broken_chain_error)?
+            }
+            (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken_chain_error)?,
             _ => return Err(CliError::Usage("the lines are not in the order of an exported chain".to_owned())),
         }
         Ok(())

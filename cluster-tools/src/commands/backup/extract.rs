@@ -191,25 +191,25 @@ async fn not_found_message(
 /// Returns the log index and time of the latest deletion of a group with this name.
 async fn find_deletion(operator: &OperatorContext, realm: &str, name: &str) -> Result<Option<(u64, u64)>, CliError> {
     let leaf = name.trim_matches('/').rsplit('/').next().unwrap_or_default().to_lowercase();
-    let page = |from: u64| {
+    let fetch_page = |from: u64| {
         operator.call(
             ApiCall::new(&REALM_EVENTS, &[realm])
                 .query("from", &from.to_string())
                 .query("count", &PAGE_SIZE.to_string()),
         )
     };
-    let count = page(1).await?.get("count").and_then(Value::as_u64).unwrap_or_default();
+    let count = fetch_page(1).await?.get("count").and_then(Value::as_u64).unwrap_or_default();
     let mut end = count;
     while end > 0 && count - end < MAX_SEARCHED_EVENTS {
         let from = end.saturating_sub(PAGE_SIZE - 1).max(1);
-        let response = page(from).await?;
+        let response = fetch_page(from).await?;
         let deleted = array_field(&response, "events").iter().rev().find(|event| {
             let deleted_name = event.pointer("/event/changes/name").and_then(Value::as_str).map(str::to_lowercase);
             event.pointer("/event/what") == Some(&json!("group.delete")) && deleted_name.as_deref() == Some(&leaf)
         });
         if let Some(event) = deleted {
-            let number = |name: &str| event.get(name).and_then(Value::as_u64).unwrap_or_default();
-            return Ok(Some((number("index"), number("at_ms"))));
+            let number_field = |name: &str| event.get(name).and_then(Value::as_u64).unwrap_or_default();
+            return Ok(Some((number_field("index"), number_field("at_ms"))));
         }
         end = from - 1;
     }

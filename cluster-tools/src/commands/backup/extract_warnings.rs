@@ -103,9 +103,14 @@ mod tests {
 
     #[test]
     fn a_line_counts_all_users_and_names_the_first_twenty() {
-        let line = |count: usize| format_line("suspended", &(0..count).map(|n| format!("u{n:03}")).collect());
-        assert_eq!(line(2), "       2  suspended; users: u000, u001");
-        assert!(line(20).ends_with("u018, u019"), "{}", line(20));
-        assert!(line(200).starts_with("     200  ") && line(200).ends_with("u019 and 180 more"), "{}", line(200));
+        let format_suspended =
+            |count: usize| format_line("suspended", &(0..count).map(|n| format!("u{n:03}")).collect());
+        assert_eq!(format_suspended(2), "       2  suspended; users: u000, u001");
+        assert!(format_suspended(20).ends_with("u018, u019"), "{}", format_suspended(20));
+        assert!(
+            format_suspended(200).starts_with("     200  ") && format_suspended(200).ends_with("u019 and 180 more"),
+            "{}",
+            format_suspended(200)
+        );
     }
 }

@@ -85,8 +85,8 @@ impl TargetLocation {
             other => other,
         })?;
         let schedule = settings.pointer("/settings/backup").cloned().unwrap_or_default();
-        let text = |name: &str| schedule.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
-        let Some(to) = text("to") else {
+        let schedule_field = |name: &str| schedule.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
+        let Some(to) = schedule_field("to") else {
             return Err(CliError::Usage(format!(
                 "no backups are scheduled, so there is no default target: pass {option} TARGET, or create a \
                  schedule with woadctl settings set backup.to=TARGET"
@@ -99,7 +99,7 @@ impl TargetLocation {
                  {option} {to}"
             )));
         }
-        let credentials = text("credentials_file").map(PathBuf::from).filter(|path| path.is_file());
+        let credentials = schedule_field("credentials_file").map(PathBuf::from).filter(|path| path.is_file());
         Ok(Self { address, credentials: store.credentials.clone().or(credentials) })
     }
 
@@ -178,12 +178,12 @@ async fn fetch_keys(operator: &OperatorContext) -> Result<BackupKeyRing, CliErro
         },
         other => other,
     })?;
-    let key = |text: &Value| {
+    let parse_key = |text: &Value| {
         let bytes = Zeroizing::new(HEXLOWER_PERMISSIVE.decode(text.as_str()?.as_bytes()).ok()?);
         let secret = Zeroizing::new(<[u8; 32]>::try_from(bytes.as_slice()).ok()?);
         BackupKey::from_secret(&secret).ok()
     };
-    let keys: Option<Vec<BackupKey>> = array_field(&response, "secrets").iter().map(key).collect();
+    let keys: Option<Vec<BackupKey>> = array_field(&response, "secrets").iter().map(parse_key).collect();
     let mut keys = keys.unwrap_or_default().into_iter();
     let sealing = keys.next().ok_or(CliError::InvalidResponse)?;
     Ok(BackupKeyRing { current: sealing, previous: keys.collect() })

@@ -27,7 +27,7 @@ fn select_unique(clients: &[Value], name: &str, failure: CliError) -> Result<Str
     let has_name = |client: &&Value| format_cell(client, "client_name").to_lowercase() == name.trim().to_lowercase();
     let (dynamic, existing): (Vec<&Value>, Vec<&Value>) =
         clients.iter().filter(has_name).partition(|client| is_true(client, "dynamically_registered"));
-    let ids = |clients: &[&Value]| {
+    let join_ids = |clients: &[&Value]| {
         clients.iter().map(|client| format_cell(client, "client_id")).collect::<Vec<_>>().join(", ")
     };
     match (existing.as_slice(), dynamic.as_slice()) {
@@ -35,12 +35,12 @@ fn select_unique(clients: &[Value], name: &str, failure: CliError) -> Result<Str
         ([], []) => Err(failure),
         ([], dynamic) => Err(CliError::Usage(format!(
             "{name} is the name of a dynamically registered client, which can choose any name; specify its ID: {}",
-            ids(dynamic)
+            join_ids(dynamic)
         ))),
         (several, _) => Err(CliError::Usage(format!(
             "{} clients are named {name}; specify the ID: {}",
             several.len(),
-            ids(several)
+            join_ids(several)
         ))),
     }
 }

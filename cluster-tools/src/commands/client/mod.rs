@@ -272,15 +272,15 @@ async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), C
 
 async fn delete(operator: &OperatorContext, args: &DeleteClientArgs) -> Result<(), CliError> {
     let client = &args.client;
-    let question = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
-    client.confirm(operator, &args.confirmation, question).await?;
+    let format_prompt = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
+    client.confirm(operator, &args.confirmation, format_prompt).await?;
     client.call(operator, |parts| ApiCall::new(&DELETE, parts)).await?;
     operator.report_deleted("client", client.client.as_str())
 }
 
 async fn rotate_secret(operator: &OperatorContext, args: &RotateSecretArgs) -> Result<(), CliError> {
-    let question = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
-    args.client.confirm(operator, &args.confirmation, question).await?;
+    let format_prompt = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
+    args.client.confirm(operator, &args.confirmation, format_prompt).await?;
     let body = RotateSecretRequest { end_tokens: Some(args.revoke_tokens) };
     let response = args.client.call(operator, |parts| ApiCall::with_body(&ROTATE_SECRET, parts, &body)).await?;
     operator.output.print(&response, |response| format!("{}\n", format_cell(response, "client_secret")))?;

@@ -24,9 +24,9 @@ const RENEWAL_DAYS: u64 = 30;
 
 /// Returns a finding if the node's peer certificate was not renewed in time.
 fn check_peer_certificate(status: &Value) -> Option<String> {
-    let number = |key: &str| status.get(key).and_then(Value::as_u64).filter(|ms| *ms > 0);
-    let expires = number("peer_certificate_expires_ms")?;
-    let now = number("clock_ms")?;
+    let millis_field = |key: &str| status.get(key).and_then(Value::as_u64).filter(|ms| *ms > 0);
+    let expires = millis_field("peer_certificate_expires_ms")?;
+    let now = millis_field("clock_ms")?;
     let remaining_ms = expires.saturating_sub(now);
     if remaining_ms == 0 {
         return Some(
@@ -100,21 +100,21 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
         out.push(format!("{voters} voters tolerate no more failures than {}", voters - 1));
     }
     out.extend(check_replica_agreement(status));
-    let number = |value: &Value, key: &str| value.get(key).and_then(Value::as_u64);
-    let last = number(status, "last_log").unwrap_or_default();
+    let number_field = |value: &Value, key: &str| value.get(key).and_then(Value::as_u64);
+    let last = number_field(status, "last_log").unwrap_or_default();
     for member in status.get("members").and_then(Value::as_array).into_iter().flatten() {
-        let id = number(member, "id").unwrap_or_default();
-        let is = |name: &str| member.get(name) == Some(&Value::Bool(true));
-        if !is("voter") && !is("reader") {
+        let id = number_field(member, "id").unwrap_or_default();
+        let has_flag = |name: &str| member.get(name) == Some(&Value::Bool(true));
+        if !has_flag("voter") && !has_flag("reader") {
             out.push(format!("node {id} does not vote (yet)"));
         }
-        if is("behind") {
+        if has_flag("behind") {
             out.push(format!(
                 "node {id} has lost data that it had acknowledged: run `woadctl cluster rejoin {id}` here, \
                  then `woad rejoin` on that node"
             ));
         }
-        if number(member, "matched").is_some_and(|matched| matched + MAX_LAG_ENTRIES < last) {
+        if number_field(member, "matched").is_some_and(|matched| matched + MAX_LAG_ENTRIES < last) {
             out.push(format!("node {id} is more than {MAX_LAG_ENTRIES} entries behind"));
         }
     }
@@ -163,8 +163,9 @@ pub(in crate::commands) fn wall_clock_ms() -> u64 {
 pub(crate) async fn run(operator: &OperatorContext) -> Result<(), CliError> {
     let status = operator.call(ApiCall::new(&STATUS, &[])).await?;
     let problems = collect_findings(&status, wall_clock_ms());
-    let health = |name: &str| status.pointer(&format!("/health/{name}")).cloned();
-    let report = json!({ "condition": health("condition"), "summary": health("summary"), "findings": problems });
+    let health_field = |name: &str| status.pointer(&format!("/health/{name}")).cloned();
+    let report =
+        json!({ "condition": health_field("condition"), "summary": health_field("summary"), "findings": problems });
     operator.output.print(&report, |report| {
         let findings: String = problems.iter().map(|finding| ["- ", finding.as_str(), "\n"].concat()).collect();
         let none = if problems.is_empty() { "no problems found\n" } else { "" };
@@ -201,38 +202,41 @@ mod tests {
 
     #[test]
     fn clock_skew_is_a_finding() {
-        let value = |cluster: u64, wall| check_clock(&json!({ "clock_ms": cluster }), wall);
-        assert_eq!(value(100_000, 105_999), None);
-        assert!(value(100_000, 90_000).unwrap().contains("10 s ahead"));
-        assert!(value(100_000, 3_700_000).unwrap().contains("3600 s behind"));
+        let clock_finding = |cluster: u64, wall| check_clock(&json!({ "clock_ms": cluster }), wall);
+        assert_eq!(clock_finding(100_000, 105_999), None);
+        assert!(clock_finding(100_000, 90_000).unwrap().contains("10 s ahead"));
+        assert!(clock_finding(100_000, 3_700_000).unwrap().contains("3600 s behind"));
         assert_eq!(check_clock(&json!({}), 7), None);
     }
 
     #[test]
     fn end_dates_held_since_a_restore_are_a_finding() {
-        let value = |held: u64| check_held_end_dates(&json!({ "held_end_dates": held }));
-        assert_eq!(value(0), None);
-        assert!(value(2).unwrap().starts_with("2 end dates"));
-        assert!(value(1000).unwrap().starts_with("1000 or more end dates"));
+        let end_dates_finding = |held: u64| check_held_end_dates(&json!({ "held_end_dates": held }));
+        assert_eq!(end_dates_finding(0), None);
+        assert!(end_dates_finding(2).unwrap().starts_with("2 end dates"));
+        assert!(end_dates_finding(1000).unwrap().starts_with("1000 or more end dates"));
         assert_eq!(check_held_end_dates(&json!({})), None);
     }
 
     #[test]
     fn restrictions_that_a_restore_has_reverted_are_a_finding() {
-        let value =
+        let reverted_findings =
             |count: u64| collect_findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
-        assert!(value(0).is_empty());
-        assert!(value(2)[0].starts_with("2 changes") && value(2)[0].contains("woadctl cluster reverted"));
+        assert!(reverted_findings(0).is_empty());
+        assert!(
+            reverted_findings(2)[0].starts_with("2 changes")
+                && reverted_findings(2)[0].contains("woadctl cluster reverted")
+        );
     }
 
     #[test]
     fn a_certificate_that_was_not_renewed_is_a_finding() {
-        let value = |remaining_ms: u64| {
+        let certificate_finding = |remaining_ms: u64| {
             check_peer_certificate(&json!({ "peer_certificate_expires_ms": 7 + remaining_ms, "clock_ms": 7 }))
         };
-        assert_eq!(value(60 * DAY_MS), None);
-        assert!(value(14 * DAY_MS).unwrap().contains("14 days"));
-        assert!(value(0).unwrap().contains("has expired"));
+        assert_eq!(certificate_finding(60 * DAY_MS), None);
+        assert!(certificate_finding(14 * DAY_MS).unwrap().contains("14 days"));
+        assert!(certificate_finding(0).unwrap().contains("has expired"));
         assert_eq!(check_peer_certificate(&json!({})), None);
     }
 }

@@ -34,9 +34,9 @@ pub(crate) struct RecoverClusterArgs {
 
 /// Returns the path of the `woad` binary: the given one, the one next to this program, or the one on the search path.
 pub(in crate::commands) fn find_node_binary(explicit_path: Option<PathBuf>) -> PathBuf {
-    let sibling =
+    let find_sibling =
         || std::env::current_exe().ok().map(|woadctl| woadctl.with_file_name("woad")).filter(|path| path.is_file());
-    explicit_path.or_else(sibling).unwrap_or_else(|| PathBuf::from("woad"))
+    explicit_path.or_else(find_sibling).unwrap_or_else(|| PathBuf::from("woad"))
 }
 
 pub(crate) async fn run(operator: &OperatorContext, args: RecoverClusterArgs) -> Result<(), CliError> {

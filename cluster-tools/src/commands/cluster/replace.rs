@@ -200,17 +200,17 @@ mod tests {
 
     #[test]
     fn old_member_is_needed_until_the_new_one_votes_and_responds() {
-        let value = |new: Value| {
+        let check_takeover = |new: Value| {
             let status = status_with_members(&json!([{ "id": 3, "voter": true, "disk": "ample" }, new]));
             find_replacement(&status, 3).map(|new| has_taken_over(&status, new))
         };
-        assert_eq!(value(json!({ "id": 4, "voter": true, "disk": "ample" })), None, "node 4 replaces no node");
-        assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": false, "disk": "ample" })), Some(false));
-        assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": true, "disk": null })), Some(false));
-        assert_eq!(value(json!({ "id": 4, "replaces": 3, "voter": true, "disk": "ample" })), Some(true));
-        let reader =
+        assert_eq!(check_takeover(json!({ "id": 4, "voter": true, "disk": "ample" })), None, "node 4 replaces no node");
+        assert_eq!(check_takeover(json!({ "id": 4, "replaces": 3, "voter": false, "disk": "ample" })), Some(false));
+        assert_eq!(check_takeover(json!({ "id": 4, "replaces": 3, "voter": true, "disk": null })), Some(false));
+        assert_eq!(check_takeover(json!({ "id": 4, "replaces": 3, "voter": true, "disk": "ample" })), Some(true));
+        let read_replica =
             |matched: u64| json!({ "id": 4, "replaces": 3, "reader": true, "disk": "ample", "matched": matched });
-        assert_eq!([10, 4500].map(|matched| value(reader(matched))), [Some(false), Some(true)]);
+        assert_eq!([10, 4500].map(|matched| check_takeover(read_replica(matched))), [Some(false), Some(true)]);
     }
 
     #[test]

@@ -67,8 +67,8 @@ fn render_status(status: &Value, is_wide: bool) -> String {
 
 /// Formats how much of the log a member has. Only the leader knows this for the other members.
 fn format_log_progress(status: &Value, member: &Value) -> String {
-    let number = |value: &Value, name: &str| value.get(name).and_then(Value::as_u64);
-    let Some((last, matched)) = number(status, "last_log").zip(number(member, "matched")) else {
+    let number_field = |value: &Value, name: &str| value.get(name).and_then(Value::as_u64);
+    let Some((last, matched)) = number_field(status, "last_log").zip(number_field(member, "matched")) else {
         return format_cell(member, "matched");
     };
     match last.saturating_sub(matched) {
@@ -101,13 +101,13 @@ pub(in crate::commands) fn format_member_state(status: &Value, member: &Value) -
         "fault" => Some("not serving".into()),
         _ => None,
     });
-    let flag = |name: &str| member.get(name) == Some(&Value::Bool(true));
+    let has_flag = |name: &str| member.get(name) == Some(&Value::Bool(true));
     worst.unwrap_or_else(|| {
-        let state = match (flag("behind"), flag("leader"), flag("voter")) {
+        let state = match (has_flag("behind"), has_flag("leader"), has_flag("voter")) {
             (true, _, _) => "lost data",
             (_, true, _) => "leader",
             (_, _, true) => "up",
-            _ if flag("reader") => "read replica",
+            _ if has_flag("reader") => "read replica",
             _ => "catching up",
         };
         state.to_owned()
@@ -117,11 +117,11 @@ pub(in crate::commands) fn format_member_state(status: &Value, member: &Value) -
 /// Renders the nodes whose installed binary is not the running one, with the remedy. Empty if there are none.
 fn render_pending_binaries(status: &Value) -> String {
     let is_replaced = |member: &&Value| member.pointer("/program/replaced") == Some(&Value::Bool(true));
-    let node = |member: &Value| {
+    let format_node = |member: &Value| {
         let installed = member.pointer("/program/installed").and_then(Value::as_str);
         format!("  node {}: {}\n", format_cell(member, "id"), installed.unwrap_or("a binary that cannot be started"))
     };
-    let nodes: String = array_field(status, "members").iter().filter(is_replaced).map(node).collect();
+    let nodes: String = array_field(status, "members").iter().filter(is_replaced).map(format_node).collect();
     if nodes.is_empty() {
         return nodes;
     }
@@ -154,12 +154,12 @@ fn render_backups(status: &Value) -> String {
         .drilled_ms
         .and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
     let drilled = drilled.map(|time| format!("  last restore drill {time}\n")).unwrap_or_default();
-    let none = || "none yet".to_owned();
+    let none_label = || "none yet".to_owned();
     format!(
         "\nBACKUPS in {}\n  last verified      {}\n  can be restored to {}\n{drilled}",
         backup_status.place,
-        verified.unwrap_or_else(none),
-        saved.unwrap_or_else(none)
+        verified.unwrap_or_else(none_label),
+        saved.unwrap_or_else(none_label)
     )
 }
 
@@ -175,7 +175,7 @@ fn describe_stage(stage: &str) -> &str {
 
 /// Renders the rotations in progress, and the nodes that they wait for.
 fn render_rotations(status: &Value) -> String {
-    let row = |rotation: &Value| {
+    let format_rotation = |rotation: &Value| {
         let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
         format!(
             "  {}: {}; waiting for node {}\n",
@@ -184,7 +184,7 @@ fn render_rotations(status: &Value) -> String {
             waiting.join(", ")
         )
     };
-    let rows: String = array_field(status, "rotations").iter().map(row).collect();
+    let rows: String = array_field(status, "rotations").iter().map(format_rotation).collect();
     if rows.is_empty() { rows } else { format!("\nROTATIONS\n{rows}") }
 }
 

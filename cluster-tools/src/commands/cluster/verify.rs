@@ -46,14 +46,17 @@ fn str_field<'a>(value: &'a Value, name: &str) -> &'a str {
 
 /// Describes why the replicas are not known to be equal; `None` if they are equal.
 pub(super) fn describe_disagreement(round: &Value) -> Option<String> {
-    let value = |standing: &str| {
+    let nodes_with_standing = |standing: &str| {
         let nodes = array_field(round, "nodes").iter().filter(|node| str_field(node, "standing") == standing);
         nodes.filter_map(|node| node.get("node")).map(Value::to_string).collect::<Vec<_>>().join(", ")
     };
     match str_field(round, "agreement") {
         "agreed" => None,
         "minority" => {
-            let problems = [("differs", value("differs")), ("cannot read its state", value("damaged"))];
+            let problems = [
+                ("differs", nodes_with_standing("differs")),
+                ("cannot read its state", nodes_with_standing("damaged")),
+            ];
             let problems = problems.iter().filter(|(_, nodes)| !nodes.is_empty());
             let problems: Vec<String> = problems.map(|(problem, nodes)| format!("node {nodes} {problem}")).collect();
             Some(format!(
@@ -65,7 +68,7 @@ pub(super) fn describe_disagreement(round: &Value) -> Option<String> {
         "no majority" => {
             Some("the replicas differ and no digest has a majority, so it is not known which is correct".to_owned())
         }
-        _ => Some(format!("node {} has not responded", value("silent"))),
+        _ => Some(format!("node {} has not responded", nodes_with_standing("silent"))),
     }
 }
 

@@ -36,11 +36,11 @@ pub(super) async fn promote(operator: &OperatorContext, args: &PromoteNodeArgs) 
 
 pub(super) async fn demote(operator: &OperatorContext, args: &DemoteNodeArgs) -> Result<(), CliError> {
     let node = args.node;
-    let call = || ApiCall::new(&DEMOTE, &[&node.to_string()]);
-    let response = match operator.call(call()).await {
+    let build_call = || ApiCall::new(&DEMOTE, &[&node.to_string()]);
+    let response = match operator.call(build_call()).await {
         Err(failure) if failure.is_kind("tolerates-less") => {
             args.confirmation.confirm(&format!("{}. Demote node {node} anyway?", failure.reason()))?;
-            operator.call(call().query("anyway", "true")).await?
+            operator.call(build_call().query("anyway", "true")).await?
         }
         response => response?,
     };

@@ -106,21 +106,21 @@ impl ComparedServer {
 }
 
 fn render_report(response: &Value) -> String {
-    let text =
+    let text_field =
         |difference: &Value, name| sanitise_text(difference.get(name).and_then(Value::as_str).unwrap_or_default());
-    let line = |difference: &Value| {
+    let format_difference = |difference: &Value| {
         format!(
             "{} {}: {} on the old server, {} on the new one\n",
-            text(difference, "request"),
-            text(difference, "at"),
-            text(difference, "old"),
-            text(difference, "new")
+            text_field(difference, "request"),
+            text_field(difference, "at"),
+            text_field(difference, "old"),
+            text_field(difference, "new")
         )
     };
     let sent = format_cell(response, "sent");
     let differing = format_cell(response, "differing");
     let skipped = format_cell(response, "skipped");
-    let lines: String = array_field(response, "differences").iter().map(line).collect();
+    let lines: String = array_field(response, "differences").iter().map(format_difference).collect();
     let denied = format_cell(response, "refused");
     format!(
         "{lines}{sent} requests sent, {differing} with different responses, {denied} denied by both \

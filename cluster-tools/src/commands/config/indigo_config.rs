@@ -129,12 +129,12 @@ impl IndigoConfig {
     /// Returns the entries under a YAML property: the rest of each name, in lower case and without hyphens, and its
     /// value.
     pub(super) fn entries_under<'a>(&'a self, name: &'a str) -> impl Iterator<Item = (String, String)> + 'a {
-        let rest = move |entry: &ConfigEntry| {
+        let relative_name = move |entry: &ConfigEntry| {
             Some(indigo_setting::normalise_property(&entry.name).strip_prefix(name)?.strip_prefix('.')?.to_owned())
         };
         self.entries
             .iter()
-            .filter_map(move |entry| Some((rest(entry)?, self.resolve(&entry.value).ok()?.trim().to_owned())))
+            .filter_map(move |entry| Some((relative_name(entry)?, self.resolve(&entry.value).ok()?.trim().to_owned())))
     }
 
     /// Returns the entries that are needed for the translation but refer to an undefined variable, each with that
@@ -191,15 +191,15 @@ impl IndigoConfig {
 
     /// Returns the value that a name in a reference stands for.
     fn find_referenced_value(&self, name: &str) -> Option<&str> {
-        let candidate = |entry: &&ConfigEntry| {
-            let same = |setting: &IndigoSetting| {
+        let is_candidate = |entry: &&ConfigEntry| {
+            let is_same_setting = |setting: &IndigoSetting| {
                 Some(setting.name) == indigo_setting::find_by_property(name).map(|(candidate, _)| candidate.name)
             };
-            let is_match = entry.name == name || (name.contains('.') && entry.setting.is_some_and(same));
+            let is_match = entry.name == name || (name.contains('.') && entry.setting.is_some_and(is_same_setting));
             // Docker Compose passes variables through, as in `IAM_HOST: ${IAM_HOST}`, with the value in an earlier
             // file.
             is_match && !refers_to(&entry.value, name)
         };
-        self.entries.iter().rev().find(candidate).map(|entry| entry.value.as_str())
+        self.entries.iter().rev().find(is_candidate).map(|entry| entry.value.as_str())
     }
 }

@@ -65,16 +65,17 @@ pub(super) fn escape_literal(text: &str) -> String {
 
 /// Parses the reference after a `$`, and returns it with the remaining text. Returns `None` if the `$` is literal.
 fn parse_reference(input: &str) -> Option<(VariableReference<'_>, &str)> {
-    let plain = |name, after| (VariableReference { name, empty_is_unset: false, fallback: Fallback::None }, after);
+    let plain_reference =
+        |name, after| (VariableReference { name, empty_is_unset: false, fallback: Fallback::None }, after);
     if let Some(inside) = input.strip_prefix('{') {
         let (inside, after) = inside.split_at(find_closing_brace(inside)?);
         return Some((parse_braced(inside), after.strip_prefix('}')?));
     }
     if let Some(inside) = input.strip_prefix('(') {
-        return inside.split_once(')').map(|(name, after)| plain(name, after));
+        return inside.split_once(')').map(|(name, after)| plain_reference(name, after));
     }
     let (name, after) = input.split_at(name_length(input));
-    (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain(name, after))
+    (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain_reference(name, after))
 }
 
 /// Returns the position of the brace that closes the one opened before this text.
@@ -122,7 +123,7 @@ mod tests {
 
     #[test]
     fn every_reference_syntax_is_parsed() {
-        let single_part = |text| match split_value(text).as_slice() {
+        let parse_single_reference = |text| match split_value(text).as_slice() {
             [ValuePart::Reference(reference)] => (reference.name, reference.empty_is_unset, reference.fallback),
             parts => panic!("{text}: {parts:?}"),
         };
@@ -142,23 +143,23 @@ mod tests {
             ("${A:+b}", ("A", true, Fallback::Alternative("b"))),
             ("${A%/}", ("A%/", false, Fallback::None)),
         ] {
-            assert_eq!(single_part(text), parsed, "{text}");
+            assert_eq!(parse_single_reference(text), parsed, "{text}");
         }
     }
 
     #[test]
     fn other_dollar_signs_are_literal() {
-        let text = |value| {
+        let literal_text = |value| {
             let parts = split_value(value).into_iter();
             parts.map(|part| if let ValuePart::Text(text) = part { text } else { "?" }).collect::<String>()
         };
         for (value, expected) in
             [("a$", "a$"), ("US$ 5", "US$ 5"), ("$$A", "$A"), ("$5", "$5"), ("${A", "${A"), ("$A-$B", "?-?")]
         {
-            assert_eq!(text(value), expected, "{value}");
+            assert_eq!(literal_text(value), expected, "{value}");
         }
         assert_eq!(
-            (text(&escape_literal("US$A$$")), text(&escape_literal("${A}"))),
+            (literal_text(&escape_literal("US$A$$")), literal_text(&escape_literal("${A}"))),
             ("US$A$$".to_owned(), "?".to_owned())
         );
         assert!(refers_to("x${A:-$B}", "B") && !refers_to("x$BB", "B"));

@@ -62,12 +62,12 @@ enum ScriptLine {
 
 fn render_script(steps: &[ScriptLine], is_comment: bool) -> String {
     let prefix = if is_comment { "#   " } else { "" };
-    let line = |step: &ScriptLine| match step {
+    let format_line = |step: &ScriptLine| match step {
         ScriptLine::Comment(text) if text.is_empty() => "#\n".to_owned(),
         ScriptLine::Comment(text) => format!("# {text}\n"),
         ScriptLine::Command(text) => format!("{prefix}{text}\n"),
     };
-    steps.iter().map(line).collect()
+    steps.iter().map(format_line).collect()
 }
 
 /// Writes a new file that others can read, because the node runs as another user. It contains no secrets.

@@ -25,17 +25,17 @@ fn toml_string(text: &str) -> String {
 
 /// Renders the `[mail]` section. INDIGO IAM fell back to SMTP without TLS; in Woad that must be chosen explicitly.
 fn render_smtp_section(config: &IndigoConfig, issuer: &Issuer) -> String {
-    let value = |name: &str| config.get(name).map(|(_, value)| value);
-    let Some(host) = value("IAM_MAIL_HOST") else { return String::new() };
-    let from = value("IAM_NOTIFICATION_FROM").unwrap_or_else(|| format!("iam@{}", issuer.host_name()));
+    let config_value = |name: &str| config.get(name).map(|(_, value)| value);
+    let Some(host) = config_value("IAM_MAIL_HOST") else { return String::new() };
+    let from = config_value("IAM_NOTIFICATION_FROM").unwrap_or_else(|| format!("iam@{}", issuer.host_name()));
     let mut text = format!("\n[mail]\nhost = {}\nfrom = {}\n", toml_string(&host), toml_string(&from));
-    let port = value("IAM_MAIL_PORT").and_then(|port| port.parse::<u16>().ok()).unwrap_or(25);
+    let port = config_value("IAM_MAIL_PORT").and_then(|port| port.parse::<u16>().ok()).unwrap_or(25);
     if port != IMPLICIT_TLS_PORT {
         let security_line =
             "# For a server on this machine that does not support TLS, use \"none\".\nsecurity = \"starttls\"\n";
         text.extend(["port = ", &port.to_string(), "\n", security_line]);
     }
-    if let Some(user) = value("IAM_MAIL_USERNAME") {
+    if let Some(user) = config_value("IAM_MAIL_USERNAME") {
         let password_line =
             "# Write the user's password into this file.\npassword_file = \"/etc/woad/mail.password\"\n";
         text.extend(["user = ", &toml_string(&user), "\n", password_line]);
@@ -45,7 +45,7 @@ fn render_smtp_section(config: &IndigoConfig, issuer: &Issuer) -> String {
 
 /// Renders `woad.toml`.
 pub(super) fn render(config: &IndigoConfig, issuer: &Issuer) -> String {
-    let value = |name: &str| config.get(name).map(|(_, value)| value);
+    let config_value = |name: &str| config.get(name).map(|(_, value)| value);
     let advertise = toml_string(&format!("{}:7443", issuer.host_name()));
     let (address, tls_lines) =
         if issuer.is_plain_http() { ("127.0.0.1", "plain = true\n") } else { ("0.0.0.0", CERTIFICATE_TOML) };
@@ -55,13 +55,13 @@ pub(super) fn render(config: &IndigoConfig, issuer: &Issuer) -> String {
          other nodes reach it: the only line that differs from node to node.\nadvertise = {advertise}\n",
         issuer.port()
     );
-    let ca_dir = value("IAM_X509_TRUST_ANCHORS_DIR").or_else(|| value("VOMS_AA_TLS_TRUST_ANCHORS_DIR"));
+    let ca_dir = config_value("IAM_X509_TRUST_ANCHORS_DIR").or_else(|| config_value("VOMS_AA_TLS_TRUST_ANCHORS_DIR"));
     if let Some(dir) = ca_dir.filter(|dir| dir.trim_end_matches('/') != DEFAULT_CA_DIR) {
         text.extend(["\n[certificates]\nauthorities = ", &toml_string(&dir), "\n"]);
     }
     let (certificate, key) = voms_credential_paths(config).map(|[certificate, key]| (certificate, key)).unzip();
     let voms = [
-        ("address", value("VOMS_AA_BINDING_ADDRESS").filter(|address| address != "0.0.0.0")),
+        ("address", config_value("VOMS_AA_BINDING_ADDRESS").filter(|address| address != "0.0.0.0")),
         ("certificate", certificate),
         ("key", key),
     ];

@@ -33,7 +33,7 @@ fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
 
 /// Returns the commands that create the identity sources.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
-    let value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let config_value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
     let providers = read_providers(config);
     let mut steps = Vec::new();
     for (index, provider) in providers.iter().enumerate() {
@@ -46,10 +46,10 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
             ));
             continue;
         }
-        let trusted = value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS");
+        let trusted = config_value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS");
         let is_trusted = ["", "all"].contains(&trusted.as_str())
             || trusted.split(',').any(|entry| entry.trim() == property("issuer"));
-        let provisions_users = is_truthy(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
+        let provisions_users = is_truthy(&config_value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
         // Only one provider may use that redirect URI without sending `iss`.
         let callback = if steps.is_empty() { "indigo-without-iss" } else { "indigo" };
         let file = format!("{source_id}.secret");

@@ -26,8 +26,8 @@ pub(super) fn woadctl_line(argv: &[String]) -> ScriptLine {
 }
 
 pub(super) fn to_args(line: &[&str]) -> Vec<String> {
-    let plain = |word: &&str| word.chars().filter(|ch| !ch.is_control()).collect();
-    line.iter().map(plain).collect()
+    let strip_controls = |word: &&str| word.chars().filter(|ch| !ch.is_control()).collect();
+    line.iter().map(strip_controls).collect()
 }
 
 /// Derives an ID from a name: `PanDA DOMA` becomes `panda-doma`.
@@ -70,9 +70,9 @@ pub(super) fn translate_option(name: &str, syntax: &str, value: &str) -> Result<
                 .ok_or_else(|| format!("must be one of {} in Woad", allowed_values()))
         }
         "number" => {
-            let mut number = || parts.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
-            let min = number();
-            let max = number();
+            let mut next_number = || parts.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
+            let min = next_number();
+            let max = next_number();
             let value = value.parse().ok().filter(|value| (min..=max).contains(value));
             let value = value.ok_or_else(|| format!("must be a number from {min} to {max} in Woad"))?;
             let mut argv = vec![option, value.to_string()];
@@ -97,7 +97,7 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
         ));
         return Vec::new();
     }
-    let mut days = |name: &'static str, fallback: u32, max: u32| {
+    let mut config_days = |name: &'static str, fallback: u32, max: u32| {
         let Some((entry, value)) = config.get(name) else { return fallback };
         value.parse().ok().filter(|days| *days <= max).unwrap_or_else(|| {
             let message = format!(
@@ -108,9 +108,9 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
             fallback
         })
     };
-    let grace = days("IAM_LIFECYCLE_ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS", 7, MAX_GRACE_DAYS);
+    let grace = config_days("IAM_LIFECYCLE_ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS", 7, MAX_GRACE_DAYS);
     // INDIGO IAM counts this period from the end time.
-    let removal = days("IAM_LIFECYCLE_ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS", 30, MAX_REMOVAL_DAYS);
+    let removal = config_days("IAM_LIFECYCLE_ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS", 30, MAX_REMOVAL_DAYS);
     let removes = config.get("IAM_LIFECYCLE_REMOVE_EXPIRED_ACCOUNTS").is_none_or(|(_, value)| is_truthy(&value));
     let removal = if removes { removal.saturating_sub(grace).max(1) } else { 0 };
     let chosen =
@@ -120,8 +120,9 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
 
 /// Returns the options that control who may sign in with a password, and who needs MFA.
 fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<String> {
-    let value = |name| config.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
-    let enabled_for = value("IAM_LOCAL_AUTHN_ENABLED_FOR");
+    let config_value =
+        |name| config.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
+    let enabled_for = config_value("IAM_LOCAL_AUTHN_ENABLED_FOR");
     if enabled_for == "none" {
         notes.add_action(
             "password sign-in is disabled for all users in INDIGO IAM; in Woad, administrators can still use it"
@@ -130,8 +131,8 @@ fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     }
     let chosen = [
         ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&enabled_for.as_str())),
-        ("--hide-password-form", "true", value("IAM_LOCAL_AUTHN_LOGIN_PAGE_VISIBILITY").starts_with("hidden")),
-        ("--mfa-required-for", "everybody", is_truthy(&value("IAM_MULTI_FACTOR_MANDATORY"))),
+        ("--hide-password-form", "true", config_value("IAM_LOCAL_AUTHN_LOGIN_PAGE_VISIBILITY").starts_with("hidden")),
+        ("--mfa-required-for", "everybody", is_truthy(&config_value("IAM_MULTI_FACTOR_MANDATORY"))),
     ];
     chosen.into_iter().filter(|(.., is_set)| *is_set).flat_map(|(option, value, _)| to_args(&[option, value])).collect()
 }
@@ -218,19 +219,19 @@ fn key_import_lines(config: &IndigoConfig, realm: &str, notes: &mut MigrationNot
 
 /// Returns the certificate and key paths of the VOMS server. If only one is set, the other is INDIGO IAM's default.
 pub(super) fn voms_credential_paths(config: &IndigoConfig) -> Option<[String; 2]> {
-    let value = |name: &str| config.get(name).map(|(_, value)| value);
-    let paths = [value("VOMS_AA_TLS_CERTIFICATE_PATH"), value("VOMS_AA_TLS_PRIVATE_KEY_PATH")];
+    let config_value = |name: &str| config.get(name).map(|(_, value)| value);
+    let paths = [config_value("VOMS_AA_TLS_CERTIFICATE_PATH"), config_value("VOMS_AA_TLS_PRIVATE_KEY_PATH")];
     let is_named = paths.iter().any(Option::is_some);
     let [certificate, key] = paths;
-    let or = |path: Option<String>, fallback: &str| path.unwrap_or_else(|| fallback.to_owned());
-    is_named.then(|| [or(certificate, "/certs/hostcert.pem"), or(key, "/certs/hostkey.pem")])
+    let path_or_default = |path: Option<String>, fallback: &str| path.unwrap_or_else(|| fallback.to_owned());
+    is_named.then(|| [path_or_default(certificate, "/certs/hostcert.pem"), path_or_default(key, "/certs/hostkey.pem")])
 }
 
 /// Returns the lines that create the VO.
 fn vo_lines(config: &IndigoConfig, realm: &str, issuer: &Issuer, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
-    let value = |name: &str| config.get(name).map(|(_, value)| value);
-    let Some(name) = value("VOMS_AA_VONAME").or_else(|| value("VOMS_AA_VO")) else { return Vec::new() };
-    let host = value("VOMS_AA_HOST").unwrap_or_else(|| issuer.host_name().to_owned());
+    let config_value = |name: &str| config.get(name).map(|(_, value)| value);
+    let Some(name) = config_value("VOMS_AA_VONAME").or_else(|| config_value("VOMS_AA_VO")) else { return Vec::new() };
+    let host = config_value("VOMS_AA_HOST").unwrap_or_else(|| issuer.host_name().to_owned());
     let mut port = DEFAULT_VOMS_PORT.to_owned();
     if let Some((entry, configured_port)) = config.get("VOMS_AA_PORT").filter(|(_, port)| port != PROXIED_VOMS_PORT) {
         if configured_port.parse::<u16>().is_ok() {
@@ -249,9 +250,9 @@ fn vo_lines(config: &IndigoConfig, realm: &str, issuer: &Issuer, notes: &mut Mig
     for (option, variable) in
         [("--role-label", "VOMS_AA_VOMS_ROLE_LABEL"), ("--optional-label", "VOMS_AA_OPTIONAL_GROUP_LABEL")]
     {
-        line.extend(value(variable).into_iter().flat_map(|value| to_args(&[option, &value])));
+        line.extend(config_value(variable).into_iter().flat_map(|value| to_args(&[option, &value])));
     }
-    if !value("VOMS_AA_USE_LEGACY_FQAN_ENCODING").is_some_and(|value| is_truthy(&value)) {
+    if !config_value("VOMS_AA_USE_LEGACY_FQAN_ENCODING").is_some_and(|value| is_truthy(&value)) {
         line.push("--short-fqans".to_owned());
     }
     let comment =

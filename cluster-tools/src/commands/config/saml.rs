@@ -27,7 +27,7 @@ fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> 
             sources.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
-    let feed = |[location, sirtfi, research]: [String; 3]| {
+    let to_feed = |[location, sirtfi, research]: [String; 3]| {
         let categories = [("sirtfi", sirtfi), ("research-and-scholarship", research)];
         MetadataFeed {
             location,
@@ -40,7 +40,7 @@ fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> 
     let single = sources.is_empty().then(|| {
         ["IAM_SAML_IDP_METADATA", "IAM_SAML_METADATA_REQUIRE_SIRTFI", "IAM_SAML_METADATA_REQUIRE_RS"].map(value)
     });
-    listed.chain(single).map(feed).filter(|feed| !feed.location.is_empty()).collect()
+    listed.chain(single).map(to_feed).filter(|feed| !feed.location.is_empty()).collect()
 }
 
 /// Returns the options that specify the metadata, and the step that the operator must take first.
@@ -78,13 +78,13 @@ fn metadata_options(feeds: &[MetadataFeed], notes: &mut MigrationNotes) -> (Vec<
 
 /// Returns the command that creates the identity source.
 pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
-    let value = |name: &'static str| config.get(name).map(|(_, value)| value).unwrap_or_default();
-    let value_or = |name: &'static str, default: &str| {
-        Some(value(name)).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned())
+    let config_value = |name: &'static str| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let config_value_or = |name: &'static str, default: &str| {
+        Some(config_value(name)).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned())
     };
-    let feeds = read_feeds(config, value);
+    let feeds = read_feeds(config, config_value);
     let Some(first) = feeds.first() else {
-        if !value("IAM_SAML_ENTITY_ID").is_empty() {
+        if !config_value("IAM_SAML_ENTITY_ID").is_empty() {
             notes.add_action(
                 "SAML sign-in is skipped: no file specifies the identity providers' metadata (IAM_SAML_IDP_METADATA)"
                     .to_owned(),
@@ -100,8 +100,8 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
     let mut categories: Vec<&str> = feeds.iter().flat_map(|feed| feed.categories.clone()).collect();
     categories.sort_unstable();
     categories.dedup();
-    let provisions_users = is_truthy(&value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
-    let trusts_all = value_or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
+    let provisions_users = is_truthy(&config_value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
+    let trusts_all = config_value_or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
     if provisions_users && !trusts_all {
         notes.add_action(
             "users of all identity providers must request an account: give the trusted providers an \
@@ -109,25 +109,25 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
                 .to_owned(),
         );
     }
-    let name_id = value_or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
+    let name_id = config_value_or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
     let mut line = to_args(&["source", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]);
     let (sources, preparation) = metadata_options(&feeds, notes);
     line.extend(sources);
     let options = [
-        ("--entity-id", value_or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),
-        ("--name", value("IAM_SAML_LOGIN_BUTTON_TEXT")),
-        ("--button", value("IAM_SAML_WAYF_LOGIN_BUTTON_VISIBLE")),
-        ("--id-from", value_or("IAM_SAML_ID_RESOLVERS", DEFAULT_ID_ATTRIBUTES).replace(',', " ")),
+        ("--entity-id", config_value_or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),
+        ("--name", config_value("IAM_SAML_LOGIN_BUTTON_TEXT")),
+        ("--button", config_value("IAM_SAML_WAYF_LOGIN_BUTTON_VISIBLE")),
+        ("--id-from", config_value_or("IAM_SAML_ID_RESOLVERS", DEFAULT_ID_ATTRIBUTES).replace(',', " ")),
         ("--name-id", if ["persistent", "transient"].contains(&name_id.as_str()) { name_id } else { String::new() }),
         ("--categories", categories.join(" ")),
-        ("--sync-every", value("IAM_SAML_METADATA_REFRESH_PERIOD_SEC")),
+        ("--sync-every", config_value("IAM_SAML_METADATA_REFRESH_PERIOD_SEC")),
         ("--jit", if provisions_users && trusts_all { "create".to_owned() } else { String::new() }),
         // INDIGO IAM trusts the email addresses of the users that it provisions, and never checks a user with the
         // identity provider again.
         ("--trust-emails", if provisions_users && trusts_all { "true".to_owned() } else { String::new() }),
         ("--reauth-interval", "0".to_owned()),
     ];
-    let listed = value("IAM_SAML_IDP_ENTITY_ID_WHITELIST");
+    let listed = config_value("IAM_SAML_IDP_ENTITY_ID_WHITELIST");
     let listed = listed.split(',').map(|entity_id| ("--idps", entity_id.trim().to_owned()));
     line.extend(
         options
@@ -138,8 +138,8 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
     );
     let key = format!(
         "Export the key {} of {} to {KEY_FILE}, as docs/administer/saml.md shows.",
-        value_or("IAM_SAML_KEY_ID", "iam"),
-        value_or("IAM_SAML_KEYSTORE", "the keystore")
+        config_value_or("IAM_SAML_KEY_ID", "iam"),
+        config_value_or("IAM_SAML_KEYSTORE", "the keystore")
     );
     to_args(&[&key, &preparation]).into_iter().map(ScriptLine::Comment).chain([woadctl_line(&line)]).collect()
 }

@@ -97,9 +97,9 @@ fn collect_container_env(value: &Value, entries: &mut Vec<YamlEntry>) {
         match (name.as_str().unwrap_or_default(), part) {
             ("data" | "stringData", Value::Mapping(files)) => collect_data(files, is_secret && name == "data", entries),
             ("environment" | "env", Value::Mapping(variables)) => {
-                let variable =
+                let to_variable =
                     |(name, value)| Some(YamlEntry::Variable(scalar_to_string(name)?, scalar_to_string(value)?));
-                entries.extend(variables.iter().filter_map(variable));
+                entries.extend(variables.iter().filter_map(to_variable));
             }
             ("environment" | "env", Value::Sequence(variables)) => {
                 entries.extend(variables.iter().filter_map(parse_env_item));

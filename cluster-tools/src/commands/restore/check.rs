@@ -140,9 +140,9 @@ async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
         )));
     }
     for realm in &realms {
-        let failed =
+        let realm_error =
             |reason: String| CliError::ReplicaMismatch(format!("realm {}: {reason}", format_cell(realm, "id")));
-        sign_and_verify(copy, realm).await.map_err(failed)?;
+        sign_and_verify(copy, realm).await.map_err(realm_error)?;
     }
     Ok(format!("a new token in each of {} realms", realms.len()))
 }

@@ -68,12 +68,13 @@ fn check_label(name: &str) -> &str {
 }
 
 fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
-    let number = |name: &str| report.get(name).and_then(Value::as_u64).unwrap_or_default();
-    let seconds = |name: &str| report.pointer(&format!("/seconds/{name}")).and_then(Value::as_f64).unwrap_or_default();
-    let until = units::format_timestamp(number("time_ms")).unwrap_or_default();
-    let age = units::format_relative_time(number("time_ms")).unwrap_or_default();
-    let sealed = units::format_bytes(number("sealed_bytes"));
-    let plain = units::format_bytes(number("plain_bytes"));
+    let number_field = |name: &str| report.get(name).and_then(Value::as_u64).unwrap_or_default();
+    let step_seconds =
+        |name: &str| report.pointer(&format!("/seconds/{name}")).and_then(Value::as_f64).unwrap_or_default();
+    let until = units::format_timestamp(number_field("time_ms")).unwrap_or_default();
+    let age = units::format_relative_time(number_field("time_ms")).unwrap_or_default();
+    let sealed = units::format_bytes(number_field("sealed_bytes"));
+    let plain = units::format_bytes(number_field("plain_bytes"));
     let rows = checks.iter().map(|check| {
         let verdict = match check.verdict {
             CheckVerdict::Holds => "yes",
@@ -99,15 +100,15 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
          restore, {:.1} s to start, {:.1} s in total\n\n{checks}\n{verdict}\n{copy_note}",
         format_cell(report, "backup"),
         format_cell(report, "cluster"),
-        units::pluralise(number("segments"), "log segment"),
-        number("index"),
-        units::pluralise(number("realms"), "realm"),
-        units::pluralise(number("people"), "user"),
-        units::pluralise(number("groups"), "group"),
-        units::pluralise(number("memberships"), "membership"),
-        units::pluralise(number("clients"), "client"),
-        seconds("restore"),
-        seconds("start"),
-        seconds("total"),
+        units::pluralise(number_field("segments"), "log segment"),
+        number_field("index"),
+        units::pluralise(number_field("realms"), "realm"),
+        units::pluralise(number_field("people"), "user"),
+        units::pluralise(number_field("groups"), "group"),
+        units::pluralise(number_field("memberships"), "membership"),
+        units::pluralise(number_field("clients"), "client"),
+        step_seconds("restore"),
+        step_seconds("start"),
+        step_seconds("total"),
     )
 }

@@ -55,11 +55,11 @@ impl RestoreSourceArgs {
     }
 
     pub(super) fn find_node_binary(&self) -> Result<PathBuf, CliError> {
-        let sibling = || std::env::current_exe().map(|woadctl| woadctl.with_file_name("woad"));
+        let sibling_path = || std::env::current_exe().map(|woadctl| woadctl.with_file_name("woad"));
         let path = match &self.node_binary {
             // A name without a directory would be searched for in PATH.
             Some(path) => std::path::absolute(path),
-            None => sibling(),
+            None => sibling_path(),
         };
         let path = path.map_err(CliError::Io)?;
         if path.is_file() {
@@ -102,11 +102,11 @@ impl RestoreSourceArgs {
             Some(bundle.get("cluster_id")?.as_str()?.to_owned())
         };
         let cluster = self.cluster.clone().or_else(from_bundle).unwrap_or_default().trim().to_ascii_lowercase();
-        let largest = |incarnation: &IncarnationBackups| {
+        let largest_backup_bytes = |incarnation: &IncarnationBackups| {
             incarnation.backups.iter().map(|backup| backup.manifest.plain_bytes).max()
         };
         // If there is no such backup, the restore itself reports that.
-        let state = catalogue.find_incarnation(&cluster).and_then(largest).unwrap_or_default();
+        let state = catalogue.find_incarnation(&cluster).and_then(largest_backup_bytes).unwrap_or_default();
         Ok(state.saturating_mul(STATE_COPIES).saturating_add(OVERHEAD_BYTES))
     }
 }

@@ -90,9 +90,9 @@ fn render_settings(response: &Value) -> String {
         ),
     };
     let Some(backup) = backup_schedule(response) else { return heading + NO_SCHEDULE_NOTE };
-    let value =
+    let to_entry =
         |setting: &ClusterSetting| (setting.name.to_owned(), setting.format_value(backup.get(setting.field)).into());
-    let values: Map<String, Value> = SETTINGS.iter().map(value).collect();
+    let values: Map<String, Value> = SETTINGS.iter().map(to_entry).collect();
     let names: Vec<(&str, &str)> = SETTINGS.iter().map(|setting| (setting.name, setting.name)).collect();
     heading + &render_key_values(&values.into(), &names)
 }
@@ -103,10 +103,10 @@ fn render_history(response: &Value) -> String {
             Some(changes) => changes.iter().map(format_change).collect(),
             None => vec!["the previous version is no longer stored".to_owned()],
         };
-        let row = |change| {
+        let build_row = |change| {
             vec![format_cell(version, "version"), format_cell(version, "changed_ms"), format_author(version), change]
         };
-        changes.into_iter().map(row).collect::<Vec<_>>()
+        changes.into_iter().map(build_row).collect::<Vec<_>>()
     });
     render_columns(&["VERSION", "CREATED", "AUTHOR", "CHANGE"], &rows.collect::<Vec<_>>())
 }

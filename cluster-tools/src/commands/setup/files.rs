@@ -38,17 +38,17 @@ pub(super) fn configure(config: &Path, values: &SetupValues) -> Result<(), CliEr
 }
 
 fn render_config(certificate: &Path, key: &Path, peer: &str) -> String {
-    let quoted = |text: String| toml::Value::String(text).to_string();
-    let path = |path: &Path| quoted(path.display().to_string());
+    let quote = |text: String| toml::Value::String(text).to_string();
+    let quote_path = |path: &Path| quote(path.display().to_string());
     let port = peer.rsplit_once(':').map_or("7443", |(_, port)| port);
     format!(
         "# Written by `woadctl setup`; edit it as needed. All keys: `woad config-reference`. After a \
          change:\n# `woad check-config` and `woadctl upgrade run --node ID`, or `systemctl restart \
          woad`.\n\n[https]\nlisten = [\"0.0.0.0:443\"]\ncertificate = {}\nkey = {}\n\n[peer]\nlisten = \
          \"0.0.0.0:{port}\"\n# This host as the other nodes reach it.\nadvertise = {}\n",
-        path(certificate),
-        path(key),
-        quoted(peer.to_owned()),
+        quote_path(certificate),
+        quote_path(key),
+        quote(peer.to_owned()),
     )
 }
 
@@ -125,12 +125,12 @@ mod tests {
         let config = here.path().join("woad.toml");
         configure(&config, &values).unwrap();
         let written: toml::Table = fs::read_to_string(&config).unwrap().parse().unwrap();
-        let at = |part: &str, name: &str| written[part][name].as_str().unwrap().to_owned();
-        assert_eq!(fs::read_to_string(at("https", "certificate")).unwrap(), "c");
-        let copied = at("https", "key");
+        let written_setting = |part: &str, name: &str| written[part][name].as_str().unwrap().to_owned();
+        assert_eq!(fs::read_to_string(written_setting("https", "certificate")).unwrap(), "c");
+        let copied = written_setting("https", "key");
         assert!(copied.starts_with(here.path().to_str().unwrap()), "{copied}");
         assert_eq!(fs::metadata(copied).unwrap().permissions().mode() & 0o777, 0o640);
-        assert_eq!(at("peer", "listen"), "0.0.0.0:7000");
-        assert_eq!(at("peer", "advertise"), "iam1.example.org:7000");
+        assert_eq!(written_setting("peer", "listen"), "0.0.0.0:7000");
+        assert_eq!(written_setting("peer", "advertise"), "iam1.example.org:7000");
     }
 }

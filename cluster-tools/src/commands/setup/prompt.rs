@@ -83,13 +83,14 @@ impl SetupValues {
         let certificate = if is_configured(&args.config) {
             None
         } else {
-            let mut file = |option_value: &Option<PathBuf>, option, question| {
+            let mut ask_path = |option_value: &Option<PathBuf>, option, question| {
                 prompter
                     .ask(option_value.as_ref().map(|path| path.display().to_string()), option, question)
                     .map(PathBuf::from)
             };
-            let certificate = file(&args.certificate, "--certificate FILE", "PEM file with the server certificate")?;
-            Some((certificate, file(&args.key, "--key FILE", "PEM file with its private key")?))
+            let certificate =
+                ask_path(&args.certificate, "--certificate FILE", "PEM file with the server certificate")?;
+            Some((certificate, ask_path(&args.key, "--key FILE", "PEM file with its private key")?))
         };
         if !prompter.missing.is_empty() {
             let missing = prompter.missing.join(", ");
@@ -105,8 +106,8 @@ impl SetupValues {
 fn local_host_name() -> String {
     let full = Command::new("hostname").arg("-f").output().ok().filter(|output| output.status.success());
     let full = full.and_then(|output| String::from_utf8(output.stdout).ok()).map(|name| name.trim().to_owned());
-    let short = || std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
-    full.filter(|name| !name.is_empty() && name != "localhost").unwrap_or_else(short)
+    let read_short_name = || std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
+    full.filter(|name| !name.is_empty() && name != "localhost").unwrap_or_else(read_short_name)
 }
 
 /// Derives a realm ID from the first label of a host name that is not generic.

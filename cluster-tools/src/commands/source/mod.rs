@@ -292,13 +292,13 @@ async fn dispatch(operator: &OperatorContext, command: SourceCommand) -> Result<
         SourceCommand::Lint(RealmArgs { realm }) => {
             let findings =
                 Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[&realm])).fetch_all().await?;
-            let table = |listing: &Value| {
+            let render_table = |listing: &Value| {
                 render_columns(
                     &["GROUP", "ATTRIBUTE", "LOOKS LIKE"],
                     &extract_rows(listing, "findings", &["group", "attribute", "looks_like"]),
                 )
             };
-            operator.output.print(&json!({ "findings": findings }), table)
+            operator.output.print(&json!({ "findings": findings }), render_table)
         }
     }
 }
@@ -307,13 +307,13 @@ async fn list_users(operator: &OperatorContext, source: &SourceArgs) -> Result<(
     let users = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params()))
         .fetch_all()
         .await?;
-    let table = |listing: &Value| {
+    let render_table = |listing: &Value| {
         render_columns(
             &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
             &extract_rows(listing, "users", &["user_name", "status", "external_id", "id"]),
         )
     };
-    operator.output.print(&json!({ "users": users }), table)
+    operator.output.print(&json!({ "users": users }), render_table)
 }
 
 /// Starts a synchronisation and waits for its report. The leader runs it, whether or not this command keeps waiting.

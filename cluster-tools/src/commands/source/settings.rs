@@ -120,7 +120,7 @@ impl Args for SourceSettingArgs {
 
 impl FromArgMatches for SourceSettingArgs {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let provided = |setting: &SourceSetting| {
+        let read_input = |setting: &SourceSetting| {
             if is_file(setting) {
                 return matches.get_one::<PathBuf>(setting.name).cloned().map(SettingInput::File);
             }
@@ -133,7 +133,7 @@ impl FromArgMatches for SourceSettingArgs {
             .map(|name| (to_setting_name(name), SettingInput::Default));
         Ok(Self(
             unset
-                .chain(SETTINGS.iter().filter_map(|setting| Some((setting.name.to_owned(), provided(setting)?))))
+                .chain(SETTINGS.iter().filter_map(|setting| Some((setting.name.to_owned(), read_input(setting)?))))
                 .collect(),
         ))
     }
@@ -147,12 +147,12 @@ impl FromArgMatches for SourceSettingArgs {
 impl SourceSettingArgs {
     /// Returns the settings, reading those that were given as files.
     pub(super) fn into_settings(self) -> Result<SourceSettingValues, CliError> {
-        let value = |provided| match provided {
+        let resolve_input = |provided| match provided {
             SettingInput::Text(text) => Ok(Some(Secret(text.into()))),
             SettingInput::File(path) => input::read_text(&path).map(|text| Some(Secret(text))),
             SettingInput::Default => Ok(None),
         };
-        self.0.into_iter().map(|(name, provided)| Ok((name, value(provided)?))).collect()
+        self.0.into_iter().map(|(name, provided)| Ok((name, resolve_input(provided)?))).collect()
     }
 }
 

@@ -27,14 +27,14 @@ fn format_warnings(source: &Value) -> String {
 }
 
 pub(super) fn render_list(response: &Value) -> String {
-    let row = |item: &Value| {
+    let build_row = |item: &Value| {
         ["id", "name", "kind", "enabled"]
             .iter()
             .map(|name| format_cell(item, name))
             .chain([format_warnings(item)])
             .collect()
     };
-    let rows: Vec<Vec<String>> = array_field(response, "identity_managers").iter().map(row).collect();
+    let rows: Vec<Vec<String>> = array_field(response, "identity_managers").iter().map(build_row).collect();
     render_columns(&["ID", "NAME", "KIND", "ENABLED", "WARNINGS"], &rows)
 }
 
@@ -125,9 +125,10 @@ pub(super) fn render_preview(preview: &Value) -> String {
         .flatten()
         .map(|(name, _)| vec![sanitise_text(name), format_cell(attributes, name)])
         .collect();
-    let value = |side: &str, name: &str| format_cell(preview.get(side).unwrap_or(&Value::Null), name);
+    let preview_cell = |side: &str, name: &str| format_cell(preview.get(side).unwrap_or(&Value::Null), name);
     let names = ["user_name", "name", "email", "active", "attributes", "groups"];
-    let account = names.map(|name| vec![name.replace('_', " "), value("before", name), value("after", name)]);
+    let account =
+        names.map(|name| vec![name.replace('_', " "), preview_cell("before", name), preview_cell("after", name)]);
     let attributes = render_columns(&["SOURCE ATTRIBUTE", "VALUE"], &attributes);
     let account = render_columns(&["ACCOUNT", "CURRENT", "NEW"], &account);
     format!(

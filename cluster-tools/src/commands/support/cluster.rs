@@ -29,8 +29,8 @@ pub(super) async fn collect(operator: &OperatorContext) -> (BundleContents, Mask
 
     let problems = status.as_ref().map_err(Clone::clone).map(|status| collect_findings(status, wall_clock_ms()));
     contents.add("status.json", status.map(|status| to_pretty_json(&masker.mask_response(&status))));
-    let line = |finding: &String| format!("- {}\n", masker.mask_text(finding));
-    contents.add("doctor.txt", problems.map(|problems| problems.iter().map(line).collect()));
+    let format_finding = |finding: &String| format!("- {}\n", masker.mask_text(finding));
+    contents.add("doctor.txt", problems.map(|problems| problems.iter().map(format_finding).collect()));
 
     let calls = [
         ("upgrade.json", ApiCall::new(&PLAN_UPGRADE, &[])),
@@ -76,11 +76,11 @@ fn add_node_files(node: &Value, contents: &mut BundleContents, masker: &mut Mask
         contents.add(&dir, Err("the node did not respond, or its version does not support this".to_owned()));
         return;
     };
-    let text = |name: &str| report.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let report_field = |name: &str| report.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let machine = report.get("machine").cloned().unwrap_or_default();
-    let machine = serde_json::json!({ "version": text("version"), "machine": machine });
+    let machine = serde_json::json!({ "version": report_field("version"), "machine": machine });
     contents.add(&format!("{dir}/machine.json"), Ok(to_pretty_json(&machine)));
-    contents.add(&format!("{dir}/woad.toml"), Ok(text("configuration")));
+    contents.add(&format!("{dir}/woad.toml"), Ok(report_field("configuration")));
     let failed = array_field(report, "failed_requests").iter().map(|request| {
         let mut request = request.clone();
         for reason in request.get_mut("reasons").and_then(Value::as_array_mut).into_iter().flatten() {

@@ -192,11 +192,11 @@ impl Masker {
         }
         let Some(fields) = KEY_VALUE_PATTERN.as_ref() else { return String::new() };
         let masked = fields.replace_all(line, |captures: &Captures<'_>| {
-            let part = |group| captures.get(group).map_or("", |part| part.as_str());
-            let name = part(1);
-            let value = part(2);
+            let capture_text = |group| captures.get(group).map_or("", |part| part.as_str());
+            let name = capture_text(1);
+            let value = capture_text(2);
             if SAFE_LOG_FIELDS.contains(&name) {
-                part(0).to_owned()
+                capture_text(0).to_owned()
             } else {
                 format!("{name}={}", self.mask_field(name, value.trim_matches('"')))
             }
@@ -208,7 +208,7 @@ impl Masker {
     pub(super) fn mask_reason(&mut self, reason: &str) -> String {
         let mut parts: Vec<String> = Vec::new();
         let mut personal: Option<(String, String)> = None;
-        let masked = |masker: &mut Self, (name, value): (String, String)| {
+        let format_masked = |masker: &mut Self, (name, value): (String, String)| {
             format!("{name}: {}", masker.mask_field(&name, value.trim_matches('"')))
         };
         for part in reason.split(", ") {
@@ -219,21 +219,21 @@ impl Masker {
                 value.extend([", ", part]);
                 continue;
             }
-            parts.extend(personal.take().map(|field| masked(self, field)));
+            parts.extend(personal.take().map(|field| format_masked(self, field)));
             match field.filter(|(name, _)| !SAFE_LOG_FIELDS.contains(name)) {
                 Some((name, value)) => personal = Some((name.to_owned(), value.to_owned())),
                 None => parts.push(self.mask_text(part)),
             }
         }
-        parts.extend(personal.map(|field| masked(self, field)));
+        parts.extend(personal.map(|field| format_masked(self, field)));
         parts.join(", ")
     }
 
     /// Masks the known user names in a second pass, because a name from one line's field may appear in another line's
     /// message.
     pub(super) fn mask_known_names(&self, text: &str) -> String {
-        let long_enough = |name: &&String| name.chars().count() >= MIN_NAME_CHARS;
-        let names: Vec<&String> = self.user_names.iter().filter(long_enough).collect();
+        let is_long_enough = |name: &&String| name.chars().count() >= MIN_NAME_CHARS;
+        let names: Vec<&String> = self.user_names.iter().filter(is_long_enough).collect();
         let finder = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&names);
         // Without the matcher no name can be masked, so return nothing.
         let Ok(finder) = finder else { return String::new() };

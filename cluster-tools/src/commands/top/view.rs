@@ -94,11 +94,11 @@ fn build_node_row(
     let metric_value = |name: &str| current.metric(id, name);
     let is_responding = current.metric(id, "woad_requests_under_way").is_some();
     let interval = interval.filter(|_| is_responding);
-    let requests = |matches_code: fn(&str) -> bool| {
+    let request_rate = |matches_code: fn(&str) -> bool| {
         let rates = interval.as_ref()?.rates(id, "woad_http_requests_total").filter(|(code, _)| matches_code(code));
         Some(rates.fold(0.0, |total, (_, rate)| total + rate))
     };
-    let p99 = |metric: &str| {
+    let format_p99 = |metric: &str| {
         format_optional(interval.as_ref().and_then(|samples| samples.quantile(id, metric, 0.99)), format_milliseconds)
     };
     let not_after =
@@ -106,10 +106,10 @@ fn build_node_row(
     vec![
         id.to_string(),
         format_member_state(&current.status, member),
-        format_optional(requests(|_| true), format_rate),
-        format_optional(requests(|code| code.starts_with('5')), format_rate),
-        p99("woad_http_request_seconds"),
-        p99("woad_commit_seconds"),
+        format_optional(request_rate(|_| true), format_rate),
+        format_optional(request_rate(|code| code.starts_with('5')), format_rate),
+        format_p99("woad_http_request_seconds"),
+        format_p99("woad_commit_seconds"),
         format_optional(metric_value("woad_requests_under_way"), |count| format!("{count:.0}")),
         format_optional(metric_value("woad_memory_used_bytes"), format_size),
         format_optional(metric_value("woad_disk_free_bytes"), format_size),
@@ -131,10 +131,10 @@ fn build_token_rows(interval: SampleInterval<'_>, members: &[Value]) -> Vec<Vec<
             }
         }
     }
-    let row = |(grant, (issued, rejected)): (&str, (f64, f64))| {
+    let build_row = |(grant, (issued, rejected)): (&str, (f64, f64))| {
         vec![grant.to_owned(), format_rate(issued), format_rate(rejected)]
     };
-    grants.into_iter().map(row).collect()
+    grants.into_iter().map(build_row).collect()
 }
 
 impl TopView {
@@ -187,11 +187,11 @@ impl TopView {
         let area = Rect::new(0, 0, TEXT_WIDTH, self.height());
         let mut buffer = Buffer::empty(area);
         self.render(area, &mut buffer);
-        let line = |row: &[ratatui::buffer::Cell]| {
+        let to_line = |row: &[ratatui::buffer::Cell]| {
             let text: String = row.iter().map(ratatui::buffer::Cell::symbol).collect();
             format!("{}\n", text.trim_end())
         };
-        buffer.content.chunks(usize::from(TEXT_WIDTH)).map(line).collect()
+        buffer.content.chunks(usize::from(TEXT_WIDTH)).map(to_line).collect()
     }
 }
 
@@ -204,8 +204,13 @@ fn build_table(columns: &[(&'static str, u16)], rows: &[Vec<String>]) -> Table<'
 impl Widget for &TopView {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let text = self.health_lines(area.width);
-        let lines = |count: usize| Constraint::Length(u16::try_from(count).unwrap_or(u16::MAX));
-        let parts = [lines(text.len()), lines(self.nodes.len() + 1), lines(self.tokens.len() + 1), lines(1)];
+        let fixed_height = |count: usize| Constraint::Length(u16::try_from(count).unwrap_or(u16::MAX));
+        let parts = [
+            fixed_height(text.len()),
+            fixed_height(self.nodes.len() + 1),
+            fixed_height(self.tokens.len() + 1),
+            fixed_height(1),
+        ];
         let [health_area, nodes, tokens, backup] = Layout::vertical(parts).spacing(1).areas(area);
         let text: Vec<Line<'_>> = text.iter().map(|line| Line::raw(line.as_str())).collect();
         Paragraph::new(text).render(health_area, buffer);

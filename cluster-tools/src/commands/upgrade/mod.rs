@@ -35,10 +35,10 @@ fn render_plan(plan: &Value) -> String {
     let blockers =
         array_field(plan, "hindrances").iter().filter_map(Value::as_str).map(|reason| format!("- {reason}\n"));
     let blockers: String = blockers.collect();
-    let number = |name: &str| plan.get(name).and_then(Value::as_u64);
-    let advice = if number("level") == number("newest") {
+    let number_field = |name: &str| plan.get(name).and_then(Value::as_u64);
+    let advice = if number_field("level") == number_field("newest") {
         "Nothing to do: the cluster is at the newest level that this node knows.\n".to_owned()
-    } else if number("possible") > number("level") {
+    } else if number_field("possible") > number_field("level") {
         "When you no longer need to roll any node back to an older version, run: woadctl upgrade finalise\n".to_owned()
     } else {
         format!("Blocked by:\n{blockers}")
@@ -76,12 +76,12 @@ mod tests {
 
     #[test]
     fn plan_ends_with_the_next_step() {
-        let plan = |possible: u64, blockers: &[&str]| {
+        let render_test_plan = |possible: u64, blockers: &[&str]| {
             let next = json!([{ "level": 2, "brings": "more" }]);
             render_plan(&json!({ "level": 1, "possible": possible, "newest": 2, "next": next, "hindrances": blockers }))
         };
-        assert!(plan(2, &[]).ends_with("woadctl upgrade finalise\n"));
-        let blocked = plan(1, &["node 3 is old"]);
+        assert!(render_test_plan(2, &[]).ends_with("woadctl upgrade finalise\n"));
+        let blocked = render_test_plan(1, &["node 3 is old"]);
         assert!(blocked.ends_with("level 2: more\nBlocked by:\n- node 3 is old\n"), "{blocked}");
         let newest = render_plan(&json!({ "level": 2, "possible": 2, "newest": 2, "next": [], "hindrances": [] }));
         assert!(newest.contains("Nothing to do"), "{newest}");

@@ -46,7 +46,7 @@ impl NodeStatus {
 
 /// Builds the list of members from the cluster status and the nodes' binary reports.
 pub(super) fn parse_nodes(status: &Value, binaries: &Value) -> Vec<NodeStatus> {
-    let member = |member: &Value| {
+    let parse_member = |member: &Value| {
         let id = member.get("id")?.as_u64()?;
         let binary =
             array_field(binaries, "nodes").iter().find(|node| node.get("node").and_then(Value::as_u64) == Some(id));
@@ -60,7 +60,7 @@ pub(super) fn parse_nodes(status: &Value, binaries: &Value) -> Vec<NodeStatus> {
             is_catching_up: !is_true(member, "voter") && !is_true(member, "reader"),
         })
     };
-    array_field(status, "members").iter().filter_map(member).collect()
+    array_field(status, "members").iter().filter_map(parse_member).collect()
 }
 
 /// Returns the reason why no node may be stopped now, if there is one. Uses each node's own report, because what the

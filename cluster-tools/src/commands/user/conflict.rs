@@ -16,11 +16,11 @@ pub(super) struct RequestedLogins {
 
 impl RequestedLogins {
     pub(super) fn from_fields(fields: &Map<String, Value>) -> Self {
-        let login = |value: &Value| value.as_str().map(str::to_owned);
+        let to_login = |value: &Value| value.as_str().map(str::to_owned);
         let emails = fields.get("emails").and_then(Value::as_array).into_iter().flatten();
         Self {
-            user_name: fields.get("user_name").and_then(login),
-            emails: emails.filter_map(|email| login(email.get("value")?)).collect(),
+            user_name: fields.get("user_name").and_then(to_login),
+            emails: emails.filter_map(|email| to_login(email.get("value")?)).collect(),
         }
     }
 

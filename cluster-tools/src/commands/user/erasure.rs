@@ -90,7 +90,7 @@ pub(super) async fn list(operator: &OperatorContext, args: &ListErasuresArgs) ->
     let erasures =
         Paginator::new(&operator.admin, "erasures", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
     operator.output.print(&json!({ "erasures": erasures }), |response| {
-        let row = |entry: &Value| {
+        let build_row = |entry: &Value| {
             vec![
                 format_cell(entry, "id"),
                 format_cell(entry, "erased_ms"),
@@ -98,7 +98,7 @@ pub(super) async fn list(operator: &OperatorContext, args: &ListErasuresArgs) ->
                 format_removed(entry),
             ]
         };
-        let rows: Vec<_> = array_field(response, "erasures").iter().map(row).collect();
+        let rows: Vec<_> = array_field(response, "erasures").iter().map(build_row).collect();
         render_columns(&["ID", "ERASED", "COMPLETED", "REMOVED"], &rows)
     })
 }

@@ -67,9 +67,9 @@ fn serialize_emails<S: Serializer>(values: &[String], serializer: S) -> Result<S
     if matches!(values, [only] if only.is_empty()) {
         return Vec::<Email>::new().serialize(serializer);
     }
-    let email =
+    let to_email =
         |(index, value): (usize, &String)| Email { value: value.clone(), primary: index == 0, ..Email::default() };
-    serialize_non_empty(&values.iter().enumerate().map(email).collect::<Vec<_>>(), serializer)
+    serialize_non_empty(&values.iter().enumerate().map(to_email).collect::<Vec<_>>(), serializer)
 }
 
 impl UserFieldArgs {

@@ -57,11 +57,11 @@ fn build_row(entry: &Value) -> Vec<String> {
 }
 
 fn render_held(held: &[Value]) -> String {
-    let row = |entry: &Value| {
+    let to_row = |entry: &Value| {
         [build_row(entry), vec![format_cell(entry, "extended_ms"), format_cell(entry, "superseded")]].concat()
     };
     let headings = [COLUMNS.as_slice(), &["CURRENT END TIME", "SUPERSEDED"]].concat();
-    let table = render_columns(&headings, &held.iter().map(row).collect::<Vec<_>>());
+    let table = render_columns(&headings, &held.iter().map(to_row).collect::<Vec<_>>());
     if held.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
             "{table}\n--apply drops superseded dates: the account, membership or role was removed or has a new end date.\n"
@@ -113,9 +113,9 @@ async fn apply_or_drop(
     loop {
         let call = after.iter().fold(args.build_request(endpoint), |call, after| call.query("after", after));
         let response = operator.call(call).await?;
-        let number = |name: &str| response.get(name).and_then(Value::as_u64).unwrap_or_default();
-        applied += number("applied");
-        dropped += number("dropped");
+        let number_field = |name: &str| response.get(name).and_then(Value::as_u64).unwrap_or_default();
+        applied += number_field("applied");
+        dropped += number_field("dropped");
         dropped_dates.extend(array_field(&response, "dropped_dates").iter().cloned());
         kept.extend(array_field(&response, "kept").iter().cloned());
         let next = response.get("next").and_then(Value::as_str).map(str::to_owned);
@@ -141,13 +141,13 @@ mod tests {
 
     #[test]
     fn superseded_dates_are_marked_in_the_list_and_named_when_dropped() {
-        let date =
+        let held_date =
             |name, superseded| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": superseded });
-        let listed = render_held(&[date("alice", false), date("bob", true)]);
+        let listed = render_held(&[held_date("alice", false), held_date("bob", true)]);
         let marks: Vec<_> = listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
         assert_eq!(marks, ["SUPERSEDED", "no", "yes"]);
-        assert!(listed.contains("--apply drops") && !render_held(&[date("alice", false)]).contains("--apply"));
-        let dropped = render_dropped(&[date("bob", true)]);
+        assert!(listed.contains("--apply drops") && !render_held(&[held_date("alice", false)]).contains("--apply"));
+        let dropped = render_dropped(&[held_date("bob", true)]);
         assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");
     }
 }

@@ -64,10 +64,10 @@ pub(crate) struct LabelAndPrimaryArgs {
 impl CertificateArgs {
     fn build_body(&self) -> Result<Certificate, CliError> {
         let pem = self.file.as_deref().map(input::read_text).transpose()?;
-        let text = |value: &Option<String>| value.clone().unwrap_or_default();
+        let text_or_empty = |value: &Option<String>| value.clone().unwrap_or_default();
         Ok(Certificate {
-            subject: text(&self.subject),
-            issuer: text(&self.issuer),
+            subject: text_or_empty(&self.subject),
+            issuer: text_or_empty(&self.issuer),
             pem: pem.map_or_else(String::new, |pem| pem.to_string()),
             ..Certificate::default()
         })

@@ -67,21 +67,22 @@ impl ListUsersArgs {
 
 /// `woadctl admin list`
 pub(super) async fn list_administrators(operator: &OperatorContext, realm: &str) -> Result<(), CliError> {
-    let first_page = || {
+    let first_page_call = || {
         let administrator = UserAuthority::Administrator.name();
         ApiCall::new(&LIST, &[realm]).query("sort", &UserOrder::UserName.name()).query("authority", &administrator)
     };
-    let result = Paginator::new(&operator.admin, "users", first_page).fetch_all().await?;
+    let result = Paginator::new(&operator.admin, "users", first_page_call).fetch_all().await?;
     operator.output.print(&json!({ "users": result }), |response| render_users(response, operator.output.is_wide()))
 }
 
 fn render_users(response: &Value, is_wide: bool) -> String {
-    let rows = |row: fn(&Value) -> Vec<String>| array_field(response, "users").iter().map(row).collect::<Vec<_>>();
+    let build_rows =
+        |row: fn(&Value) -> Vec<String>| array_field(response, "users").iter().map(row).collect::<Vec<_>>();
     if is_wide {
         let headings = ["USER NAME", "NAME", "STATUS", "EMAIL", "AUTHORITY", "AFFILIATION", "EXPIRES", "CREATED", "ID"];
-        render_columns(&headings, &rows(view::build_wide_row))
+        render_columns(&headings, &build_rows(view::build_wide_row))
     } else {
-        render_columns(&["USER NAME", "NAME", "STATUS", "EMAIL"], &rows(view::build_row))
+        render_columns(&["USER NAME", "NAME", "STATUS", "EMAIL"], &build_rows(view::build_row))
     }
 }
 

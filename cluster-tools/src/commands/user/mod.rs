@@ -293,19 +293,19 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
 
 async fn create(operator: &OperatorContext, args: CreateUserArgs) -> Result<(), CliError> {
     let mut fields = args.fields.read()?;
-    let mut set = |name: &str, value: Value| drop(fields.insert(name.to_owned(), value));
-    set("user_name", args.name.into());
+    let mut set_field = |name: &str, value: Value| drop(fields.insert(name.to_owned(), value));
+    set_field("user_name", args.name.into());
     if let Some(id) = args.id {
-        set("id", id.into());
+        set_field("id", id.into());
     }
     if args.suspended {
-        set("active", false.into());
+        set_field("active", false.into());
     }
     if let Some(EpochMillis(millis)) = args.ends {
-        set("end_time_ms", millis.into());
+        set_field("end_time_ms", millis.into());
     }
     if let Some(path) = &args.password_file {
-        set("password", password::from_file(path)?.as_str().into());
+        set_field("password", password::from_file(path)?.as_str().into());
     }
     let names = RequestedLogins::from_fields(&fields);
     let call = ApiCall::with_fields(&CREATE, &[&args.realm], fields).with_idempotency_key(args.idempotency.key());

@@ -30,7 +30,7 @@ pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessions
     if let Some(session) = &args.terminate {
         return operator.call_and_show(args.user.request(&TERMINATE_SESSION, &[session]), render_count).await;
     }
-    let table = |response: &Value| {
+    let render_table = |response: &Value| {
         let relative_time = |session: &Value, name: &str| {
             session
                 .get(name)
@@ -38,7 +38,7 @@ pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessions
                 .and_then(format_relative_time)
                 .unwrap_or_else(|| format_cell(session, name))
         };
-        let row = |session: &Value| {
+        let build_row = |session: &Value| {
             let browser = if session.get("device").is_some() { "device" } else { "user_agent" };
             let last_seen = relative_time(session, "last_seen_ms");
             vec![
@@ -49,19 +49,19 @@ pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessions
                 relative_time(session, "ends_ms"),
             ]
         };
-        let wide = |session: &Value| {
+        let build_wide_row = |session: &Value| {
             let details =
                 ["created_ms", "last_seen_ms", "ends_ms", "user_agent"].map(|name| format_cell(session, name));
-            [row(session).into_iter().take(3).collect(), details.to_vec()].concat()
+            [build_row(session).into_iter().take(3).collect(), details.to_vec()].concat()
         };
         let sessions = array_field(response, "sessions").iter();
         if operator.output.is_wide() {
             let headings = ["SESSION", "BROWSER", "IP ADDRESS", "SIGNED IN", "LAST SEEN", "EXPIRES", "USER AGENT"];
-            render_columns(&headings, &sessions.map(wide).collect::<Vec<_>>())
+            render_columns(&headings, &sessions.map(build_wide_row).collect::<Vec<_>>())
         } else {
             let headings = ["SESSION", "BROWSER", "IP ADDRESS", "LAST SEEN", "EXPIRES"];
-            render_columns(&headings, &sessions.map(row).collect::<Vec<_>>())
+            render_columns(&headings, &sessions.map(build_row).collect::<Vec<_>>())
         }
     };
-    operator.call_and_show(args.user.request(&SESSIONS, &[]), table).await
+    operator.call_and_show(args.user.request(&SESSIONS, &[]), render_table).await
 }

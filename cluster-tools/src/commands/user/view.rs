@@ -34,11 +34,13 @@ const USER_FIELDS: [(&str, &str); 23] = [
 
 /// Returns the user's display name: the full name if one was given, otherwise the given and family names.
 pub(super) fn format_name(user: &Value) -> String {
-    let part = |pointer: &str| user.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+    let text_at = |pointer: &str| user.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
     let full_name =
-        [part("/display_name"), part("/name/formatted")].into_iter().find(|full_name| !full_name.is_empty());
-    full_name
-        .map_or_else(|| format!("{} {}", part("/name/given"), part("/name/family")).trim().to_owned(), str::to_owned)
+        [text_at("/display_name"), text_at("/name/formatted")].into_iter().find(|full_name| !full_name.is_empty());
+    full_name.map_or_else(
+        || format!("{} {}", text_at("/name/given"), text_at("/name/family")).trim().to_owned(),
+        str::to_owned,
+    )
 }
 
 fn collect_values(user: &Value, key: &str, name: &str) -> Vec<String> {
@@ -47,16 +49,16 @@ fn collect_values(user: &Value, key: &str, name: &str) -> Vec<String> {
 
 /// Formats the subjects of a user's certificates in both common DN notations.
 fn format_certificates(user: &Value) -> Vec<String> {
-    let both_forms = |subject: String| match X500Name::parse(&subject) {
+    let format_subject = |subject: String| match X500Name::parse(&subject) {
         Ok(name) => format!("{subject} ({name})"),
         Err(_) => subject,
     };
-    collect_values(user, "certificates", "subject").into_iter().map(both_forms).collect()
+    collect_values(user, "certificates", "subject").into_iter().map(format_subject).collect()
 }
 
 fn format_linked_accounts(user: &Value) -> Vec<String> {
-    let account = |entry: &Value| ["kind", "issuer", "subject"].map(|name| format_cell(entry, name)).join(" ");
-    array_field(user, "linked").iter().map(account).collect()
+    let format_account = |entry: &Value| ["kind", "issuer", "subject"].map(|name| format_cell(entry, name)).join(" ");
+    array_field(user, "linked").iter().map(format_account).collect()
 }
 
 /// Formats the enterprise attributes that are set, each with its name.

@@ -166,14 +166,14 @@ async fn update(operator: &OperatorContext, args: UpdateVoArgs) -> Result<(), Cl
 }
 
 async fn list_members(operator: &OperatorContext, args: &ListVoMembersArgs) -> Result<(), CliError> {
-    let call = || {
+    let build_call = || {
         let call = ApiCall::new(&MEMBERS, &args.vo.path_params());
         args.fqan.iter().fold(call, |call, fqan| call.query("fqan", fqan))
     };
-    let members = Paginator::new(&operator.admin, "members", call).fetch_all().await?;
+    let members = Paginator::new(&operator.admin, "members", build_call).fetch_all().await?;
     operator.output.print(&serde_json::json!({ "members": members }), |output| {
         // One line per certificate, because subjects contain spaces.
-        let lines = |member: &Value| {
+        let member_lines = |member: &Value| {
             let names = array_field(member, "subjects").iter().filter_map(Value::as_str);
             let names: Vec<&str> = names.collect();
             let names = if names.is_empty() { vec!["-"] } else { names };
@@ -181,7 +181,7 @@ async fn list_members(operator: &OperatorContext, args: &ListVoMembersArgs) -> R
         };
         render_columns(
             &["USER NAME", "CERTIFICATE"],
-            &array_field(output, "members").iter().flat_map(lines).collect::<Vec<_>>(),
+            &array_field(output, "members").iter().flat_map(member_lines).collect::<Vec<_>>(),
         )
     })
 }

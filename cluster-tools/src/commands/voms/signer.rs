@@ -79,8 +79,8 @@ pub(super) async fn request_certificate(
     args: RequestCertificateArgs,
 ) -> Result<(), CliError> {
     let body = CreateCsrRequest { new_key: args.new_key, subject: args.subject };
-    let text = |response: &Value| string_field(response, "certificate_request");
-    operator.call_and_show(ApiCall::with_body(&CREATE_CSR, &args.vo.path_params(), &body), text).await
+    let render_csr = |response: &Value| string_field(response, "certificate_request");
+    operator.call_and_show(ApiCall::with_body(&CREATE_CSR, &args.vo.path_params(), &body), render_csr).await
 }
 
 fn string_field(object: &Value, name: &str) -> String {

@@ -19,12 +19,12 @@ const SIGNER_FIELDS: [(&str, &str); 4] =
 
 /// Renders a VO, followed by any required actions.
 pub(super) fn render_vo(vo: &Value) -> String {
-    let part = |name: &str, names: &[(&str, &str)]| {
+    let render_section = |name: &str, names: &[(&str, &str)]| {
         vo.get(name).map(|part| render_key_values(part, names)).unwrap_or_default()
     };
-    let mut out = format!("{}\n{}", render_key_values(vo, &VO_FIELDS), part("settings", &SETTINGS_FIELDS));
+    let mut out = format!("{}\n{}", render_key_values(vo, &VO_FIELDS), render_section("settings", &SETTINGS_FIELDS));
     for (heading, name) in [("\nSIGNS\n", "signer"), ("\nALTERNATIVE SIGNER\n", "other_signer")] {
-        let signer = part(name, &SIGNER_FIELDS);
+        let signer = render_section(name, &SIGNER_FIELDS);
         if !signer.is_empty() {
             out.extend([heading, &signer]);
         }
@@ -53,8 +53,8 @@ pub(super) fn render_vo_list(response: &Value) -> String {
 pub(in crate::commands) fn render_voms_explanation(response: &Value) -> String {
     // Certificate subjects contain spaces, so they need another separator.
     let subjects = response.get("subjects").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-    let readable = |text: &str| X500Name::parse(text).map_or_else(|_| text.to_owned(), |name| name.to_string());
-    let subjects = subjects.map(readable).collect::<Vec<_>>().join(" · ");
+    let format_subject = |text: &str| X500Name::parse(text).map_or_else(|_| text.to_owned(), |name| name.to_string());
+    let subjects = subjects.map(format_subject).collect::<Vec<_>>().join(" · ");
     let user = json!({ "user_name": format_cell(response, "user_name"), "subjects": subjects });
     let user = render_key_values(&user, &[("user name", "user_name"), ("certificates", "subjects")]);
     let vos = response.get("vos").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);

@@ -71,14 +71,14 @@ impl LoadGenerator {
         let others = nodes.iter().cycle().skip(1);
         for (issuer, revoker) in nodes.iter().zip(others) {
             let (token_sender, token_receiver) = mpsc::channel(REVOCATION_QUEUE_SIZE);
-            let stream = |node: &Arc<DemoNode>| StreamContext {
+            let stream_context = |node: &Arc<DemoNode>| StreamContext {
                 node: Arc::clone(node),
                 credentials: Arc::clone(&credentials),
                 deadline,
                 events: events.clone(),
             };
-            streams.spawn(tokens::run(stream(issuer), Arc::clone(&verifier), token_sender));
-            streams.spawn(writes::run(stream(revoker), token_receiver));
+            streams.spawn(tokens::run(stream_context(issuer), Arc::clone(&verifier), token_sender));
+            streams.spawn(writes::run(stream_context(revoker), token_receiver));
         }
         let collector = tokio::spawn(collect(event_receiver, started, reporter.clone()));
         Self { started, deadline, streams, collector }

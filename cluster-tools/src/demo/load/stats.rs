@@ -140,16 +140,19 @@ mod tests {
     #[test]
     fn recovery_time_counts_only_writes_sent_after_the_kill() {
         let start = Instant::now();
-        let after = |ms| start + Duration::from_millis(ms);
+        let instant_after = |ms| start + Duration::from_millis(ms);
         let mut stats = LoadStats::default();
         for (sent_at, acknowledged_at) in [(0, 5), (90, 130), (115, 900), (200, 700)] {
             stats.record(LoadEvent::Acknowledged {
                 token: String::new(),
-                sent_at: after(sent_at),
-                acknowledged_at: after(acknowledged_at),
+                sent_at: instant_after(sent_at),
+                acknowledged_at: instant_after(acknowledged_at),
             });
         }
-        stats.finish(Duration::from_secs(1), KillTimes { signalled_at: after(100), exited_at: after(110) });
+        stats.finish(
+            Duration::from_secs(1),
+            KillTimes { signalled_at: instant_after(100), exited_at: instant_after(110) },
+        );
         assert_eq!(stats.recovery_time, Some(Duration::from_millis(600)));
     }
 

@@ -167,8 +167,9 @@ async fn create_client(
     let path = format!("/v1/realms/{}/clients", credentials.realm);
     let name = client.get("client_name").and_then(Value::as_str).unwrap_or_default().to_owned();
     let created = node.call_admin(super::build_create_client_request(&credentials.realm, client)).await?;
-    let text = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-    let id = text("/client/client_id").ok_or_else(|| DemoError::CheckFailed("the new client has no id".to_owned()))?;
+    let text_at = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
+    let id =
+        text_at("/client/client_id").ok_or_else(|| DemoError::CheckFailed("the new client has no id".to_owned()))?;
     reporter.print_request(node, &format!("POST {path}"), &format!("client {id}, {name}"), started.elapsed());
-    Ok((id, text("/client_secret")))
+    Ok((id, text_at("/client_secret")))
 }

@@ -86,9 +86,9 @@ pub(super) async fn run(
 }
 
 fn print_stats(stats: &LoadStats, reporter: &Reporter) {
-    let line = |text: String| reporter.print_detail(&format!("           {text}"));
+    let print_indented = |text: String| reporter.print_detail(&format!("           {text}"));
     let tokens = &stats.tokens;
-    line(format!(
+    print_indented(format!(
         "tokens: {} requests, {:.0}/s, all issued tokens verified; p50 {}, p99 {}, slowest {}",
         tokens.sent,
         stats.per_second(tokens.sent),
@@ -96,11 +96,11 @@ fn print_stats(stats: &LoadStats, reporter: &Reporter) {
         format_elapsed(tokens.latency(0.99)),
         format_elapsed(tokens.latency(1.0)),
     ));
-    line(format!("failed token requests: {}", tokens.failures.len()));
+    print_indented(format!("failed token requests: {}", tokens.failures.len()));
     for failure in tokens.failures.iter().take(MAX_LISTED_FAILURES) {
-        line(format!("  {failure}"));
+        print_indented(format!("  {failure}"));
     }
-    line(format!(
+    print_indented(format!(
         "writes: {} requests, {:.0}/s, {} acknowledged, {} retried with the same token, {} unacknowledged",
         stats.writes_sent,
         stats.per_second(stats.writes_sent),
@@ -109,11 +109,11 @@ fn print_stats(stats: &LoadStats, reporter: &Reporter) {
         stats.unacknowledged,
     ));
     for failure in stats.write_failures.iter().take(MAX_LISTED_FAILURES) {
-        line(format!("  {failure}"));
+        print_indented(format!("  {failure}"));
     }
     match stats.recovery_time {
-        Some(time) => line(format!("next durable write: {} after the kill", format_elapsed(time))),
-        None => line("no durable write after the kill".to_owned()),
+        Some(time) => print_indented(format!("next durable write: {} after the kill", format_elapsed(time))),
+        None => print_indented("no durable write after the kill".to_owned()),
     }
 }
 

@@ -57,8 +57,8 @@ pub(super) async fn run(cluster: &DemoCluster, reporter: &Reporter) -> Result<De
         "client_name": "demo", "grant_types": ["client_credentials"], "scope": SCOPES, "allow_introspection": true
     });
     let created = follower.call_admin(super::build_create_client_request(REALM, client)).await?;
-    let text = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-    let (Some(client), Some(secret)) = (text("/client/client_id"), text("/client_secret")) else {
+    let text_at = |pointer: &str| created.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
+    let (Some(client), Some(secret)) = (text_at("/client/client_id"), text_at("/client_secret")) else {
         return Err(DemoError::CheckFailed("the new client has no id or no secret".to_owned()));
     };
     let request = format!("POST /v1/realms/{REALM}/clients");

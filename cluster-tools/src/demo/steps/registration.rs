@@ -117,8 +117,8 @@ async fn fetch_latest_email(node: &DemoNode, reporter: &Reporter) -> Result<Queu
     let id = latest.and_then(|email| email.get("id")?.as_str());
     let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {APPLICANT_EMAIL}")))?;
     let email = node.call_admin(ApiCall::new(&outbox::SHOW, &[id])).await?;
-    let part = |name: &str| email.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let email = QueuedEmail { subject: part("/mail/subject"), text: part("/mail/text") };
+    let text_at = |name: &str| email.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let email = QueuedEmail { subject: text_at("/mail/subject"), text: text_at("/mail/text") };
     reporter.print_request(node, "GET /v1/cluster/messages", &email.to_string(), started.elapsed());
     Ok(email)
 }

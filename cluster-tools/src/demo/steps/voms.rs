@@ -51,7 +51,7 @@ async fn create_vo(
     user_name: &str,
     reporter: &Reporter,
 ) -> Result<(), DemoError> {
-    let text = |response: &Value, pointer: &str| {
+    let require_text = |response: &Value, pointer: &str| {
         let value = response.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
         value.ok_or_else(|| DemoError::CheckFailed(format!("the VO response has no {pointer}")))
     };
@@ -66,13 +66,13 @@ async fn create_vo(
         subject: String::new(),
     };
     let created = node.call_admin(ApiCall::with_body(&CREATE, &[realm], &body)).await?;
-    let request = text(&created, "/certificate_request")?;
+    let request = require_text(&created, "/certificate_request")?;
     reporter.print_request(node, &format!("POST /v1/realms/{realm}/vos"), "a certificate request", started.elapsed());
 
     let started = Instant::now();
     let body = ImportCertificateRequest { certificate: cluster.ca.sign_request(&request)?, key: None };
     let vo = node.call_admin(ApiCall::with_body(&IMPORT, &[realm, VO], &body)).await?;
-    cluster.grid.write_lsc(&text(&vo, "/signer/lsc")?)?;
+    cluster.grid.write_lsc(&require_text(&vo, "/signer/lsc")?)?;
     let path = format!("POST /v1/realms/{realm}/vos/{VO}/certificate");
     reporter.print_request(node, &path, "the VO can sign", started.elapsed());
 

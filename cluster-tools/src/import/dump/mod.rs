@@ -109,19 +109,19 @@ fn parse_columns(tokens: &mut TokenStream<'_>) -> Vec<(String, Option<bool>)> {
 /// Parses one value. Returns `None` if it is malformed. MySQL's latin1 is Windows-1252.
 #[expect(clippy::option_option, reason = "the inner None is SQL NULL")]
 fn parse_value(tokens: &mut TokenStream<'_>, is_latin1: bool) -> Option<Option<Box<str>>> {
-    let hex = |digits: &[u8]| data_encoding::HEXLOWER_PERMISSIVE.decode(digits).ok();
+    let decode_hex = |digits: &[u8]| data_encoding::HEXLOWER_PERMISSIVE.decode(digits).ok();
     let first = tokens.next()?;
     let second = tokens.next_if(|word| matches!(word, SqlToken::Text(_)));
     let bytes = match (first, second) {
         (null, None) if null.is_keyword("null") => return Some(None),
-        (kind, Some(SqlToken::Text(digits))) if kind.is_keyword("x") => hex(&digits)?,
+        (kind, Some(SqlToken::Text(digits))) if kind.is_keyword("x") => decode_hex(&digits)?,
         // A string may be prefixed with `_binary`, a character set name, or the `b` of a bit literal.
         (SqlToken::Word(_), Some(SqlToken::Text(text))) | (SqlToken::Text(text), None) => text,
         (SqlToken::Word([b'_', ..]), None) => match tokens.next()? {
-            SqlToken::Word(word) => hex(word.strip_prefix(b"0x")?)?,
+            SqlToken::Word(word) => decode_hex(word.strip_prefix(b"0x")?)?,
             _ => return None,
         },
-        (SqlToken::Word([b'0', b'x', digits @ ..]), None) => hex(digits)?,
+        (SqlToken::Word([b'0', b'x', digits @ ..]), None) => decode_hex(digits)?,
         (SqlToken::Word(number), None) if consume_punctuation(tokens, b'.') => {
             [number, b".", tokens.next()?.to_identifier()?.as_bytes()].concat()
         }

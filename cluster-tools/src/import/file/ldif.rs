@@ -92,7 +92,7 @@ fn parse_entries(text: &str) -> Vec<LdifEntry> {
             _ => lines.push((number, line.trim_start().to_owned())),
         }
     }
-    let entry = |lines: &[(usize, String)]| {
+    let parse_entry = |lines: &[(usize, String)]| {
         let mut entry = LdifEntry::default();
         for (number, line) in lines.iter().filter(|(_, line)| !line.starts_with('#')) {
             entry.add_line(line);
@@ -100,18 +100,18 @@ fn parse_entries(text: &str) -> Vec<LdifEntry> {
         }
         entry
     };
-    lines.split(|(_, line)| line.is_empty()).map(entry).filter(|entry| entry.line != 0).collect()
+    lines.split(|(_, line)| line.is_empty()).map(parse_entry).filter(|entry| entry.line != 0).collect()
 }
 
 fn add_user(plan: &mut ImportPlan, row_ref: RowRef<'_>, entry: &LdifEntry) {
-    let number = |name| entry.first_value(&[name]).parse::<u64>().ok();
+    let number_attribute = |name| entry.first_value(&[name]).parse::<u64>().ok();
     let is_locked = !entry.all_values("pwdaccountlockedtime").is_empty()
         || entry.first_value(&["nsaccountlock"]).eq_ignore_ascii_case("true")
-        || number("useraccountcontrol").is_some_and(|bits| bits & 2 != 0);
-    let windows_expiry = number("accountexpires").filter(|at| (1..i64::MAX.unsigned_abs()).contains(at));
+        || number_attribute("useraccountcontrol").is_some_and(|bits| bits & 2 != 0);
+    let windows_expiry = number_attribute("accountexpires").filter(|at| (1..i64::MAX.unsigned_abs()).contains(at));
     let end = windows_expiry
         .map(|at| (at / 10_000).saturating_sub(WINDOWS_EPOCH_MS))
-        .or(number("shadowexpire").map(|days| days.saturating_mul(DAY_MS)));
+        .or(number_attribute("shadowexpire").map(|days| days.saturating_mul(DAY_MS)));
     let password = entry.first_value(&["userpassword"]);
     let is_hash = password.starts_with('{');
     let id = Some(entry.first_value(&["entryuuid"])).filter(|id| is_uuid(id));

@@ -108,12 +108,12 @@ fn add_record(
 ) -> Result<(), (String, String)> {
     let location = format!("line {}", line.number);
     let mut record = line.record();
-    let own_key = |name: &str| {
+    let resolve_key = |name: &str| {
         keys.resolve(line.kind, Some(line.string_field("id")).filter(|id| !id.is_empty()).as_deref().unwrap_or(name))
     };
     if line.kind == RecordKind::User {
         let name = line.string_field("user_name");
-        return add_user(plan, (&location, &name), &own_key(&name), record, order).map_err(|reason| (name, reason));
+        return add_user(plan, (&location, &name), &resolve_key(&name), record, order).map_err(|reason| (name, reason));
     }
     if line.kind == RecordKind::Group {
         let name = take_text(&mut record, "full_name");
@@ -127,7 +127,7 @@ fn add_record(
         plan.add_at_depth(
             normalise_name(&name).matches('/').count(),
             (&location, &name),
-            own_key(&name),
+            resolve_key(&name),
             ImportRecordKind::Group(group),
         );
         return Ok(());

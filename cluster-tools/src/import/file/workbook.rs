@@ -28,10 +28,11 @@ fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells
     } else {
         let range = book.worksheet_range(name)?;
         let (top, left) = range.start().unwrap_or_default();
-        let position =
+        let absolute_position =
             |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
-        sheet_cells
-            .extend(range.used_cells().filter_map(|(row, column, cell)| Some((position(row, column)?, cell.clone()))));
+        sheet_cells.extend(
+            range.used_cells().filter_map(|(row, column, cell)| Some((absolute_position(row, column)?, cell.clone()))),
+        );
     }
     sheet_cells.retain(|_, cell| *cell != Data::Empty);
     Ok(sheet_cells)
@@ -52,25 +53,25 @@ fn format_cell_value(cell: &Data) -> String {
 
 /// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
 pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
-    let unreadable = |_| io::Error::other("cannot be read as a workbook; is it damaged or password-protected?");
-    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable)?;
+    let unreadable_error = |_| io::Error::other("cannot be read as a workbook; is it damaged or password-protected?");
+    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable_error)?;
     let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
         if requested
             .map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name))
         {
             non_empty.extend(
-                Some(read_cells(&mut book, &sheet.name).map_err(unreadable)?).filter(|cells| !cells.is_empty()),
+                Some(read_cells(&mut book, &sheet.name).map_err(unreadable_error)?).filter(|cells| !cells.is_empty()),
             );
         }
     }
-    let ambiguous = || {
+    let ambiguous_sheet_error = || {
         io::Error::other(format!(
             "has the sheets {}: choose one that has content with --sheet",
             book.sheet_names().join(", ")
         ))
     };
-    let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous)?;
+    let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous_sheet_error)?;
     // A table may begin in any column.
     let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
     let mut csv = Zeroizing::new(String::new());

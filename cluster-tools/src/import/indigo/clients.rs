@@ -46,12 +46,12 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
         _ => return Err("its authentication method is not supported"),
     };
     let redirects = lists.redirect_uris.column_values(id, "redirect_uri");
-    let sector = || [row.text("sector_identifier_uri")].iter().chain(&redirects).find_map(|uri| sector_host(uri));
+    let find_sector = || [row.text("sector_identifier_uri")].iter().chain(&redirects).find_map(|uri| sector_host(uri));
     let sector = (row.text("subject_type") == "PAIRWISE")
-        .then(|| sector().ok_or("it uses pairwise subjects, but has no host to use as the sector"));
-    let seconds =
+        .then(|| find_sector().ok_or("it uses pairwise subjects, but has no host to use as the sector"));
+    let lifetime_seconds =
         |column| row.number(column).filter(|seconds| *seconds != 0).map(|seconds| seconds.min(MAX_LIFETIME_SECONDS));
-    let alg = |column| Some(row.text(column)).filter(|alg| *alg != "none");
+    let signing_alg = |column| Some(row.text(column)).filter(|alg| *alg != "none");
     let mut responses = lists.response_types.column_values(id, "response_type");
     responses.retain(|response_type| ["code", "token", "id_token"].contains(response_type));
     Ok(json!({
@@ -64,11 +64,11 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
         "jwk": Some(row.text("jwks")).filter(|_| method == "private_key_jwt" && row.text("jwks_uri").is_empty()),
         "jwks_uri": Some(row.text("jwks_uri")).filter(|_| method == "private_key_jwt"),
         "code_challenge_method": row.text("code_challenge_method"), "pairwise_sector": sector.transpose()?,
-        "id_token_signed_response_alg": alg("id_token_signed_response_alg"), "userinfo_signed_response_alg": alg("user_info_signed_response_alg"),
-        "token_endpoint_auth_signing_alg": alg("token_endpoint_auth_signing_alg"),
-        "access_token_validity_seconds": seconds("access_token_validity_seconds"), "id_token_validity_seconds": seconds("id_token_validity_seconds"),
-        "refresh_token_validity_seconds": seconds("refresh_token_validity_seconds").unwrap_or(MAX_LIFETIME_SECONDS),
-        "device_code_validity_seconds": seconds("device_code_validity_seconds"), "default_max_age": seconds("default_max_age"),
+        "id_token_signed_response_alg": signing_alg("id_token_signed_response_alg"), "userinfo_signed_response_alg": signing_alg("user_info_signed_response_alg"),
+        "token_endpoint_auth_signing_alg": signing_alg("token_endpoint_auth_signing_alg"),
+        "access_token_validity_seconds": lifetime_seconds("access_token_validity_seconds"), "id_token_validity_seconds": lifetime_seconds("id_token_validity_seconds"),
+        "refresh_token_validity_seconds": lifetime_seconds("refresh_token_validity_seconds").unwrap_or(MAX_LIFETIME_SECONDS),
+        "device_code_validity_seconds": lifetime_seconds("device_code_validity_seconds"), "default_max_age": lifetime_seconds("default_max_age"),
         "require_auth_time": row.is_true("require_auth_time"), "reuse_refresh_token": row.is_true("reuse_refresh_tokens"),
         "clear_access_tokens_on_refresh": row.is_true("clear_access_tokens_on_refresh"), "allow_introspection": row.is_true("allow_introspection"),
         // Versions without this column allow it for every client.
@@ -165,14 +165,14 @@ fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
 }
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
-    let list = |table| database.dump.index_by(table, "owner_id");
+    let index_by_owner = |table| database.dump.index_by(table, "owner_id");
     let lists = ClientLists {
-        redirect_uris: list("client_redirect_uri"),
-        post_logout_redirect_uris: list("client_post_logout_redirect_uri"),
-        contacts: list("client_contact"),
-        scopes: list("client_scope"),
-        grant_types: list("client_grant_type"),
-        response_types: list("client_response_type"),
+        redirect_uris: index_by_owner("client_redirect_uri"),
+        post_logout_redirect_uris: index_by_owner("client_post_logout_redirect_uri"),
+        contacts: index_by_owner("client_contact"),
+        scopes: index_by_owner("client_scope"),
+        grant_types: index_by_owner("client_grant_type"),
+        response_types: index_by_owner("client_response_type"),
     };
     // A secret can look like a hash, so only the schema migration shows whether secrets are hashed.
     let are_hashed = database

@@ -95,13 +95,13 @@ impl<'a> AuthenticationHolders<'a> {
 }
 
 fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys: &AccountsByName<'_>) {
-    let by_holder = |table| database.dump.index_by(table, "owner_id");
+    let index_by_holder = |table| database.dump.index_by(table, "owner_id");
     let holders = AuthenticationHolders {
         rows: database.dump.index_by("authentication_holder", "id"),
         users: database.dump.index_by("saved_user_auth", "id"),
-        scopes: by_holder("authentication_holder_scope"),
-        parameters: by_holder("authentication_holder_request_parameter"),
-        extensions: by_holder("authentication_holder_extension"),
+        scopes: index_by_holder("authentication_holder_scope"),
+        parameters: index_by_holder("authentication_holder_request_parameter"),
+        extensions: index_by_holder("authentication_holder_extension"),
     };
     let (expired, mut unexpired): (Vec<_>, Vec<_>) = database
         .dump

@@ -74,11 +74,11 @@ fn is_listed(names: &str, name: &str) -> bool {
 
 /// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
 fn filter_row(table: &DumpTable, cells: &mut RowCells) -> bool {
-    let text =
+    let cell_text =
         |column: &str| table.column_index(column).and_then(|index| cells.get(index)?.as_deref()).unwrap_or_default();
     match table.name() {
-        "token_scope" => text("scope") == clients::REGISTRATION_SCOPE,
-        "authentication_holder_request_parameter" => grants::PARAMETERS.contains(&text("param")),
+        "token_scope" => cell_text("scope") == clients::REGISTRATION_SCOPE,
+        "authentication_holder_request_parameter" => grants::PARAMETERS.contains(&cell_text("param")),
         "access_token" => {
             let cell = table.column_index("token_value").and_then(|index| cells.get_mut(index)?.as_mut());
             if let Some(token) = cell {

@@ -18,9 +18,9 @@ const MAX_SETUP_GAP_MS: u64 = 20 * 60_000;
 /// Maps the labels of a user, group or registration request. INDIGO IAM distinguishes a missing prefix from an empty
 /// one; Woad does not.
 pub(super) fn map_labels(index: &RowIndex<'_>, owner: &str) -> Value {
-    let label =
+    let to_label =
         |row: &DumpRow<'_>| json!({ "prefix": row.text("prefix"), "name": row.text("name"), "value": row.text("val") });
-    index.find_all(owner).iter().map(label).collect()
+    index.find_all(owner).iter().map(to_label).collect()
 }
 
 pub(super) fn map_attributes(index: &RowIndex<'_>, owner: &str) -> Value {
@@ -161,10 +161,10 @@ fn add_exchange_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
             plan.reject((&location, &label), "it matches clients in an unsupported way");
             continue;
         }
-        let side = |side: &str, kind| {
+        let selector_param = |side: &str, kind| {
             (row.text(&format!("{side}_m_type")) == kind).then(|| row.text(&format!("{side}_m_param")).to_owned())
         };
-        let rule = |scope_row: &DumpRow<'_>| ExchangeScopeRule {
+        let to_rule = |scope_row: &DumpRow<'_>| ExchangeScopeRule {
             rule: scope_row.text("rule").to_owned(),
             matching: scope_row.text("type").to_owned(),
             scope: scope_row.text("param").to_owned(),
@@ -172,12 +172,17 @@ fn add_exchange_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
         let policy = ExchangePolicy {
             description: row.text("description").to_owned(),
             rule: row.text("rule").to_owned(),
-            from: side("origin", "BY_ID"),
-            from_scope: side("origin", "BY_SCOPE"),
-            to: side("dest", "BY_ID"),
-            to_scope: side("dest", "BY_SCOPE"),
+            from: selector_param("origin", "BY_ID"),
+            from_scope: selector_param("origin", "BY_SCOPE"),
+            to: selector_param("dest", "BY_ID"),
+            to_scope: selector_param("dest", "BY_SCOPE"),
             // A policy that denies applies to all scopes.
-            scopes: scopes.find_all(row.text("id")).iter().filter(|_| row.text("rule") == "PERMIT").map(rule).collect(),
+            scopes: scopes
+                .find_all(row.text("id"))
+                .iter()
+                .filter(|_| row.text("rule") == "PERMIT")
+                .map(to_rule)
+                .collect(),
         };
         plan.add_record(
             (&location, &label),

@@ -55,9 +55,9 @@ pub(super) fn add_signing_keys(
     };
     let set = input::read_json_object(path)?;
     let keys = set.get("keys").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-    let text = |key: &Value, name: &str| key.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-    if !keys.iter().any(|key| text(key, "kid") == active_kid) {
-        let kids: Vec<String> = keys.iter().map(|key| text(key, "kid")).collect();
+    let text_field = |key: &Value, name: &str| key.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    if !keys.iter().any(|key| text_field(key, "kid") == active_kid) {
+        let kids: Vec<String> = keys.iter().map(|key| text_field(key, "kid")).collect();
         return Err(CliError::Usage(format!(
             "{} has no key {active_kid}, only [{}]: choose one with --signs",
             path.display(),
@@ -65,8 +65,8 @@ pub(super) fn add_signing_keys(
         )));
     }
     for key in keys {
-        let kid = text(key, "kid");
-        let public = text(key, "n") + &text(key, "x");
+        let kid = text_field(key, "kid");
+        let public = text_field(key, "n") + &text_field(key, "x");
         if PUBLISHED_KEY_PREFIXES.iter().any(|start| public.starts_with(start)) {
             let reason = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can \
                 forge the old server's tokens";
@@ -74,7 +74,7 @@ pub(super) fn add_signing_keys(
             continue;
         }
         if kid == active_kid {
-            plan.source_signing_alg = Some(if text(key, "kty") == "EC" { "ES256" } else { "RS256" });
+            plan.source_signing_alg = Some(if text_field(key, "kty") == "EC" { "ES256" } else { "RS256" });
         }
         let keystore = Secret(json!({ "keys": [key] }).to_string().into());
         plan.add_record(

@@ -30,7 +30,7 @@ struct AccountTables<'a> {
 }
 
 fn map_fields(account: DumpRow<'_>, info: DumpRow<'_>, tables: &AccountTables<'_>) -> Value {
-    let item = |column: &str, extra: Value| {
+    let single_entry_list = |column: &str, extra: Value| {
         let mut entry = extra;
         entry.as_object_mut()?.insert("value".to_owned(), info.text(column).into());
         (!info.text(column).is_empty()).then(|| json!([entry]))
@@ -45,8 +45,8 @@ fn map_fields(account: DumpRow<'_>, info: DumpRow<'_>, tables: &AccountTables<'_
         "id": account.text("uuid"), "user_name": account.text("username"), "active": account.is_true("active"),
         "service_account": account.is_true("service_account"), "end_time_ms": Some(account.timestamp_ms("end_time")).filter(|end| *end != 0),
         "name": { "given": info.text("givenname"), "middle": info.text("middlename"), "family": info.text("familyname") },
-        "emails": item("email", json!({ "kind": "work", "primary": true, "verified": info.is_true("emailverified") })),
-        "phones": item("phonenumber", json!({})), "photos": item("picture", json!({ "kind": "photo" })), "addresses": address,
+        "emails": single_entry_list("email", json!({ "kind": "work", "primary": true, "verified": info.is_true("emailverified") })),
+        "phones": single_entry_list("phonenumber", json!({})), "photos": single_entry_list("picture", json!({ "kind": "photo" })), "addresses": address,
         "nick_name": info.text("nickname"), "profile_url": info.text("profile"), "website": info.text("website"),
         "gender": info.text("gender"), "birthdate": info.text("birthdate"), "locale": info.text("locale"),
         "timezone": info.text("zoneinfo"), "affiliation": info.text("affiliation"),
@@ -63,24 +63,28 @@ fn find_pending_registration<'a>(tables: &AccountTables<'a>, account: DumpRow<'_
 }
 
 fn map_certificate(row: DumpRow<'_>) -> Certificate {
-    let text = |column| row.text(column).to_owned();
+    let column_text = |column| row.text(column).to_owned();
     Certificate {
-        subject: text("subject_dn"),
-        issuer: text("issuer_dn"),
-        label: text("label"),
-        pem: text("certificate"),
+        subject: column_text("subject_dn"),
+        issuer: column_text("issuer_dn"),
+        label: column_text("label"),
+        pem: column_text("certificate"),
         primary: row.is_true("is_primary"),
     }
 }
 
 fn map_linked_account(row: DumpRow<'_>) -> LinkedAccount {
-    let text = |column| row.text(column).to_owned();
+    let column_text = |column| row.text(column).to_owned();
     if row.text("idpid").is_empty() {
-        return LinkedAccount { kind: ProviderProtocol::Oidc, issuer: text("issuer"), subject: text("subject") };
+        return LinkedAccount {
+            kind: ProviderProtocol::Oidc,
+            issuer: column_text("issuer"),
+            subject: column_text("subject"),
+        };
     }
     LinkedAccount {
         kind: ProviderProtocol::Saml,
-        issuer: text("idpid"),
+        issuer: column_text("idpid"),
         subject: format!("{}:{}", row.text("attribute_id"), row.text("userid")),
     }
 }
@@ -191,11 +195,18 @@ fn for_each_account_row(
 }
 
 fn add_identities(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>) {
-    let column = |name: &'static str| move |row: DumpRow<'_>| row.text(name).to_owned();
-    for_each_account_row(plan, database, tables, "iam_x509_cert", column("subject_dn"), |plan, row_ref, user, row| {
-        plan.add_certificate(row_ref, user, map_certificate(row));
-    });
-    for_each_account_row(plan, database, tables, "iam_ssh_key", column("label"), |plan, row_ref, user, row| {
+    let column_reader = |name: &'static str| move |row: DumpRow<'_>| row.text(name).to_owned();
+    for_each_account_row(
+        plan,
+        database,
+        tables,
+        "iam_x509_cert",
+        column_reader("subject_dn"),
+        |plan, row_ref, user, row| {
+            plan.add_certificate(row_ref, user, map_certificate(row));
+        },
+    );
+    for_each_account_row(plan, database, tables, "iam_ssh_key", column_reader("label"), |plan, row_ref, user, row| {
         let key = SshKey {
             value: row.text("val").trim().to_owned(),
             label: row.text("label").to_owned(),
@@ -203,20 +214,20 @@ fn add_identities(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: 
         };
         plan.add_ssh_key(row_ref, user, key);
     });
-    for_each_account_row(plan, database, tables, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_oidc_id", column_reader("issuer"), |plan, row_ref, user, row| {
         plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
-    for_each_account_row(plan, database, tables, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_saml_id", column_reader("idpid"), |plan, row_ref, user, row| {
         plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
 }
 
 fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>) {
-    let group = |row: DumpRow<'_>| database.groups.find_first(row.text("group_id"));
-    let name = |row: DumpRow<'_>| group(row).map_or("", |group| group.text("name")).to_owned();
-    let key = |row: DumpRow<'_>| group(row).map_or_else(|| "group:".to_owned(), group_key);
-    for_each_account_row(plan, database, tables, "iam_account_group", name, |plan, row_ref, user, row| {
-        plan.add_membership(row_ref, user, &key(row));
+    let find_group = |row: DumpRow<'_>| database.groups.find_first(row.text("group_id"));
+    let group_name = |row: DumpRow<'_>| find_group(row).map_or("", |group| group.text("name")).to_owned();
+    let row_group_key = |row: DumpRow<'_>| find_group(row).map_or_else(|| "group:".to_owned(), group_key);
+    for_each_account_row(plan, database, tables, "iam_account_group", group_name, |plan, row_ref, user, row| {
+        plan.add_membership(row_ref, user, &row_group_key(row));
         if row.timestamp_ms("end_time") != 0 {
             plan.report_row(
                 RowVerdict::Altered,
@@ -225,22 +236,27 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_
             );
         }
     });
-    for_each_account_row(plan, database, tables, "iam_group_request", name, |plan, row_ref, user, row| {
+    for_each_account_row(plan, database, tables, "iam_group_request", group_name, |plan, row_ref, user, row| {
         if row.text("status") == "PENDING" {
             let kind = ImportRecordKind::GroupRequest {
                 person: user.to_owned(),
-                group: key(row),
+                group: row_group_key(row),
                 notes: row.text("notes").to_owned(),
             };
             plan.add_record(row_ref, format!("group-request:{}", row.text("uuid")), kind);
         }
     });
     let authorities = database.dump.index_by("iam_authority", "id");
-    let authority = |row: DumpRow<'_>| {
+    let authority_name = |row: DumpRow<'_>| {
         authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned()
     };
-    for_each_account_row(plan, database, tables, "iam_account_authority", authority, |plan, row_ref, user, row| {
-        match authority(row).as_str() {
+    for_each_account_row(
+        plan,
+        database,
+        tables,
+        "iam_account_authority",
+        authority_name,
+        |plan, row_ref, user, row| match authority_name(row).as_str() {
             "ROLE_USER" | "ROLE_PRE_AUTHENTICATED" => {}
             "ROLE_ADMIN" => plan.add_administrator(row_ref, user),
             "ROLE_READER" => plan.add_reader(row_ref, user),
@@ -248,8 +264,8 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, database: &IndigoDatabase<'_
                 Some(group) => plan.add_manager(row_ref, user, &format!("group:{group}")),
                 None => plan.reject(row_ref, "Woad has no such role: assign one of its roles with woadctl role grant"),
             },
-        }
-    });
+        },
+    );
 }
 
 pub(super) fn add_to_plan(
@@ -257,14 +273,14 @@ pub(super) fn add_to_plan(
     database: &IndigoDatabase<'_>,
     seeds: &BTreeMap<&str, Option<Secret>>,
 ) {
-    let by_account = |table| database.dump.index_by(table, "account_id");
+    let index_by_account = |table| database.dump.index_by(table, "account_id");
     let tables = AccountTables {
         infos: database.dump.index_by("iam_user_info", "id"),
         addresses: database.dump.index_by("iam_address", "id"),
-        attributes: by_account("iam_account_attrs"),
-        labels: by_account("iam_account_labels"),
-        signatures: by_account("iam_aup_signature"),
-        registration_requests: by_account("iam_reg_request"),
+        attributes: index_by_account("iam_account_attrs"),
+        labels: index_by_account("iam_account_labels"),
+        signatures: index_by_account("iam_aup_signature"),
+        registration_requests: index_by_account("iam_reg_request"),
     };
     add_accounts(plan, database, &tables, seeds);
     add_identities(plan, database, &tables);

@@ -42,23 +42,23 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
         ),
         ("refresh_token", get_bool(attributes, "use.refresh.tokens") != Some(false)),
     ];
-    let absolute = |uri: &str| {
+    let to_absolute = |uri: &str| {
         if uri.starts_with('/') {
             format!("{}{uri}", get_str(client, "rootUrl").trim_end_matches('/'))
         } else {
             uri.to_owned()
         }
     };
-    let redirects: Vec<String> = get_strs(client, "redirectUris").into_iter().map(absolute).collect();
+    let redirects: Vec<String> = get_strs(client, "redirectUris").into_iter().map(to_absolute).collect();
     let logouts = get_str(attributes, "post.logout.redirect.uris").split("##").filter(|uri| !["", "-"].contains(uri));
     let logouts: Vec<String> =
-        logouts.flat_map(|uri| if uri == "+" { redirects.clone() } else { vec![absolute(uri)] }).collect();
+        logouts.flat_map(|uri| if uri == "+" { redirects.clone() } else { vec![to_absolute(uri)] }).collect();
     let lifetime = get_str(attributes, "access.token.lifespan").parse::<u32>().ok().map(u64::from);
     let has_keys = method == "private_key_jwt";
     let uses_jwks_url = is_set(attributes, "use.jwks.url");
     Ok(json!({
         "client_name": Some(get_str(client, "name")).filter(|name| !name.starts_with("${")), "client_description": get_str(client, "description"),
-        "client_uri": absolute(get_str(client, "baseUrl")), "token_endpoint_auth_method": method, "scope": scopes.join(" "),
+        "client_uri": to_absolute(get_str(client, "baseUrl")), "token_endpoint_auth_method": method, "scope": scopes.join(" "),
         "grant_types": grants.iter().filter(|(_, enabled)| *enabled && can_request_tokens).map(|(name, _)| name).collect::<Vec<_>>(),
         "redirect_uris": redirects, "post_logout_redirect_uris": logouts, "backchannel_logout_uri": get_str(attributes, "backchannel.logout.url"),
         "jwks_uri": (has_keys && uses_jwks_url).then(|| get_str(attributes, "jwks.url")), "jwk": (has_keys && !uses_jwks_url).then(|| get_str(attributes, "jwks.string")),

@@ -89,12 +89,12 @@ pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
     }
     let mut realm = select_realm(realms, args.keycloak_realm.as_deref())?;
     let id = get_str(&realm, "realm").to_owned();
-    let numbered = |kind: &str| -> BTreeMap<usize, &PathBuf> {
-        let number =
+    let numbered_files = |kind: &str| -> BTreeMap<usize, &PathBuf> {
+        let file_number =
             |file: &Path| file_name(file).strip_prefix(&format!("{id}-{kind}-"))?.strip_suffix(".json")?.parse().ok();
-        files.iter().filter_map(|file| Some((number(file)?, file))).collect()
+        files.iter().filter_map(|file| Some((file_number(file)?, file))).collect()
     };
-    let user_files = numbered("users");
+    let user_files = numbered_files("users");
     let mut users = vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))];
     for file in user_files.values() {
         users.push((file_name(file), take_array(&mut read_json(file)?, "users")));
@@ -111,7 +111,7 @@ pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
         )));
     }
     let mut federated = array_field(&realm, "federatedUsers").len();
-    for file in numbered("federated-users").values() {
+    for file in numbered_files("federated-users").values() {
         federated += array_field(&read_json(file)?, "federatedUsers").len();
     }
     Ok(RealmExport { realm, users, federated_count: federated })

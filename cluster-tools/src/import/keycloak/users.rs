@@ -67,8 +67,8 @@ fn decode_base64(text: &str) -> Option<Vec<u8>> {
 /// Parses the two fields of a credential that hold JSON as a string. In old exports, the values are directly in the
 /// credential.
 fn split_credential(credential: &Value) -> (Value, Value) {
-    let inner = |name| serde_json::from_str(get_str(credential, name)).unwrap_or_else(|_| credential.clone());
-    (inner("secretData"), inner("credentialData"))
+    let parse_nested = |name| serde_json::from_str(get_str(credential, name)).unwrap_or_else(|_| credential.clone());
+    (parse_nested("secretData"), parse_nested("credentialData"))
 }
 
 /// Converts a password hash to the PHC string format.
@@ -101,9 +101,9 @@ fn map_password_hash(credential: &Value) -> Option<String> {
 /// Returns the seed of an authenticator app, if its TOTP parameters are the ones that Woad supports.
 fn map_totp_seed(credential: &Value) -> Option<Vec<u8>> {
     let (secret, data) = split_credential(credential);
-    let number = |name| data.get(name).and_then(Value::as_u64);
-    let is_supported =
-        (number("digits"), number("period"), get_str(&data, "algorithm")) == (Some(6), Some(30), "HmacSHA1");
+    let number_field = |name| data.get(name).and_then(Value::as_u64);
+    let is_supported = (number_field("digits"), number_field("period"), get_str(&data, "algorithm"))
+        == (Some(6), Some(30), "HmacSHA1");
     let value = Some(get_str(&secret, "value"))
         .filter(|value| is_supported && get_str(&data, "subType") != "hotp" && !value.is_empty())?;
     if get_str(&data, "secretEncoding") == "BASE32" {

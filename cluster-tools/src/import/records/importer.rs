@@ -129,9 +129,9 @@ impl RecordImporter<'_> {
         let Ok(users) = users else { return Ok(None) };
         let body = Map::from_iter([("users".to_owned(), json!(users))]);
         let key = Uuid::new_v4().to_string();
-        let call =
+        let build_call =
             || ApiCall::with_fields(&user::CREATE_BATCH, &[self.realm], body.clone()).with_idempotency_key(key.clone());
-        let response = match self.admin.call_with_retries(call).await {
+        let response = match self.admin.call_with_retries(build_call).await {
             Ok(response) => response,
             Err(failure) if affects_all_records(&failure) => return Err(failure),
             Err(_) => return Ok(None),
@@ -164,10 +164,11 @@ impl RecordImporter<'_> {
         // All attempts use the same idempotency key. Otherwise, if the first response were lost, the second attempt
         // would find the object and count it as already existing.
         let key = Uuid::new_v4().to_string();
-        let call = || ApiCall::with_fields(endpoint, &[self.realm], record.clone()).with_idempotency_key(key.clone());
+        let build_call =
+            || ApiCall::with_fields(endpoint, &[self.realm], record.clone()).with_idempotency_key(key.clone());
         let started = Instant::now();
         loop {
-            match self.admin.call_with_retries(call).await {
+            match self.admin.call_with_retries(build_call).await {
                 Ok(_) => return Ok(RecordOutcome::Created),
                 Err(failure) if failure.is_kind("exists") => return Ok(RecordOutcome::AlreadyExisted),
                 Err(failure) if failure.is_kind("being-removed") && started.elapsed() < REMOVAL_TIMEOUT => {
@@ -187,14 +188,14 @@ impl RecordImporter<'_> {
         let group = format_reference(&group);
         let user = format_reference(&user);
         let parts = [self.realm, &group, &user];
-        let call = || {
+        let build_call = || {
             if period.is_empty() {
                 ApiCall::new(endpoint, &parts)
             } else {
                 ApiCall::with_fields(endpoint, &parts, period.clone())
             }
         };
-        let response = self.admin.call_with_retries(call).await?;
+        let response = self.admin.call_with_retries(build_call).await?;
         Ok(if response.get("added") == Some(&Value::Bool(false)) {
             RecordOutcome::AlreadyExisted
         } else {
@@ -220,8 +221,8 @@ fn build_user_body(line: &RecordLine) -> Result<Map<String, Value>, String> {
 /// Groups users without passwords into batches. All other records are sent individually, since hashing a password takes
 /// longer than the rest.
 fn split_into_batches(lines: Vec<RecordLine>) -> Vec<Vec<RecordLine>> {
-    let individual = |line: &RecordLine| line.kind != RecordKind::User || line.record().contains_key("password");
-    let (individual, batched): (Vec<RecordLine>, Vec<RecordLine>) = lines.into_iter().partition(individual);
+    let needs_own_request = |line: &RecordLine| line.kind != RecordKind::User || line.record().contains_key("password");
+    let (individual, batched): (Vec<RecordLine>, Vec<RecordLine>) = lines.into_iter().partition(needs_own_request);
     let mut result_batches: Vec<Vec<RecordLine>> = individual.into_iter().map(|line| vec![line]).collect();
     let mut batched = batched.into_iter().peekable();
     while batched.peek().is_some() {
@@ -249,10 +250,10 @@ mod tests {
 
     #[test]
     fn users_without_passwords_are_batched() {
-        let line =
+        let user_line =
             |number, record: Value| RecordLine::new(number, RecordKind::User, record.as_object().unwrap().clone());
-        let mut lines: Vec<RecordLine> = (1..=12).map(|number| line(number, json!({}))).collect();
-        lines.insert(5, line(13, json!({ "password": "x" })));
+        let mut lines: Vec<RecordLine> = (1..=12).map(|number| user_line(number, json!({}))).collect();
+        lines.insert(5, user_line(13, json!({ "password": "x" })));
         let sizes: Vec<usize> = split_into_batches(lines).iter().map(Vec::len).collect();
         assert_eq!(sizes, [1, 10, 2]);
     }

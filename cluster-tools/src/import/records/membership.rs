@@ -22,12 +22,12 @@ pub(super) struct UserGroupRecord {
 impl UserGroupRecord {
     /// Parses a record. Unknown fields are rejected, because they would otherwise be lost.
     pub(super) fn parse(kind: RecordKind, mut record: Map<String, Value>) -> Result<Self, String> {
-        let mut name = |field: &str| match record.shift_remove(field) {
+        let mut take_name = |field: &str| match record.shift_remove(field) {
             Some(Value::String(text)) if !text.is_empty() => Ok(text),
             _ => Err("user and group are required, each as a name or id".to_owned()),
         };
-        let user = name("user")?;
-        let group = name("group")?;
+        let user = take_name("user")?;
+        let group = take_name("group")?;
         let period =
             if kind == RecordKind::Membership { take_timestamps(&mut record, &PERIOD_FIELDS)? } else { Map::new() };
         let Some(unknown) = record.keys().next() else { return Ok(Self { user, group, period }) };

@@ -123,11 +123,11 @@ impl Progress {
 
 fn bar_style(total: Option<u64>) -> ProgressStyle {
     let style = ProgressStyle::with_template(if total.is_some() { BAR_TEMPLATE } else { COUNTER_TEMPLATE });
-    let rate = |state: &ProgressState, out: &mut dyn fmt::Write| {
+    let write_rate = |state: &ProgressState, out: &mut dyn fmt::Write| {
         // Failing to write the rate is harmless.
         let _ = write!(out, "{:.0}/s", state.per_sec());
     };
-    style.unwrap_or_else(|_| ProgressStyle::default_bar()).with_key("rate", rate)
+    style.unwrap_or_else(|_| ProgressStyle::default_bar()).with_key("rate", write_rate)
 }
 
 impl ProgressLog {

@@ -179,17 +179,19 @@ fn parse_header(headings: &[String]) -> io::Result<Vec<SheetColumn>> {
     if headings.iter().any(|heading| is_damaged(heading)) {
         return Err(invalid_data(NOT_UTF8));
     }
-    let all_items = || COLUMNS.iter().filter_map(|(names, _)| names.first().copied()).collect::<Vec<_>>().join(", ");
+    let supported_columns =
+        || COLUMNS.iter().filter_map(|(names, _)| names.first().copied()).collect::<Vec<_>>().join(", ");
     // A row without any known heading may contain a password, so do not quote it.
     if headings.iter().all(|heading| find_column(heading).is_none()) {
         return Err(invalid_data(format!(
             "does not begin with the names of its columns; the supported columns are {}",
-            all_items()
+            supported_columns()
         )));
     }
     let parse_heading = |heading: &String| {
-        let unknown = || format!("has the unknown column {heading:?}; the supported columns are {}", all_items());
-        find_column(heading).ok_or_else(|| invalid_data(unknown()))
+        let unknown_column_message =
+            || format!("has the unknown column {heading:?}; the supported columns are {}", supported_columns());
+        find_column(heading).ok_or_else(|| invalid_data(unknown_column_message()))
     };
     let columns: Vec<SheetColumn> = headings.iter().map(parse_heading).collect::<Result<_, _>>()?;
     for (index, column) in columns.iter().enumerate() {
@@ -216,15 +218,15 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
     let mut ends = None;
     for (column, cell) in columns.iter().zip(row).filter(|(_, cell)| !cell.is_empty()) {
         let cell = if *column == PASSWORD_COLUMN { cell.as_str() } else { unescape_formula(cell) };
-        let items = || cell.split([',', ';']).map(str::trim).filter(|word| !word.is_empty());
+        let cell_items = || cell.split([',', ';']).map(str::trim).filter(|word| !word.is_empty());
         match column {
             SheetColumn::Text(field) => drop(fields.insert((*field).to_owned(), cell.into())),
             SheetColumn::Name(part) => drop(name.insert((*part).to_owned(), cell.into())),
             SheetColumn::Email => {
-                let email = |(index, value)| json!({ "value": value, "primary": index == 0 });
-                fields.insert("emails".to_owned(), items().enumerate().map(email).collect());
+                let to_email = |(index, value)| json!({ "value": value, "primary": index == 0 });
+                fields.insert("emails".to_owned(), cell_items().enumerate().map(to_email).collect());
             }
-            SheetColumn::Groups => groups.extend(items()),
+            SheetColumn::Groups => groups.extend(cell_items()),
             SheetColumn::MembershipEndDate => ends = Some(cell),
             SheetColumn::Active => {
                 let active = match cell.to_lowercase().as_str() {
@@ -240,7 +242,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
         fields.insert("name".to_owned(), name.into());
     }
     let Some(user) = fields.get("user_name").cloned() else { return Err("the user_name column is empty".to_owned()) };
-    let membership = |group: &str| {
+    let membership_line = |group: &str| {
         let mut pair = Map::new();
         pair.insert("user".to_owned(), user.clone());
         pair.insert("group".to_owned(), Value::from(group));
@@ -249,7 +251,7 @@ fn parse_user_row(number: usize, columns: &[SheetColumn], row: &[String]) -> Res
         }
         RecordLine::new(number, RecordKind::Membership, pair)
     };
-    let memberships: Vec<RecordLine> = groups.into_iter().map(membership).collect();
+    let memberships: Vec<RecordLine> = groups.into_iter().map(membership_line).collect();
     Ok([RecordLine::new(number, RecordKind::User, fields)].into_iter().chain(memberships).collect())
 }
 

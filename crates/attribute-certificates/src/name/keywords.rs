@@ -59,9 +59,10 @@ pub(super) fn find_by_oid(id: &str) -> Option<&'static str> {
 
 /// Returns the OID for a keyword, ignoring case. A keyword that is itself an OID is returned in canonical form.
 pub(super) fn resolve_oid(keyword: &str) -> Option<String> {
-    let candidate = || KEYWORDS.iter().chain(&ALIASES);
-    let exact = candidate().find(|(candidate, _)| *candidate == keyword);
-    if let Some((_, id)) = exact.or_else(|| candidate().find(|(candidate, _)| candidate.eq_ignore_ascii_case(keyword)))
+    let all_keywords = || KEYWORDS.iter().chain(&ALIASES);
+    let exact = all_keywords().find(|(candidate, _)| *candidate == keyword);
+    if let Some((_, id)) =
+        exact.or_else(|| all_keywords().find(|(candidate, _)| candidate.eq_ignore_ascii_case(keyword)))
     {
         return Some((*id).to_owned());
     }

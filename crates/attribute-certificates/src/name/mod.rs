@@ -73,12 +73,12 @@ impl X500Name {
     /// Encodes the name as DER.
     #[must_use]
     pub fn to_der(&self) -> Vec<u8> {
-        let set = |attributes: &Vec<NameAttribute>| {
+        let encode_rdn = |attributes: &Vec<NameAttribute>| {
             let mut parts: Vec<Vec<u8>> = attributes.iter().map(NameAttribute::to_der).collect();
             parts.sort();
             element(SET, &[&parts.concat()])
         };
-        crate::der::sequence_of(self.0.iter().map(set))
+        crate::der::sequence_of(self.0.iter().map(encode_rdn))
     }
 
     /// Formats the name as OpenSSL 3 does, for example `/C=IT/O=Lab/CN=Mira`. A slash or plus sign inside a value is

@@ -73,8 +73,8 @@ pub(super) fn parse_generic_attributes(value: &[u8]) -> Result<Vec<GenericAttrib
         authority_entry.expect_end()?;
         while list.next_tag().is_some() {
             let mut item = list.enter(SEQUENCE)?;
-            let mut next = || decode_utf8(item.read_content(OCTET_STRING)?).map(str::to_owned);
-            items.push(GenericAttribute { name: next()?, value: next()?, qualifier: next()? });
+            let mut read_string = || decode_utf8(item.read_content(OCTET_STRING)?).map(str::to_owned);
+            items.push(GenericAttribute { name: read_string()?, value: read_string()?, qualifier: read_string()? });
             item.expect_end()?;
         }
     }

@@ -94,7 +94,7 @@ impl<'a> AttributeCertificate<'a> {
             None => Vec::new(),
         };
         info.expect_end()?;
-        let value = |oid: &[u8]| {
+        let extension_value = |oid: &[u8]| {
             extensions.iter().find(|extension| extension.encoded_oid == oid).map(|extension| extension.value)
         };
         Ok(Self {
@@ -106,10 +106,11 @@ impl<'a> AttributeCertificate<'a> {
             not_after,
             policy_authority: authority,
             fqans,
-            attributes: value(id::GENERIC_ATTRIBUTES).map_or(Ok(Vec::new()), extensions::parse_generic_attributes)?,
-            targets: value(id::TARGETS).map_or(Ok(Vec::new()), extensions::parse_targets)?,
-            signers: value(id::SIGNERS).map_or(Ok(Vec::new()), extensions::parse_certificates)?,
-            signer_key_id: value(id::AUTHORITY_KEY).map_or(Ok(None), extensions::parse_key_id)?,
+            attributes: extension_value(id::GENERIC_ATTRIBUTES)
+                .map_or(Ok(Vec::new()), extensions::parse_generic_attributes)?,
+            targets: extension_value(id::TARGETS).map_or(Ok(Vec::new()), extensions::parse_targets)?,
+            signers: extension_value(id::SIGNERS).map_or(Ok(Vec::new()), extensions::parse_certificates)?,
+            signer_key_id: extension_value(id::AUTHORITY_KEY).map_or(Ok(None), extensions::parse_key_id)?,
             extensions,
             signed_bytes: signed,
             algorithm,

@@ -26,8 +26,8 @@ impl SignerCertificate {
         let spki = certificate.public_key();
         let Ok(PublicKey::RSA(key)) = spki.parsed() else { return Err(SignerError::NotRsa) };
         let key_bits = bit_length(key.modulus);
-        let name = |raw| X500Name::from_der(raw).map_err(|_| SignerError::InvalidCertificate);
-        let subject = name(certificate.subject().as_raw())?;
+        let parse_name = |raw| X500Name::from_der(raw).map_err(|_| SignerError::InvalidCertificate);
+        let subject = parse_name(certificate.subject().as_raw())?;
         if spki.subject_public_key.data.as_ref() != public_key {
             return Err(SignerError::KeyMismatch(subject.to_openssl()));
         }

@@ -111,10 +111,10 @@ fn encode_generic_attributes(authority: &[u8], attributes: &[GenericAttribute]) 
     if attributes.is_empty() {
         return Vec::new();
     }
-    let item = |item: &GenericAttribute| {
+    let encode_attribute = |item: &GenericAttribute| {
         sequence_of([&item.name, &item.value, &item.qualifier].map(|text| octet_string(text.as_bytes())))
     };
-    let authority_entry = sequence(&[&sequence(&[authority]), &sequence_of(attributes.iter().map(item))]);
+    let authority_entry = sequence(&[&sequence(&[authority]), &sequence_of(attributes.iter().map(encode_attribute))]);
     encode_extension(id::GENERIC_ATTRIBUTES, false, &sequence(&[&sequence(&[&authority_entry])]))
 }
 
@@ -124,8 +124,8 @@ fn encode_targets(hosts: &[String]) -> Vec<u8> {
     if hosts.is_empty() {
         return Vec::new();
     }
-    let item = |host: &String| sequence(&[&element(CONTEXT_0, &[&element(URI, &[host.as_bytes()])])]);
-    encode_extension(id::TARGETS, true, &sequence(&[&sequence_of(hosts.iter().map(item))]))
+    let encode_target = |host: &String| sequence(&[&element(CONTEXT_0, &[&element(URI, &[host.as_bytes()])])]);
+    encode_extension(id::TARGETS, true, &sequence(&[&sequence_of(hosts.iter().map(encode_target))]))
 }
 
 /// Encodes the extensions that are identical in all certificates of a signer.

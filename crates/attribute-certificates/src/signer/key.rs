@@ -92,12 +92,12 @@ fn extract_pkcs1(der: &[u8]) -> Result<Option<&[u8]>, DerError> {
 
 /// Determines why an RSA key was rejected.
 fn diagnose_rejected_key(pkcs1: &[u8]) -> SignerError {
-    let modulus = || {
+    let read_modulus = || {
         let mut key = DerReader::new(pkcs1).enter(SEQUENCE)?;
         key.read_content(INTEGER)?;
         key.read_content(INTEGER)
     };
-    match modulus().map(certificate::bit_length) {
+    match read_modulus().map(certificate::bit_length) {
         Ok(bits) if bits < MIN_KEY_BITS => SignerError::KeyTooSmall(bits),
         _ => SignerError::InvalidKey,
     }

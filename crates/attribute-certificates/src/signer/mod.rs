@@ -156,13 +156,13 @@ fn format_date(timestamp: i64) -> String {
 
 /// Returns the certificate at `index` followed by its CAs. Unrelated certificates are dropped.
 fn build_chain(mut certificates: Vec<Vec<u8>>, index: usize) -> Vec<Vec<u8>> {
-    let names = |der: &[u8]| {
+    let subject_and_issuer = |der: &[u8]| {
         let (_, parsed) = X509Certificate::from_der(der).ok()?;
         Some((parsed.subject().as_raw().to_vec(), parsed.issuer().as_raw().to_vec()))
     };
     let mut chain = vec![certificates.swap_remove(index)];
-    while let Some((subject, issuer)) = chain.last().and_then(|der| names(der)) {
-        let next = certificates.iter().position(|der| names(der).is_some_and(|(next, _)| next == issuer));
+    while let Some((subject, issuer)) = chain.last().and_then(|der| subject_and_issuer(der)) {
+        let next = certificates.iter().position(|der| subject_and_issuer(der).is_some_and(|(next, _)| next == issuer));
         match next {
             Some(next) if subject != issuer => chain.push(certificates.swap_remove(next)),
             _ => break,

@@ -78,13 +78,13 @@ fn certificates_that_clients_or_sites_reject_are_rejected() {
 
 #[test]
 fn signer_must_match_its_host_and_be_unexpired() {
-    let signer = |change: fn(&mut CertificateParams)| {
+    let build_signer = |change: fn(&mut CertificateParams)| {
         AttributeCertificateSigner::new(build_certificate(change).as_bytes(), KEY.as_bytes()).unwrap()
     };
-    let wildcard = signer(|params| {
+    let wildcard = build_signer(|params| {
         params.subject_alt_names = vec![rcgen::SanType::DnsName(Ia5String::try_from("*.lab.example").unwrap())];
     });
-    let common_name = signer(|params| params.subject_alt_names.clear());
+    let common_name = build_signer(|params| params.subject_alt_names.clear());
     for (signer, host, fits) in [
         (&wildcard, "voms.lab.example", true),
         (&wildcard, "lab.example", false),
@@ -148,12 +148,12 @@ fn no_certificate_outlives_its_signer() {
 #[test]
 fn content_that_sites_would_reject_is_not_signed() {
     let signer = AttributeCertificateSigner::new(CERTIFICATE.as_bytes(), KEY.as_bytes()).unwrap();
-    let issue = |fqans: &[&str], authority: &str| {
+    let issuance_error = |fqans: &[&str], authority: &str| {
         let fqans: Vec<String> = fqans.iter().map(|fqan| (*fqan).to_owned()).collect();
         signer.issue(&content(&fqans, authority)).err()
     };
     let uri = "lab://voms.lab.example:15000";
-    assert_eq!(issue(&["/lab", "/lab/Role=x/Capability=NULL"], uri), None);
+    assert_eq!(issuance_error(&["/lab", "/lab/Role=x/Capability=NULL"], uri), None);
     for (fqans, authority) in [
         (&[][..], uri),
         (&["/lab", "/other"], uri),
@@ -164,6 +164,6 @@ fn content_that_sites_would_reject_is_not_signed() {
         (&["/lab"], "lab://voms.lab.example:x"),
         (&["/"], "://voms.lab.example:1"),
     ] {
-        assert_eq!(issue(fqans, authority), Some(IssuanceError::InvalidContent), "{fqans:?} {authority}");
+        assert_eq!(issuance_error(fqans, authority), Some(IssuanceError::InvalidContent), "{fqans:?} {authority}");
     }
 }

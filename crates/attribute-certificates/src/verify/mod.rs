@@ -102,11 +102,11 @@ impl AttributeCertificate<'_> {
     /// # Errors
     /// When a signer's certificate cannot be parsed.
     pub fn format_lsc_lines(&self) -> Result<String, DerError> {
-        let lines = |der: &&[u8]| {
+        let signer_lsc = |der: &&[u8]| {
             let signer = ParsedCertificate::parse(der)?;
             Ok(crate::format_lsc(&X500Name::from_der(signer.subject)?, &X500Name::from_der(signer.issuer)?))
         };
-        self.signers.iter().map(lines).collect()
+        self.signers.iter().map(signer_lsc).collect()
     }
 
     fn check_holder(
@@ -115,8 +115,11 @@ impl AttributeCertificate<'_> {
         user: &ParsedCertificate<'_>,
         check: &mut impl FnMut(bool, SiteVerificationError),
     ) {
-        let text = |der| X500Name::from_der(der).map(|name| name.to_openssl()).unwrap_or_default();
-        let error = SiteVerificationError::HolderMismatch { certificate: text(self.holder), user: text(user.subject) };
+        let format_name = |der| X500Name::from_der(der).map(|name| name.to_openssl()).unwrap_or_default();
+        let error = SiteVerificationError::HolderMismatch {
+            certificate: format_name(self.holder),
+            user: format_name(user.subject),
+        };
         // C++ software accepts both the subject, which VOMS servers write, and the issuer, which RFC 5755 requires.
         check(self.holder == user.subject || (library == VomsLibrary::Cpp && self.holder == user.issuer), error);
         check(

@@ -70,15 +70,15 @@ impl<R: BufRead> Decryptor<R> {
         let length = self.sealed.len().checked_sub(TAG_BYTES).ok_or(AgeError::Truncated)?;
         let (text, tag) = self.sealed.split_at(length);
         self.plain.resize(length, 0);
-        let mut open = |last| {
+        let mut try_open = |last| {
             let nonce = chunk_nonce(self.counter, last);
             self.key.open_separate_gather(nonce, Aad::empty(), text, tag, &mut self.plain).is_ok()
         };
-        match (open(last), last) {
+        match (try_open(last), last) {
             (true, _) => Ok(()),
             // The chunk decrypts with the opposite last-chunk flag, so the file was truncated or extended.
-            (false, true) if open(false) => Err(AgeError::Truncated),
-            (false, false) if open(true) => Err(AgeError::TrailingData),
+            (false, true) if try_open(false) => Err(AgeError::Truncated),
+            (false, false) if try_open(true) => Err(AgeError::TrailingData),
             (false, _) => Err(AgeError::InvalidChunk),
         }
     }

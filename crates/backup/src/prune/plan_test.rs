@@ -72,29 +72,30 @@ fn backups_kept_by_any_rule_are_not_deleted() {
 
 #[test]
 fn clock_jump_deletes_nothing() {
-    let with = |more: &[Backup]| daily_backups(1..7).into_iter().chain(more.iter().cloned()).collect::<Vec<_>>();
+    let daily_backups_with =
+        |more: &[Backup]| daily_backups(1..7).into_iter().chain(more.iter().cloned()).collect::<Vec<_>>();
     // The clock is a year ahead for one backup, then for two.
     let ahead = [backup(7, YEAR, YEAR), backup(8, YEAR + 1, YEAR + 1)];
-    assert_eq!(deleted_names(with(&ahead[..1]), None, Some(30)), "");
-    assert_eq!(deleted_names(with(&ahead), None, Some(30)), "");
+    assert_eq!(deleted_names(daily_backups_with(&ahead[..1]), None, Some(30)), "");
+    assert_eq!(deleted_names(daily_backups_with(&ahead), None, Some(30)), "");
     // Two backups soon after the jump. Only the second has the jump in its cluster time.
     let leap = vec![backup(1, 1, 1), backup(2, 1, 1), backup(3, 1, YEAR), backup(4, YEAR, YEAR)];
     assert_eq!(deleted_names(leap, Some(1), Some(30)), "");
     // The clock is corrected: cluster time stands still, but backups still age.
     let after: Vec<Backup> = (8..12).map(|day| backup(day, YEAR, day)).collect();
     let all_backups = [&ahead[..1], &after].concat();
-    assert_eq!(deleted_names(with(&all_backups), None, Some(30)), "");
-    assert_eq!(deleted_names(with(&all_backups), None, Some(4)), "1 2 3 4 5 6");
+    assert_eq!(deleted_names(daily_backups_with(&all_backups), None, Some(30)), "");
+    assert_eq!(deleted_names(daily_backups_with(&all_backups), None, Some(4)), "1 2 3 4 5 6");
 }
 
 #[test]
 fn needed_and_unrecognised_objects_are_kept() {
-    let damaged = |index, may_be_whole| {
+    let damaged_backup = |index, may_be_whole| {
         let name = format!("damaged {index}");
         let reason = "is damaged".to_owned();
         DamagedBackup { name, index, time_ms: 0, why: reason, newer: false, may_be_whole }
     };
-    let rest = |name: &str, day| {
+    let incomplete_upload = |name: &str, day| {
         let objects = vec![name.to_owned()];
         let name = name.to_owned();
         IncompleteUpload { name, bytes: 1, modified_ms: day * DAY_MS, objects }
@@ -102,28 +103,28 @@ fn needed_and_unrecognised_objects_are_kept() {
     let mut incarnation = IncarnationBackups {
         backups: daily_backups(1..7),
         segments: vec![segment(5, 10), segment(11, 30), segment(31, 45), segment(46, 50), segment(51, 70)],
-        incomplete: vec![rest("old", 3), rest("new", 6)],
-        damaged: vec![damaged(10, false)],
+        incomplete: vec![incomplete_upload("old", 3), incomplete_upload("new", 6)],
+        damaged: vec![damaged_backup(10, false)],
         modified_ms: 6 * DAY_MS + 1,
         ..IncarnationBackups::default()
     };
     let policy = RetentionPolicy { keep: Some(2), keep_for_ms: None };
-    let names = |incarnation: &IncarnationBackups, verified, forged: &str| {
-        let trusted = |backup: &Backup| if backup.manifest.name == forged { Err("forged".into()) } else { Ok(()) };
-        let plan = build_plan(incarnation, policy, verified, trusted);
+    let planned_deletions = |incarnation: &IncarnationBackups, verified, forged: &str| {
+        let check_trust = |backup: &Backup| if backup.manifest.name == forged { Err("forged".into()) } else { Ok(()) };
+        let plan = build_plan(incarnation, policy, verified, check_trust);
         let removals: Vec<String> = plan.deletions.into_iter().map(|removal| removal.name).collect();
         let segments: Vec<&str> = plan.segments_to_delete.into_iter().map(|segment| segment.name.as_str()).collect();
         (removals.join(" "), segments.join(" "))
     };
     let expected_names = |removals: &str, segments: &str| (removals.to_owned(), segments.to_owned());
-    assert_eq!(names(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10 11-30 31-45 46-50"));
+    assert_eq!(planned_deletions(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10 11-30 31-45 46-50"));
     // Segments are kept from the oldest kept backup onwards.
-    assert_eq!(names(&incarnation, Some("3"), ""), expected_names("4 2 1 old", "5-10 11-30"));
+    assert_eq!(planned_deletions(&incarnation, Some("3"), ""), expected_names("4 2 1 old", "5-10 11-30"));
     // A forged backup does not count, however new it is.
-    assert_eq!(names(&incarnation, None, "6"), expected_names("3 2 1 old", "5-10 11-30"));
-    incarnation.damaged = vec![damaged(10, true)];
-    assert_eq!(names(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10"));
+    assert_eq!(planned_deletions(&incarnation, None, "6"), expected_names("3 2 1 old", "5-10 11-30"));
+    incarnation.damaged = vec![damaged_backup(10, true)];
+    assert_eq!(planned_deletions(&incarnation, None, ""), expected_names("4 3 2 1 old", "5-10"));
     incarnation.backups.clear();
     incarnation.damaged.clear();
-    assert_eq!(names(&incarnation, None, ""), expected_names("old", ""));
+    assert_eq!(planned_deletions(&incarnation, None, ""), expected_names("old", ""));
 }

@@ -37,11 +37,11 @@ impl S3HttpClient {
             }
         }
         if let Some(path) = &settings.ca_file {
-            let io = |error| CredentialsError::Io { path: path.clone(), error };
-            let pem = std::fs::read(path).map_err(io)?;
+            let io_error = |error| CredentialsError::Io { path: path.clone(), error };
+            let pem = std::fs::read(path).map_err(io_error)?;
             let roots = Certificate::from_pem_bundle(&pem).unwrap_or_default();
             if roots.is_empty() {
-                return Err(io(std::io::Error::other("is set as ca_file but contains no certificate")));
+                return Err(io_error(std::io::Error::other("is set as ca_file but contains no certificate")));
             }
             builder = builder.tls_certs_merge(roots);
         }

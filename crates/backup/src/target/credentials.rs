@@ -106,23 +106,23 @@ impl CredentialsFile {
     }
 
     pub(super) fn read(&self) -> Result<S3Settings, CredentialsError> {
-        let io = |error| CredentialsError::Io { path: self.0.clone(), error };
+        let io_error = |error| CredentialsError::Io { path: self.0.clone(), error };
         // Opening a pipe would block until it has a writer.
-        if !std::fs::metadata(&self.0).map_err(io)?.is_file() {
-            return Err(io(io::Error::other("is not a regular file")));
+        if !std::fs::metadata(&self.0).map_err(io_error)?.is_file() {
+            return Err(io_error(io::Error::other("is not a regular file")));
         }
-        let file = File::open(&self.0).map_err(io)?;
-        let metadata = file.metadata().map_err(io)?;
+        let file = File::open(&self.0).map_err(io_error)?;
+        let metadata = file.metadata().map_err(io_error)?;
         let mode = metadata.permissions().mode() & 0o7777;
         if mode & GROUP_AND_OTHER_BITS != 0 {
             return Err(CredentialsError::InsecurePermissions { path: self.0.clone(), mode });
         }
         if metadata.len() > MAX_BYTES {
-            return Err(io(io::ErrorKind::FileTooLarge.into()));
+            return Err(io_error(io::ErrorKind::FileTooLarge.into()));
         }
         // Allocate the final size up front, so that no reallocation leaves a copy in memory.
         let mut text = Zeroizing::new(String::with_capacity(usize::try_from(metadata.len()).unwrap_or_default() + 1));
-        file.take(MAX_BYTES).read_to_string(&mut text).map_err(io)?;
+        file.take(MAX_BYTES).read_to_string(&mut text).map_err(io_error)?;
         let location = format!("credentials file {}", self.0.display());
         parse(&text)
             .and_then(S3Settings::require_keys)

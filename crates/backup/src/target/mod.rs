@@ -221,8 +221,8 @@ mod tests {
     #[tokio::test]
     async fn hanging_disk_times_out() {
         let (hold, matches) = std::sync::mpsc::channel::<()>();
-        let hangs = move |_: &DirectoryStore| Ok(matches.recv().is_ok());
-        let response = run_blocking(&DirectoryStore("/".into()), Duration::from_millis(50), hangs).await;
+        let block_until_dropped = move |_: &DirectoryStore| Ok(matches.recv().is_ok());
+        let response = run_blocking(&DirectoryStore("/".into()), Duration::from_millis(50), block_until_dropped).await;
         assert!(matches!(response, Err(TargetErrorKind::TimedOut(_))));
         drop(hold);
     }

@@ -96,12 +96,12 @@ async fn swapped_disk_is_rejected() {
         open_target(disks[0].path()).ensure_marker().await.unwrap(),
         open_target(disks[1].path()).ensure_marker().await.unwrap(),
     ];
-    let kind = |error: woad_backup::TargetError| error.kind;
+    let error_kind = |error: woad_backup::TargetError| error.kind;
 
     let target = open_target(disks[0].path());
     target.expect_marker(Some(&markers[0])).await.unwrap();
     let error = open_target(disks[0].path()).expect_marker(Some(&markers[1])).await.unwrap_err();
-    assert!(matches!(kind(error), TargetErrorKind::MarkerMismatch { .. }));
+    assert!(matches!(error_kind(error), TargetErrorKind::MarkerMismatch { .. }));
 
     // The disk is unmounted while the target is open. Its empty mount point must be left untouched.
     fs::remove_file(disks[0].path().join("woad-backups.json")).unwrap();
@@ -113,7 +113,7 @@ async fn swapped_disk_is_rejected() {
     let error = open_target(disks[0].path()).ensure_marker().await.unwrap_err();
     assert!(error.to_string().contains("thesis.tex"), "{error}");
     let error = open_target(&disks[0].path().join("none")).ensure_marker().await.unwrap_err();
-    assert!(matches!(kind(error), TargetErrorKind::DirectoryNotFound));
+    assert!(matches!(error_kind(error), TargetErrorKind::DirectoryNotFound));
 }
 
 #[tokio::test]

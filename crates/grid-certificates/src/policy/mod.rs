@@ -59,8 +59,8 @@ pub(crate) fn has_single_issuer(rules: &[PolicyRule]) -> bool {
 /// Returns whether a CA with these rules may certify `subject`: some rule must permit it, and no rule may deny it.
 pub(crate) fn is_allowed(rules: &[PolicyRule], subject: &CertificateName) -> bool {
     let subject = normalise_name(&subject.to_slash_format());
-    let matching = || rules.iter().filter(|rule| rule.subjects.matches(&subject));
-    matching().any(|rule| rule.permits) && matching().all(|rule| rule.permits)
+    let matching_rules = || rules.iter().filter(|rule| rule.subjects.matches(&subject));
+    matching_rules().any(|rule| rule.permits) && matching_rules().all(|rule| rule.permits)
 }
 
 /// Normalizes a slash-format name or pattern for comparison: lower case, single spaces, and current keywords.

@@ -23,27 +23,27 @@ pub(crate) fn parse_namespaces(text: &str) -> Result<Vec<PolicyRule>, PolicyPars
     let mut rules = Vec::new();
     for statement in tokens.chunks(6) {
         let line = statement.first().map_or(1, |(line, _)| *line);
-        let error = |error| PolicyParseError { line, reason: error };
+        let parse_error = |error| PolicyParseError { line, reason: error };
         let mut parts = statement.iter().map(|(_, token)| token);
         let mut is_word = |word: &str| matches!(parts.next(), Some(Token::Word(found)) if found == word);
         let has_prefix = is_word("to") && is_word("issuer");
         let issuer = match parts.next() {
             Some(Token::Quoted(issuer)) if has_prefix => Some(issuer.as_str()),
             Some(Token::Word(word_after_issuer)) if has_prefix && word_after_issuer == "self" => None,
-            _ => return Err(error("expected: TO Issuer \"NAME\" PERMIT Subject \"PATTERN\"")),
+            _ => return Err(parse_error("expected: TO Issuer \"NAME\" PERMIT Subject \"PATTERN\"")),
         };
         let (Some(Token::Word(verb)), Some(Token::Word(noun)), Some(Token::Quoted(subject))) =
             (parts.next(), parts.next(), parts.next())
         else {
-            return Err(error("expected PERMIT Subject \"PATTERN\" after the issuer"));
+            return Err(parse_error("expected PERMIT Subject \"PATTERN\" after the issuer"));
         };
         let permits = match (verb.as_str(), noun.as_str()) {
             ("permit", "subject") => true,
             ("deny", "subject") => false,
-            _ => return Err(error("expected PERMIT or DENY after the issuer")),
+            _ => return Err(parse_error("expected PERMIT or DENY after the issuer")),
         };
         if rules.len() == MAX_RULES {
-            return Err(error("too many rules"));
+            return Err(parse_error("too many rules"));
         }
         let subjects = SubjectPattern::from_namespaces_syntax(&normalise_escaped_name(subject));
         rules.push(PolicyRule { issuer: issuer.map(normalise_escaped_name), permits, subjects });

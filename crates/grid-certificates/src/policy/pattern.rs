@@ -17,12 +17,12 @@ enum PatternToken {
 impl SubjectPattern {
     /// Parses a pattern in which `*` matches any text and `?` matches any single character.
     pub(super) fn from_glob(name: &str) -> Self {
-        let token = |c| match c {
+        let to_token = |c| match c {
             '*' => PatternToken::AnySequence,
             '?' => PatternToken::AnyChar,
             c => PatternToken::Literal(c),
         };
-        Self(name.chars().map(token).collect())
+        Self(name.chars().map(to_token).collect())
     }
 
     /// Parses a pattern in which only `.*` is a wildcard. The format specifies regular expressions, but CAs write names

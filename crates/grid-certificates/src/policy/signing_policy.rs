@@ -15,24 +15,24 @@ pub(crate) fn parse_signing_policy(text: &str) -> Result<Vec<PolicyRule>, Policy
     let mut issuer = None;
     let mut permits = None;
     for (index, line) in text.lines().enumerate() {
-        let error = |error| PolicyParseError { line: index + 1, reason: error };
+        let parse_error = |error| PolicyParseError { line: index + 1, reason: error };
         let Some((keyword, rest)) = split_first_word(line) else { continue };
         // The second word is the defining authority of the third. It is always the same, so it is skipped.
         let (_, value) = split_first_word(rest).unwrap_or_default();
         match keyword.to_ascii_lowercase().as_str() {
             "access_id_ca" => {
-                issuer = Some(unquote(value, '\'').ok_or(error("the CA's name has no closing quote"))?);
+                issuer = Some(unquote(value, '\'').ok_or(parse_error("the CA's name has no closing quote"))?);
                 permits = None;
             }
             "pos_rights" => permits = value.trim().to_ascii_lowercase().starts_with("ca:sign").then_some(true),
             "neg_rights" => permits = value.trim().to_ascii_lowercase().starts_with("ca:sign").then_some(false),
             "cond_subjects" => {
                 let (Some(issuer), Some(permits)) = (&issuer, permits) else {
-                    return Err(error("cond_subjects needs access_id_CA and pos_rights before it"));
+                    return Err(parse_error("cond_subjects needs access_id_CA and pos_rights before it"));
                 };
-                for subject in parse_subjects(value).ok_or(error("the list of subjects has no closing quote"))? {
+                for subject in parse_subjects(value).ok_or(parse_error("the list of subjects has no closing quote"))? {
                     if rules.len() == MAX_RULES {
-                        return Err(error("too many rules"));
+                        return Err(parse_error("too many rules"));
                     }
                     let subjects = SubjectPattern::from_glob(&normalise_escaped_name(&subject));
                     rules.push(PolicyRule { issuer: Some(normalise_escaped_name(issuer)), permits, subjects });

@@ -90,9 +90,9 @@ impl TrustedCas {
 
     /// Returns the installed CAs above this one, nearest first.
     pub(crate) fn ancestors<'a>(&'a self, ca: &'a TrustedCa) -> impl Iterator<Item = &'a TrustedCa> {
-        let next = |child: &&'a TrustedCa| child.issuer_index.and_then(|index| self.cas.get(index));
+        let issuer_ca = |child: &&'a TrustedCa| child.issuer_index.and_then(|index| self.cas.get(index));
         // Bound the walk, because two CAs that signed each other form a loop.
-        std::iter::successors(next(&ca), next).take(self.cas.len())
+        std::iter::successors(issuer_ca(&ca), issuer_ca).take(self.cas.len())
     }
 
     /// Rejects a certificate that `ca` has revoked, or whose revocation status cannot be determined.
@@ -103,21 +103,21 @@ impl TrustedCas {
         role: CertificateRole,
         now: i64,
     ) -> Result<(), CertificateValidationError> {
-        let name = || ca.certificate.subject.clone();
+        let ca_name = || ca.certificate.subject.clone();
         let list = match &ca.revocation {
             RevocationState::Missing => return Ok(()),
             RevocationState::Unusable(error) => {
                 let error = CrlError::Unusable(error.clone());
-                return Err(CertificateValidationError::UnusableCrl { ca: name(), cause: error });
+                return Err(CertificateValidationError::UnusableCrl { ca: ca_name(), cause: error });
             }
             RevocationState::List(list) => list,
         };
         if list.contains(&certificate.serial) {
-            return Err(CertificateValidationError::Revoked { role, ca: name() });
+            return Err(CertificateValidationError::Revoked { role, ca: ca_name() });
         }
         match list.next_update {
             Some(next) if next < now && self.expired_crl_policy == ExpiredCrlPolicy::Reject => {
-                Err(CertificateValidationError::UnusableCrl { ca: name(), cause: CrlError::Expired(next) })
+                Err(CertificateValidationError::UnusableCrl { ca: ca_name(), cause: CrlError::Expired(next) })
             }
             _ => Ok(()),
         }

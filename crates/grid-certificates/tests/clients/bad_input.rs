@@ -33,29 +33,38 @@ fn oversized_chain_is_rejected_without_parsing() {
 fn malformed_certificates_are_rejected() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
-    let key = |algorithm: &[&[u8]], bits: &[u8]| Some(sequence(&[&sequence(algorithm), &element(3, &[&[0], bits])]));
-    let rsa = |bytes: usize, exponent: &[u8]| {
+    let encode_key_info =
+        |algorithm: &[&[u8]], bits: &[u8]| Some(sequence(&[&sequence(algorithm), &element(3, &[&[0], bits])]));
+    let rsa_key_info = |bytes: usize, exponent: &[u8]| {
         let modulus = [&[0][..], &vec![0xff; bytes]].concat();
         let numbers = sequence(&[&element(2, &[&modulus]), &element(2, &[exponent])]);
-        key(&[&object_id("1.2.840.113549.1.1.1"), &[5, 0]], &numbers)
+        encode_key_info(&[&object_id("1.2.840.113549.1.1.1"), &[5, 0]], &numbers)
     };
-    let explicit_curve = key(&[&object_id("1.2.840.10045.2.1"), &sequence(&[&[2, 1, 1]])], &[4; 65]);
-    let twice = || extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]));
-    let normal = || user_certificate("/CN=Alice");
+    let explicit_curve = encode_key_info(&[&object_id("1.2.840.10045.2.1"), &sequence(&[&[2, 1, 1]])], &[4; 65]);
+    let alt_name_extension = || extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]));
+    let valid_certificate = || user_certificate("/CN=Alice");
     for (case, draft, message) in [
-        ("a key of 16,384 bits", CertificateBuilder { key_info: rsa(2048, &[3]), ..normal() }, "weak_key"),
-        ("a key of 512 bits", CertificateBuilder { key_info: rsa(64, &[3]), ..normal() }, "weak_key"),
-        ("a curve of its own", CertificateBuilder { key_info: explicit_curve, ..normal() }, "weak_key"),
-        ("an extension twice", normal().with(twice()).with(twice()), "malformed"),
-        ("an extension that is none", normal().with(extension("2.5.29.19", true, &[1])), "malformed"),
-        ("the end before the beginning", normal().valid("20270201000000Z", "20260101000000Z"), "expired"),
+        (
+            "a key of 16,384 bits",
+            CertificateBuilder { key_info: rsa_key_info(2048, &[3]), ..valid_certificate() },
+            "weak_key",
+        ),
+        (
+            "a key of 512 bits",
+            CertificateBuilder { key_info: rsa_key_info(64, &[3]), ..valid_certificate() },
+            "weak_key",
+        ),
+        ("a curve of its own", CertificateBuilder { key_info: explicit_curve, ..valid_certificate() }, "weak_key"),
+        ("an extension twice", valid_certificate().with(alt_name_extension()).with(alt_name_extension()), "malformed"),
+        ("an extension that is none", valid_certificate().with(extension("2.5.29.19", true, &[1])), "malformed"),
+        ("the end before the beginning", valid_certificate().valid("20270201000000Z", "20260101000000Z"), "expired"),
         // These are unusual, but identify their holder unambiguously.
-        ("an end in the year 9999", normal().valid("20260101000000Z", "99991231235959Z"), "in"),
-        ("a negative serial number", normal().serial(&[0x80]), "in"),
+        ("an end in the year 9999", valid_certificate().valid("20260101000000Z", "99991231235959Z"), "in"),
+        ("a negative serial number", valid_certificate().serial(&[0x80]), "in"),
     ] {
         assert_eq!(rejection_reason(&ca_dir, &[ca.issue(draft).der]), message, "{case}");
     }
-    let alice = ca.issue(normal()).der;
+    let alice = ca.issue(valid_certificate()).der;
     let endless = [&[0x30, 0x80][..], &alice[4..], &[0, 0]].concat();
     let longer = [&alice[..], &[0]].concat();
     for bad in [endless, longer, alice[..alice.len() - 1].to_vec(), Vec::new()] {

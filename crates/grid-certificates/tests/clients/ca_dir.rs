@@ -51,8 +51,8 @@ impl TestCaDir {
 
     /// Returns the findings, except those about missing revocation lists.
     pub fn findings(&self) -> Vec<String> {
-        let missing = |finding: &&CaFinding| !finding.text.contains("has no revocation list:");
-        self.load().findings().iter().filter(missing).map(ToString::to_string).collect()
+        let is_other_finding = |finding: &&CaFinding| !finding.text.contains("has no revocation list:");
+        self.load().findings().iter().filter(is_other_finding).map(ToString::to_string).collect()
     }
 }
 

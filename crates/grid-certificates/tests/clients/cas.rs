@@ -91,21 +91,21 @@ fn ca_cannot_sign_under_the_name_of_another_ca() {
 #[test]
 fn names_are_compared_by_text_not_by_encoding() {
     let key = crate::pki::new_key();
-    let spelled = |tag, text| {
+    let build_ca = |tag, text| {
         CertificateBuilder::new(name_with_tag(tag, text)).with(ca_extension(None)).with_key(&key).self_sign()
     };
-    let ca = spelled(PRINTABLE, "/C=IT/O=Test Grid/CN=Grid CA");
+    let ca = build_ca(PRINTABLE, "/C=IT/O=Test Grid/CN=Grid CA");
     let alice = ca.issue(user_certificate("/C=IT/O=Test Grid/CN=Alice"));
     for (tag, text) in [
         (UTF8, "/C=IT/O=Test Grid/CN=Grid CA"),
         (BMP, "/C=IT/O=Test Grid/CN=Grid CA"),
         (UTF8, "/C=IT/O= test  grid/CN=GRID CA"),
     ] {
-        assert!(TestCaDir::new(&[&spelled(tag, text)]).validate(&[&alice]).is_ok(), "{tag} {text}");
+        assert!(TestCaDir::new(&[&build_ca(tag, text)]).validate(&[&alice]).is_ok(), "{tag} {text}");
     }
     for text in ["/C=IT/O=TestGrid/CN=Grid CA", "/O=Test Grid/C=IT/CN=Grid CA", "/C=IT/O=Test Grid/CN=Grid CA/CN=1"] {
         let unknown = "unknown CA /C=IT/O=Test Grid/CN=Grid CA";
-        assert_eq!(TestCaDir::new(&[&spelled(UTF8, text)]).rejection_message(&[&alice]), unknown, "{text}");
+        assert_eq!(TestCaDir::new(&[&build_ca(UTF8, text)]).rejection_message(&[&alice]), unknown, "{text}");
     }
 }
 
@@ -116,16 +116,16 @@ fn validity_of_every_certificate_is_checked() {
     let new_ca =
         |(from, until)| CertificateBuilder::new(name("/CN=CA")).with(ca_extension(None)).valid(from, until).self_sign();
     let ca = root_ca("/CN=CA");
-    let alice = |(from, until)| ca.issue(user_certificate("/CN=Alice").valid(from, until));
+    let issue_alice = |(from, until)| ca.issue(user_certificate("/CN=Alice").valid(from, until));
     let ca_dir = TestCaDir::new(&[&ca]);
-    assert_eq!(ca_dir.rejection_message(&[&alice(past)]), "the certificate expired on 2027-01-10 00:00 UTC");
+    assert_eq!(ca_dir.rejection_message(&[&issue_alice(past)]), "the certificate expired on 2027-01-10 00:00 UTC");
     let early = "the certificate is not valid until 2027-01-16 00:00 UTC: are the clocks correct?";
-    assert_eq!(ca_dir.rejection_message(&[&alice(future)]), early);
+    assert_eq!(ca_dir.rejection_message(&[&issue_alice(future)]), early);
     // A few minutes of clock skew are tolerated.
-    assert!(ca_dir.validate(&[&alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
-    assert!(ca_dir.validate(&[&alice(("20270115080600Z", "20300101000000Z"))]).is_err());
+    assert!(ca_dir.validate(&[&issue_alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
+    assert!(ca_dir.validate(&[&issue_alice(("20270115080600Z", "20300101000000Z"))]).is_err());
     assert!(
-        ca_dir.validate(&[&alice(("20270115080200Z", "20270115080100Z"))]).is_err(),
+        ca_dir.validate(&[&issue_alice(("20270115080200Z", "20270115080100Z"))]).is_err(),
         "a certificate that expires before it becomes valid is rejected"
     );
 
@@ -133,7 +133,7 @@ fn validity_of_every_certificate_is_checked() {
     let old_ca_cert = old.issue(user_certificate("/CN=Alice"));
     let message = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
     assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&old_ca_cert]), message);
-    let proxy = alice(("20260101000000Z", "20300101000000Z"));
+    let proxy = issue_alice(("20260101000000Z", "20300101000000Z"));
     let proxy = (
         proxy.issue(
             CertificateBuilder::new(name("/CN=Alice/CN=1"))
@@ -158,23 +158,23 @@ fn renewed_ca_certificate_replaces_the_old_one() {
     let alice = old.issue(user_certificate("/CN=Alice"));
     let ca_dir = TestCaDir::new(&[&old]);
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let ends = |cas: &TrustedCas| cas.reports().map(|report| report.not_after).collect::<Vec<_>>();
+    let expiry_times = |cas: &TrustedCas| cas.reports().map(|report| report.not_after).collect::<Vec<_>>();
     // `voms-proxy-init2` also sends the root, in its old or its new version.
-    let judge = |now| {
+    let validate_chains = |now| {
         let cas = trust.trusted_cas();
         [&[&alice][..], &[&alice, &old], &[&alice, &new]]
             .map(|chain| cas.validate_client(&certificates(chain), now).is_ok())
     };
-    assert_eq!(ends(&trust.trusted_cas()), [seconds_after_now(3600)]);
-    assert_eq!((judge(NOW), judge(seconds_after_now(3601))), ([true; 3], [false; 3]));
+    assert_eq!(expiry_times(&trust.trusted_cas()), [seconds_after_now(3600)]);
+    assert_eq!((validate_chains(NOW), validate_chains(seconds_after_now(3601))), ([true; 3], [false; 3]));
     ca_dir.write("ca0.0", &new.der);
     trust.refresh(seconds_after_now(3601)).unwrap().unwrap();
-    assert_eq!(ends(&trust.trusted_cas()), [seconds_after_now(93_456_000)]);
-    assert_eq!(judge(seconds_after_now(3601)), [true; 3]);
+    assert_eq!(expiry_times(&trust.trusted_cas()), [seconds_after_now(93_456_000)]);
+    assert_eq!(validate_chains(seconds_after_now(3601)), [true; 3]);
     // If both are installed, the valid one is used.
     ca_dir.write("ca0.1", &old.der);
     trust.refresh(seconds_after_now(3601)).unwrap().unwrap();
-    assert_eq!((ends(&trust.trusted_cas()).len(), judge(seconds_after_now(3601))), (1, [true; 3]));
+    assert_eq!((expiry_times(&trust.trusted_cas()).len(), validate_chains(seconds_after_now(3601))), (1, [true; 3]));
 }
 
 #[test]
@@ -191,8 +191,8 @@ fn extended_key_usage_is_enforced() {
     ] {
         let host = [ca.issue(user_certificate("/CN=voms.example").with(extended_key_usage(purpose))).der];
         let client = cas.validate_client(&host, NOW).map(drop).map_err(|error| error.to_string());
-        let error = || "the certificate was not issued for client authentication".to_owned();
-        assert_eq!(client, if as_client { Ok(()) } else { Err(error()) }, "{purpose:?}");
+        let purpose_error = || "the certificate was not issued for client authentication".to_owned();
+        assert_eq!(client, if as_client { Ok(()) } else { Err(purpose_error()) }, "{purpose:?}");
         assert_eq!(cas.validate_host(&host, NOW).is_ok(), as_host, "{purpose:?}");
     }
     let new_ca = ca.issue(CertificateBuilder::new(name("/CN=Lower CA")).with(ca_extension(None)));
@@ -222,15 +222,15 @@ fn certificate_signed_by_a_non_ca_is_rejected() {
 fn unknown_critical_extensions_are_rejected() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
-    let with = |id, critical, value: &[u8]| {
+    let issue_with_extension = |id, critical, value: &[u8]| {
         ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(id, critical, value)))
     };
     let policies = b"\x30\x05\x30\x03\x06\x01\x2a";
     assert!(
-        ca_dir.validate(&[&with("2.5.29.32", true, policies)]).is_ok(),
+        ca_dir.validate(&[&issue_with_extension("2.5.29.32", true, policies)]).is_ok(),
         "a critical certificate policies extension is accepted, because grid CAs use it"
     );
-    assert!(ca_dir.validate(&[&with("1.2.3.4", false, b"\x05\x00")]).is_ok());
+    assert!(ca_dir.validate(&[&issue_with_extension("1.2.3.4", false, b"\x05\x00")]).is_ok());
     let message = "the certificate has an unknown critical extension (1.2.3.4)";
-    assert_eq!(ca_dir.rejection_message(&[&with("1.2.3.4", true, b"\x05\x00")]), message);
+    assert_eq!(ca_dir.rejection_message(&[&issue_with_extension("1.2.3.4", true, b"\x05\x00")]), message);
 }

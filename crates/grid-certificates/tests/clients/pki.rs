@@ -50,7 +50,7 @@ pub fn object_id(text: &str) -> Vec<u8> {
 
 /// Encodes a name such as `/C=IT/O=Lab/CN=Mira+emailAddress=mira@lab.example`, using `tag` for its strings.
 pub fn name_with_tag(tag: u8, text: &str) -> Vec<u8> {
-    let attribute = |part: &str| {
+    let encode_attribute = |part: &str| {
         let (keyword, value) = part.split_once('=').unwrap();
         let (id, tag) = match keyword {
             "C" => ("2.5.4.6", tag),
@@ -67,10 +67,13 @@ pub fn name_with_tag(tag: u8, text: &str) -> Vec<u8> {
         };
         sequence(&[&object_id(id), &element(tag, &[&value])])
     };
-    let relative = |part: &str| {
-        element(0x31, &part.split('+').map(attribute).collect::<Vec<_>>().iter().map(|a| &a[..]).collect::<Vec<_>>())
+    let encode_rdn = |part: &str| {
+        element(
+            0x31,
+            &part.split('+').map(encode_attribute).collect::<Vec<_>>().iter().map(|a| &a[..]).collect::<Vec<_>>(),
+        )
     };
-    let parts: Vec<_> = text.split('/').filter(|part| !part.is_empty()).map(relative).collect();
+    let parts: Vec<_> = text.split('/').filter(|part| !part.is_empty()).map(encode_rdn).collect();
     sequence(&parts.iter().map(|part| &part[..]).collect::<Vec<_>>())
 }
 
@@ -217,16 +220,24 @@ impl CertificateHolder {
     /// Issues a revocation list. `next` may be empty.
     pub fn revocation_list(&self, issued: &str, next: &str, revoked: &[Vec<u8>], extensions: &[Vec<u8>]) -> Vec<u8> {
         let algorithm = sequence(&[&object_id(ECDSA_WITH_SHA256)]);
-        let time = |time: &str| if time.is_empty() { Vec::new() } else { element(0x18, &[time.as_bytes()]) };
-        let entry = |serial: &Vec<u8>| sequence(&[&element(2, &[serial]), &time("20260601000000Z")]);
-        let entries = revoked.iter().map(entry).collect::<Vec<_>>().concat();
+        let encode_time = |time: &str| if time.is_empty() { Vec::new() } else { element(0x18, &[time.as_bytes()]) };
+        let encode_entry = |serial: &Vec<u8>| sequence(&[&element(2, &[serial]), &encode_time("20260601000000Z")]);
+        let entries = revoked.iter().map(encode_entry).collect::<Vec<_>>().concat();
         let entries = if revoked.is_empty() { Vec::new() } else { sequence(&[&entries]) };
         let extensions = match extensions {
             [] => Vec::new(),
             some => element(0xa0, &[&sequence(&[&some.concat()])]),
         };
         let version: &[u8] = if extensions.is_empty() { &[] } else { &[2, 1, 1] };
-        let signed = sequence(&[version, &algorithm, &self.subject, &time(issued), &time(next), &entries, &extensions]);
+        let signed = sequence(&[
+            version,
+            &algorithm,
+            &self.subject,
+            &encode_time(issued),
+            &encode_time(next),
+            &entries,
+            &extensions,
+        ]);
         sign_der(&self.key, &signed, &algorithm)
     }
 }

@@ -64,12 +64,12 @@ fn path_lengths_limit_the_proxies_below() {
 #[test]
 fn invalid_proxy_is_rejected_with_a_reason() {
     let Fixture { ca, alice, ca_dir } = fixture();
-    let usage = |bits| extension("2.5.29.15", true, &[3, 2, 0, bits]);
-    let information = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
+    let key_usage = |bits| extension("2.5.29.15", true, &[3, 2, 0, bits]);
+    let proxy_info_extension = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
     let inherit_all = sequence(&[&object_id(INHERIT_ALL)]);
     let with_policy = sequence(&[&sequence(&[&object_id(INHERIT_ALL), &element(4, &[b"x"])])]);
     for (extensions, message) in [
-        (vec![information(false, &sequence(&[&inherit_all]))], "the proxy information is not critical"),
+        (vec![proxy_info_extension(false, &sequence(&[&inherit_all]))], "the proxy information is not critical"),
         (
             vec![full_proxy_info(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
             "it has alternative names",
@@ -79,14 +79,14 @@ fn invalid_proxy_is_rejected_with_a_reason() {
             "it has alternative names",
         ),
         (vec![full_proxy_info(), ca_extension(None)], "it is marked as a CA certificate"),
-        (vec![full_proxy_info(), usage(0x04)], "its key usage is not valid for a proxy"),
-        (vec![full_proxy_info(), usage(0x84)], "its key usage is not valid for a proxy"),
+        (vec![full_proxy_info(), key_usage(0x04)], "its key usage is not valid for a proxy"),
+        (vec![full_proxy_info(), key_usage(0x84)], "its key usage is not valid for a proxy"),
         (
             vec![full_proxy_info(), extended_key_usage(&["1.3.6.1.5.5.7.3.1"])],
             "it is not valid for client authentication",
         ),
         (vec![full_proxy_info(), extension("1.2.3", true, &[5, 0])], "it has an unknown critical extension"),
-        (vec![information(true, &with_policy)], "it has a policy although its policy language allows none"),
+        (vec![proxy_info_extension(true, &with_policy)], "it has a policy although its policy language allows none"),
         (
             vec![proxy_cert_info("1.3.6.1.5.5.7.21.2", None)],
             "it is an independent proxy, which has none of its issuer's permissions",
@@ -100,11 +100,11 @@ fn invalid_proxy_is_rejected_with_a_reason() {
         );
         assert_eq!(prefix.reason(), "proxy");
     }
-    assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), usage(0x80)]), &alice]).is_ok());
+    assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), key_usage(0x80)]), &alice]).is_ok());
     let ca_proxy = ca.proxy(&[full_proxy_info()]);
     assert!(ca_dir.rejection_message(&[&ca_proxy, &ca]).ends_with("it was signed by a CA"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
-        let message = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
+        let message = ca_dir.rejection_message(&[&alice.proxy(&[proxy_info_extension(true, bad)]), &alice]);
         assert_eq!(
             message,
             "certificate 1 of the presented chain cannot be parsed: its proxy information cannot be parsed"
@@ -132,27 +132,27 @@ fn a_proxy_is_named_after_its_issuer() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
     let mira = ca.issue(user_certificate("/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example"));
-    let proxy = |subject: Vec<u8>, issuer: Option<Vec<u8>>| {
+    let issue_proxy = |subject: Vec<u8>, issuer: Option<Vec<u8>>| {
         mira.issue(CertificateBuilder { issuer, ..CertificateBuilder::new(subject).with(full_proxy_info()) })
     };
     let proper = "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=1";
-    assert!(ca_dir.validate(&[&proxy(name(proper), None), &mira]).is_ok());
+    assert!(ca_dir.validate(&[&issue_proxy(name(proper), None), &mira]).is_ok());
     // Java encodes the strings differently.
-    assert!(ca_dir.validate(&[&proxy(name_with_tag(PRINTABLE, proper), None), &mira]).is_ok());
+    assert!(ca_dir.validate(&[&issue_proxy(name_with_tag(PRINTABLE, proper), None), &mira]).is_ok());
     let joined = "/O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example";
-    let message = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
+    let message = ca_dir.rejection_message(&[&issue_proxy(name(&format!("{joined}/CN=1")), None), &mira]);
     assert_eq!(
         message,
         "the proxy certificate /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example/CN=1 is rejected: its subject should be \
          /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=…"
     );
-    let message = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
+    let message = ca_dir.rejection_message(&[&issue_proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
     let names = "its stated issuer is /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example, but it was signed by \
                  /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example";
     assert!(message.ends_with(names), "{message}");
     for subject in ["/O=Lab/CN=Bob/CN=1", "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example", "/CN=1"] {
         assert_eq!(
-            ca_dir.validate(&[&proxy(name_with_tag(UTF8, subject), None), &mira]).unwrap_err().reason(),
+            ca_dir.validate(&[&issue_proxy(name_with_tag(UTF8, subject), None), &mira]).unwrap_err().reason(),
             "proxy",
             "{subject}"
         );
@@ -172,13 +172,13 @@ fn key_identifiers_may_be_missing_or_empty() {
 #[test]
 fn attribute_certificates_in_proxies_are_returned_unparsed() {
     let Fixture { alice, ca_dir, .. } = fixture();
-    let attributes =
+    let attributes_extension =
         |certificates: &[&[u8]]| extension("1.3.6.1.4.1.8005.100.100.5", false, &sequence(&[&sequence(certificates)]));
     let one = sequence(&[b"\x05\x00"]);
     let two = sequence(&[b"\x02\x01\x02"]);
     let three = sequence(&[b"\x02\x01\x03"]);
-    let first = alice.proxy(&[full_proxy_info(), attributes(&[&three])]);
-    let second = first.proxy(&[full_proxy_info(), attributes(&[&one, &two])]);
+    let first = alice.proxy(&[full_proxy_info(), attributes_extension(&[&three])]);
+    let second = first.proxy(&[full_proxy_info(), attributes_extension(&[&one, &two])]);
     let validated = ca_dir.validate(&[&second, &first, &alice]).unwrap();
     assert_eq!(validated.attribute_certificates, [vec![one, two], vec![three]]);
 }

@@ -109,7 +109,7 @@ fn unusable_crl_affects_only_its_own_ca() {
     let (alice, _) = alice_and_bob(&ca);
     let (also, _) = alice_and_bob(&other);
     let complete = ca.revocation_list(ISSUED, NEXT, &[vec![9]], &[]);
-    let scope =
+    let scoped_crl =
         |value: &[u8]| ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.28", true, &sequence(&[value]))]);
     let namesake = root_ca("/CN=CA");
     for (list, expected) in [
@@ -117,8 +117,8 @@ fn unusable_crl_affects_only_its_own_ca() {
         (Vec::new(), "it cannot be parsed or is truncated"),
         (b"<html>404</html>".to_vec(), "it cannot be parsed or is truncated"),
         (namesake.revocation_list(ISSUED, NEXT, &[], &[]), "it was not signed by the CA"),
-        (scope(&[0x82, 1, 0xff]), "it covers only some certificates"),
-        (scope(&[0x84, 1, 0xff]), "it covers only some certificates"),
+        (scoped_crl(&[0x82, 1, 0xff]), "it covers only some certificates"),
+        (scoped_crl(&[0x84, 1, 0xff]), "it covers only some certificates"),
         (
             ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.27", true, &[2, 1, 1])]),
             "it covers only some certificates",
@@ -140,8 +140,8 @@ fn unusable_crl_affects_only_its_own_ca() {
     }
     // These lists cover all certificates that matter here.
     for list in [
-        scope(&[0x81, 1, 0xff]),
-        scope(&element(0xa0, &[b"\xa0\x03\x86\x01x"])),
+        scoped_crl(&[0x81, 1, 0xff]),
+        scoped_crl(&element(0xa0, &[b"\xa0\x03\x86\x01x"])),
         ca.revocation_list(ISSUED, "", &[], &[]),
     ] {
         let ca_dir = TestCaDir::new(&[&ca]);

@@ -24,8 +24,9 @@ pub struct OutgoingEmail<'a> {
 
 impl OutgoingEmail<'_> {
     pub(super) fn build_message(&self, from: &Mailbox) -> Result<Message, EmailDeliveryError> {
-        let rejected = |reason: String| EmailDeliveryError::Rejected(reason);
-        let to = parse_address(self.to).ok_or_else(|| rejected(format!("{} is not a valid email address", self.to)))?;
+        let rejection = |reason: String| EmailDeliveryError::Rejected(reason);
+        let to =
+            parse_address(self.to).ok_or_else(|| rejection(format!("{} is not a valid email address", self.to)))?;
         let builder = Message::builder()
             .from(from.clone())
             .to(Mailbox::new(None, to))
@@ -42,7 +43,7 @@ impl OutgoingEmail<'_> {
         } else {
             builder.multipart(MultiPart::alternative_plain_html(self.text.to_owned(), self.html.to_owned()))
         };
-        message.map_err(|error| rejected(error.to_string()))
+        message.map_err(|error| rejection(error.to_string()))
     }
 }
 

@@ -161,10 +161,10 @@ impl SmtpClient {
         let build = move || {
             let builder = TlsParameters::builder(host);
             let Some(file) = file else { return builder.build().map_err(|error| describe_error(&error)) };
-            let failed = |reason: String| format!("{}: {reason}", file.display());
-            let pem = std::fs::read(&file).map_err(|error: io::Error| failed(error.to_string()))?;
-            let ca = Certificate::from_pem(&pem).map_err(|error| failed(describe_error(&error)))?;
-            builder.add_root_certificate(ca).build().map_err(|error| failed(describe_error(&error)))
+            let file_error = |reason: String| format!("{}: {reason}", file.display());
+            let pem = std::fs::read(&file).map_err(|error: io::Error| file_error(error.to_string()))?;
+            let ca = Certificate::from_pem(&pem).map_err(|error| file_error(describe_error(&error)))?;
+            builder.add_root_certificate(ca).build().map_err(|error| file_error(describe_error(&error)))
         };
         let built = tokio::task::spawn_blocking(build)
             .await

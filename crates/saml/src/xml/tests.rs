@@ -69,12 +69,12 @@ fn malformed_xml_is_rejected() {
 
 #[test]
 fn xml_that_exceeds_a_limit_is_rejected() {
-    let many =
+    let many_attributes =
         |name: &str| (0..200).fold(String::new(), |mut all, n| write!(all, " {name}{n}='1'").map(|()| all).unwrap());
     for input in [
         "<a>".repeat(65),
-        format!("<a{}/>", many("b")),
-        format!("<a{}/>", many("xmlns:b")),
+        format!("<a{}/>", many_attributes("b")),
+        format!("<a{}/>", many_attributes("xmlns:b")),
         format!("<a xmlns='{}'/>", "x".repeat(257)),
         format!("<a>{}</a>", "<b/>".repeat(10_001)),
         format!("<a>{}</a>", "x".repeat(5 << 20)),

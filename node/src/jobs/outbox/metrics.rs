@@ -67,11 +67,11 @@ impl OutboxMetrics {
     /// zero.
     pub(in crate::jobs) fn set_counts(&self, counted: &BTreeMap<MessageKind, OutboxCounts>, email_stuck: bool) {
         self.email_stuck.set(i64::from(email_stuck));
-        let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let to_i64 = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         for kind in MessageKind::ALL {
             let counts = counted.get(kind).copied().unwrap_or_default();
-            self.waiting.with_label_values(&[kind.name()]).set(number(counts.waiting));
-            self.in_doubt.with_label_values(&[kind.name()]).set(number(counts.in_doubt));
+            self.waiting.with_label_values(&[kind.name()]).set(to_i64(counts.waiting));
+            self.in_doubt.with_label_values(&[kind.name()]).set(to_i64(counts.in_doubt));
         }
     }
 

@@ -83,7 +83,7 @@ mod tests {
         let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Items>()]);
         let mira = "mira".to_owned();
         let item = ("mira".to_owned(), 1);
-        let holds = || store.kv().dump().iter().any(|(_, key, _)| key.windows(4).any(|part| part == b"mira"));
+        let contains_name = || store.kv().dump().iter().any(|(_, key, _)| key.windows(4).any(|part| part == b"mira"));
         let run = |f: &dyn Fn(&mut Tx<'_>)| {
             store
                 .run(|tx| {
@@ -108,12 +108,12 @@ mod tests {
         );
 
         run(&|tx| assert!(tx.delete::<Items>(&item).unwrap()));
-        assert!(holds(), "the epoch and the marker must remain");
+        assert!(contains_name(), "the epoch and the marker must remain");
         run(&|tx| {
             tx.forget_set::<ItemsByOwner>(&mira).unwrap();
             tx.forget_marker::<RevocationMarker>(&item);
         });
-        assert!(!holds());
+        assert!(!contains_name());
         run(&|tx| tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap());
         assert_eq!(
             store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(),

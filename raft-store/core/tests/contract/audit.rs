@@ -36,10 +36,10 @@ fn each_chain_counts_its_own_events_and_a_conflicted_attempt_writes_none() {
     replica.apply_one(&with_timestamp(&first, 1_000));
     let before = replica.kv.dump();
     replica.apply_one(&with_timestamp(&second, 1_000));
-    let audit = |dump: Vec<(raft_store_core::Keyspace, Vec<u8>, Vec<u8>)>| {
+    let audit_rows = |dump: Vec<(raft_store_core::Keyspace, Vec<u8>, Vec<u8>)>| {
         dump.into_iter().filter(|(_, key, _)| key.first() == Some(&6)).collect::<Vec<_>>()
     };
-    assert_eq!(audit(replica.kv.dump()), audit(before));
+    assert_eq!(audit_rows(replica.kv.dump()), audit_rows(before));
     let (events, other) =
         replica.with_view(0, |view| Ok((view.audit_events(REALM, 1, 9)?, view.audit_events("other", 1, 9)?)));
     assert_eq!(events.iter().map(|event| (event.number, event.index)).collect::<Vec<_>>(), [(1, Revision(1))]);

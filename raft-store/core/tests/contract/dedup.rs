@@ -81,25 +81,25 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     };
     let mut steady = Replica::new();
     let mut log = Vec::new();
-    let mut at = |number: u64, stamp: u64, deadline: u64| {
+    let mut apply_at = |number: u64, stamp: u64, deadline: u64| {
         let entry = steady.build_entry(number, 0, deadline, write(number));
         log.push(Some(with_timestamp(&entry, stamp)));
         steady.apply(&log[log.len() - 1..]).unwrap().remove(0).unwrap()
     };
     for number in 0..count {
-        at(number, 1_000 + number, 30_000);
+        apply_at(number, 1_000 + number, 30_000);
     }
     let retained_until = 1_000 + OUTCOME_RETENTION_MS + OUTCOME_PURGE_STEP as u64 - 1;
-    assert!(at(0, retained_until, 30_000).duplicate, "the outcome is kept for the whole retention period");
-    at(count, retained_until + 1, u64::MAX);
-    let again = at(0, retained_until + 2, 30_000);
+    assert!(apply_at(0, retained_until, 30_000).duplicate, "the outcome is kept for the whole retention period");
+    apply_at(count, retained_until + 1, u64::MAX);
+    let again = apply_at(0, retained_until + 2, 30_000);
     assert_eq!(
         (again.verdict, again.duplicate),
         (ApplyVerdict::Late, false),
         "the outcome is purged, and a resend is rejected as late"
     );
     for number in count + 1..count + 9 {
-        at(number, 10 * retained_until + number, u64::MAX);
+        apply_at(number, 10 * retained_until + number, u64::MAX);
     }
     assert!(steady.outcomes.len() < OUTCOME_PURGE_STEP);
 

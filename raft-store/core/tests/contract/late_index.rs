@@ -75,11 +75,11 @@ impl Fixture {
 
     /// Reads the index both as a set and by a scan, and returns the common result or the error.
     fn find_by_colour(&self, colour: u32) -> Result<Vec<u32>, AbortError> {
-        let numbers = |records: Vec<StoredRecord<Shirts>>| records.iter().map(|record| record.key).collect::<Vec<_>>();
+        let to_keys = |records: Vec<StoredRecord<Shirts>>| records.iter().map(|record| record.key).collect::<Vec<_>>();
         let (guarded, _) = self.replica.evaluate(0, NOW, NOW, |tx| tx.all::<ShirtsOfColour>(&colour))?;
         let scanned = self.replica.with_view(NOW, |view| Ok(view.scan_index::<ByColour>(&colour)))?;
-        let guarded = numbers(guarded);
-        assert_eq!(guarded, numbers(scanned));
+        let guarded = to_keys(guarded);
+        assert_eq!(guarded, to_keys(scanned));
         Ok(guarded)
     }
 }

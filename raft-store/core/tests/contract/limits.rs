@@ -26,32 +26,32 @@ fn is_too_large(f: impl FnOnce(&mut Tx<'_>)) -> bool {
 
 #[test]
 fn a_transaction_has_limits() {
-    let guards = |count: usize| {
+    let add_guards = |count: usize| {
         move |tx: &mut Tx<'_>| {
             for number in 0..u32::try_from(count).unwrap() {
                 tx.marker::<WideMarker>(&number).unwrap();
             }
         }
     };
-    assert!(!is_too_large(guards(MAX_GUARDS)));
-    assert!(is_too_large(guards(MAX_GUARDS + 1)));
-    let mutations = |count: usize| {
+    assert!(!is_too_large(add_guards(MAX_GUARDS)));
+    assert!(is_too_large(add_guards(MAX_GUARDS + 1)));
+    let add_mutations = |count: usize| {
         move |tx: &mut Tx<'_>| {
             for number in 0..u32::try_from(count).unwrap() {
                 tx.touch::<WideMarker>(&number);
             }
         }
     };
-    assert!(!is_too_large(mutations(MAX_MUTATIONS)));
-    assert!(is_too_large(mutations(MAX_MUTATIONS + 1)));
-    let bytes = |count: usize| {
+    assert!(!is_too_large(add_mutations(MAX_MUTATIONS)));
+    assert!(is_too_large(add_mutations(MAX_MUTATIONS + 1)));
+    let write_bytes = |count: usize| {
         move |tx: &mut Tx<'_>| {
             let row = Account { email: "x".repeat(count / 2), ..Account::default() };
             tx.insert::<Accounts>(key(1), row).unwrap().unwrap();
         }
     };
-    assert!(!is_too_large(bytes(MAX_ENTRY_BYTES / 2)));
-    assert!(is_too_large(bytes(MAX_ENTRY_BYTES)));
+    assert!(!is_too_large(write_bytes(MAX_ENTRY_BYTES / 2)));
+    assert!(is_too_large(write_bytes(MAX_ENTRY_BYTES)));
 }
 
 fn replica_at_level_zero() -> Replica {

@@ -50,11 +50,11 @@ impl Model {
     /// Returns the live records. Expiry is checked at the commit timestamp for other transactions' records, and at the
     /// evaluation time for this transaction's own.
     fn live_rows(&self) -> impl Iterator<Item = AccountRow> + '_ {
-        let at = |revision| if revision == u64::MAX { self.now } else { self.timestamp };
+        let time_for = |revision| if revision == u64::MAX { self.now } else { self.timestamp };
         let live = self
             .accounts
             .iter()
-            .filter(move |(_, (row, revision))| row.expires_ms.is_none_or(|expires| at(*revision) < expires));
+            .filter(move |(_, (row, revision))| row.expires_ms.is_none_or(|expires| time_for(*revision) < expires));
         live.map(|(number, (row, revision))| (key(*number), row.clone(), *revision))
     }
 }
@@ -96,21 +96,21 @@ impl ScriptTarget for Model {
         self.put(number, row)
     }
     fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
-        let other = |existing: Option<AccountRow>| existing.is_some_and(|existing| existing.0.1 != number);
-        if other(self.find_email(&row.email)?) {
+        let is_other_account = |existing: Option<AccountRow>| existing.is_some_and(|existing| existing.0.1 != number);
+        if is_other_account(self.find_email(&row.email)?) {
             return Ok(Err(ByEmail::NAME));
         }
         for alias in &row.aliases {
-            if other(self.find_alias(alias)?) {
+            if is_other_account(self.find_alias(alias)?) {
                 return Ok(Err(ByAlias::NAME));
             }
         }
         // Any other record with one of these unique keys has expired, and is removed.
-        let clash = |existing: &Account| {
+        let has_conflict = |existing: &Account| {
             (!row.email.is_empty() && existing.email == row.email)
                 || existing.aliases.iter().any(|item| row.aliases.contains(item))
         };
-        self.accounts.retain(|_, (existing, _)| !clash(existing));
+        self.accounts.retain(|_, (existing, _)| !has_conflict(existing));
         self.accounts.insert(number, (row, u64::MAX));
         Ok(Ok(()))
     }

@@ -55,13 +55,13 @@ fn observer_is_notified_once_and_only_of_committed_events() {
         Box::new(move |commit| sink.lock().push((commit, events)))
     })));
     let run = |decision: TxDecision<()>, event: Option<&str>| {
-        let step = |tx: &mut Tx<'_>| {
+        let run_step = |tx: &mut Tx<'_>| {
             if let Some(event) = event {
                 tx.audit(&AuditChain::Realm("vo".to_owned()), EncodedEvent(event.into()));
             }
             Ok(decision)
         };
-        poll_ready(store.transact(&StoreRequest::new("test"), step)).unwrap();
+        poll_ready(store.transact(&StoreRequest::new("test"), run_step)).unwrap();
         std::mem::take(&mut *notified.lock())
     };
     assert_eq!(run(TxDecision::Commit(()), Some("a")), [(Revision(1), vec![("vo".to_owned(), b"a".to_vec())])]);

@@ -41,7 +41,7 @@ fn guards() -> impl Strategy<Value = Option<guard::Kind>> {
 }
 
 fn mutations() -> impl Strategy<Value = Option<mutation::Kind>> {
-    let chains = || prop_oneof![Just(REALM.to_owned()), Just(String::new()), Just("other".to_owned())];
+    let any_chain = || prop_oneof![Just(REALM.to_owned()), Just(String::new()), Just("other".to_owned())];
     prop_oneof![
         (keys(), bytes(), prop_oneof![Just(0), 1..3_000_u64, Just(u64::MAX)])
             .prop_map(|(key, fields, expires_ms)| Some(mutation::Kind::Put(Put { key, fields, expires_ms }))),
@@ -55,7 +55,7 @@ fn mutations() -> impl Strategy<Value = Option<mutation::Kind>> {
             }
         ),
         (0..4_u32).prop_map(|level| Some(mutation::Kind::Level(level))),
-        (chains(), 0..4_u64, prop_oneof![0..6_u64, Just(u64::MAX)], bytes()).prop_map(
+        (any_chain(), 0..4_u64, prop_oneof![0..6_u64, Just(u64::MAX)], bytes()).prop_map(
             |(chain, from, through, checkpoint)| {
                 Some(mutation::Kind::AuditPrune(AuditPrune {
                     chain,
@@ -65,7 +65,7 @@ fn mutations() -> impl Strategy<Value = Option<mutation::Kind>> {
                 }))
             }
         ),
-        (chains(), any::<u64>())
+        (any_chain(), any::<u64>())
             .prop_map(|(chain, number)| Some(mutation::Kind::AuditErase(AuditErase { chain, number }))),
         Just(None),
     ]

@@ -129,17 +129,17 @@ fn listing_continues_after_its_cursor_and_stays_in_its_realm() {
         }
         Ok(())
     });
-    let page = |after: Option<(&str, u8)>, limit: usize| {
+    let read_page = |after: Option<(&str, u8)>, limit: usize| {
         let after = after.map(|(realm, number)| (realm.to_owned(), number));
         let rows = replica.with_view(0, |view| view.scan::<Accounts>(&(REALM.to_owned(),), after.as_ref(), limit));
         rows.into_iter().map(|record| format!("{}{}", record.key.0, record.key.1)).collect::<Vec<_>>()
     };
-    assert_eq!(page(None, 2), ["r1", "r2"]);
-    assert_eq!(page(Some(("r", 2)), 2), ["r3"]);
-    assert_eq!(page(Some(("r", 3)), 2), [""; 0]);
-    assert_eq!(page(Some(("q", 0)), 9), ["r1", "r2", "r3"], "a cursor of an earlier realm");
-    assert_eq!(page(Some(("s", 0)), 9), [""; 0], "a cursor of a later realm");
-    assert_eq!(page(None, 0), [""; 0]);
+    assert_eq!(read_page(None, 2), ["r1", "r2"]);
+    assert_eq!(read_page(Some(("r", 2)), 2), ["r3"]);
+    assert_eq!(read_page(Some(("r", 3)), 2), [""; 0]);
+    assert_eq!(read_page(Some(("q", 0)), 9), ["r1", "r2", "r3"], "a cursor of an earlier realm");
+    assert_eq!(read_page(Some(("s", 0)), 9), [""; 0], "a cursor of a later realm");
+    assert_eq!(read_page(None, 0), [""; 0]);
 }
 
 #[test]
@@ -153,21 +153,21 @@ fn index_listing_continues_after_its_cursor_and_skips_expired_records() {
         }
         Ok(())
     });
-    let page = |after: Option<(&str, u32, u8)>, limit: usize| {
+    let read_page = |after: Option<(&str, u32, u8)>, limit: usize| {
         let after = after.map(|(realm, group, number)| ((realm.to_owned(), group), (realm.to_owned(), number)));
         let after = after.as_ref().map(|(found_by, record)| (found_by, record));
         let realm = (REALM.to_owned(),);
         let rows = replica.with_view(2_000, |view| view.page_index::<ByGroup>(&realm, after, limit));
         rows.into_iter().map(|item| item.key.1).collect::<Vec<_>>()
     };
-    assert_eq!(page(None, 9), [2, 3, 1], "in the order of the index");
-    assert_eq!(page(None, 1), [2]);
-    assert_eq!(page(Some(("r", 2, 2)), 9), [3, 1], "the page continues within the same index key");
-    assert_eq!(page(Some(("r", 2, 3)), 9), [1]);
-    assert!(page(Some(("r", 3, 1)), 9).is_empty());
-    assert_eq!(page(Some(("q", 9, 9)), 9), [2, 3, 1], "a cursor of an earlier realm");
-    assert!(page(Some(("s", 0, 0)), 9).is_empty(), "a cursor of a later realm");
-    assert!(page(None, 0).is_empty());
+    assert_eq!(read_page(None, 9), [2, 3, 1], "in the order of the index");
+    assert_eq!(read_page(None, 1), [2]);
+    assert_eq!(read_page(Some(("r", 2, 2)), 9), [3, 1], "the page continues within the same index key");
+    assert_eq!(read_page(Some(("r", 2, 3)), 9), [1]);
+    assert!(read_page(Some(("r", 3, 1)), 9).is_empty());
+    assert_eq!(read_page(Some(("q", 9, 9)), 9), [2, 3, 1], "a cursor of an earlier realm");
+    assert!(read_page(Some(("s", 0, 0)), 9).is_empty(), "a cursor of a later realm");
+    assert!(read_page(None, 0).is_empty());
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn a_member_inserted_after_the_count_is_no_phantom() {
 
 fn assert_no_phantom(count: fn(&mut Tx<'_>) -> Result<usize, AbortError>) {
     let mut replica = Replica::new();
-    let first_of_group = |number: u8| {
+    let insert_if_empty = |number: u8| {
         move |tx: &mut Tx<'_>| {
             let empty = count(tx)? == 0;
             if empty {
@@ -95,25 +95,25 @@ fn assert_no_phantom(count: fn(&mut Tx<'_>) -> Result<usize, AbortError>) {
             Ok(empty)
         }
     };
-    let first_entry = replica.build_entry(1, 1_000, 2_000, first_of_group(1));
-    let two = replica.build_entry(2, 1_000, 2_000, first_of_group(2));
+    let first_entry = replica.build_entry(1, 1_000, 2_000, insert_if_empty(1));
+    let two = replica.build_entry(2, 1_000, 2_000, insert_if_empty(2));
     assert_eq!(replica.apply_one(&with_timestamp(&first_entry, 1_000)).verdict, ApplyVerdict::Committed);
     assert!(matches!(replica.apply_one(&with_timestamp(&two, 1_000)).verdict, ApplyVerdict::Conflict(_)));
-    assert!(!replica.commit(3, 1_000, first_of_group(2)).0);
+    assert!(!replica.commit(3, 1_000, insert_if_empty(2)).0);
 }
 
 #[test]
 fn moving_a_member_in_or_out_changes_the_set() {
     let mut replica = Replica::new();
     replica.commit(1, 1_000, |tx| tx.insert::<Accounts>(key(1), Account { group: 7, ..Account::default() })).0.unwrap();
-    let count = |tx: &mut Tx<'_>| Ok(tx.all::<InGroup>(&(REALM.to_owned(), 7))?.len());
+    let count_members = |tx: &mut Tx<'_>| Ok(tx.all::<InGroup>(&(REALM.to_owned(), 7))?.len());
     let changes: [fn(&mut Tx<'_>) -> bool; 3] = [
         |tx| tx.put::<Accounts>(key(1), Account { group: 8, ..Account::default() }).unwrap().is_ok(),
         |tx| tx.put::<Accounts>(key(1), Account { group: 7, ..Account::default() }).unwrap().is_ok(),
         |tx| tx.delete::<Accounts>(&key(1)).unwrap(),
     ];
     for (number, change) in (10..).step_by(2).zip(changes) {
-        let scanned = replica.build_entry(number, 1_000, 2_000, count);
+        let scanned = replica.build_entry(number, 1_000, 2_000, count_members);
         assert!(replica.commit(number + 1, 1_000, |tx| Ok(change(tx))).0);
         assert!(
             matches!(replica.apply_one(&with_timestamp(&scanned, 1_000)).verdict, ApplyVerdict::Conflict(_)),

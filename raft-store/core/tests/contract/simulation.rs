@@ -40,15 +40,15 @@ pub(crate) enum SimulationStep {
 }
 
 pub(crate) fn steps() -> impl Strategy<Value = Vec<SimulationStep>> {
-    let origin = || 0..ORIGINS;
+    let any_origin = || 0..ORIGINS;
     let step = prop_oneof![
-        6 => (origin(), -20i8..20, 0u8..120, script())
+        6 => (any_origin(), -20i8..20, 0u8..120, script())
             .prop_map(|(origin, skew, within, script)| SimulationStep::Evaluate { origin, skew, within, script }),
         4 => any::<prop::sample::Index>().prop_map(SimulationStep::Deliver),
         4 => Just(SimulationStep::DeliverLast),
-        5 => (origin(), 1u8..9).prop_map(|(origin, entries)| SimulationStep::CatchUp { origin, entries }),
-        1 => origin().prop_map(SimulationStep::Restart),
-        2 => (origin(), script()).prop_map(|(origin, script)| SimulationStep::ReadOnly { origin, script }),
+        5 => (any_origin(), 1u8..9).prop_map(|(origin, entries)| SimulationStep::CatchUp { origin, entries }),
+        1 => any_origin().prop_map(SimulationStep::Restart),
+        2 => (any_origin(), script()).prop_map(|(origin, script)| SimulationStep::ReadOnly { origin, script }),
         1 => Just(SimulationStep::Sweep),
         1 => Just(SimulationStep::Blank),
         3 => (0u8..30).prop_map(SimulationStep::Tick),

@@ -54,9 +54,10 @@ fn unique_key_can_move_to_another_record_within_one_transaction() {
     });
     swapped.unwrap();
     assert_consistent(&replica);
-    let holder = |email: &str| replica.with_view(0, |view| view.find::<ByEmail>(&(REALM.to_owned(), email.to_owned())));
-    assert_eq!(holder("a").map(|result| result.key.1), Some(2));
-    assert_eq!(holder("b").map(|result| result.key.1), Some(1));
+    let find_by_email =
+        |email: &str| replica.with_view(0, |view| view.find::<ByEmail>(&(REALM.to_owned(), email.to_owned())));
+    assert_eq!(find_by_email("a").map(|result| result.key.1), Some(2));
+    assert_eq!(find_by_email("b").map(|result| result.key.1), Some(1));
 }
 
 #[test]

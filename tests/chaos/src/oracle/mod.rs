@@ -52,6 +52,6 @@ impl TimeInterval {
 #[cfg(test)]
 pub(crate) fn interval(start: u64, end: u64) -> TimeInterval {
     static ZERO: std::sync::LazyLock<Instant> = std::sync::LazyLock::new(Instant::now);
-    let at = |ms| *ZERO + std::time::Duration::from_millis(ms);
-    TimeInterval { start: at(start), end: at(end) }
+    let instant_at = |ms| *ZERO + std::time::Duration::from_millis(ms);
+    TimeInterval { start: instant_at(start), end: instant_at(end) }
 }

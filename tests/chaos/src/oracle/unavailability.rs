@@ -24,12 +24,13 @@ mod tests {
     #[test]
     fn longest_gap_includes_the_window_boundaries() {
         let zero = Instant::now();
-        let at = |ms| zero + Duration::from_millis(ms);
-        let longest = |timestamps: &[u64]| {
-            longest_gap(&timestamps.iter().map(|ms| at(*ms)).collect::<Vec<_>>(), zero, at(100)).as_millis()
+        let instant_at = |ms| zero + Duration::from_millis(ms);
+        let longest_gap_ms = |timestamps: &[u64]| {
+            longest_gap(&timestamps.iter().map(|ms| instant_at(*ms)).collect::<Vec<_>>(), zero, instant_at(100))
+                .as_millis()
         };
-        assert_eq!(longest(&[]), 100);
-        assert_eq!(longest(&[30, 40, 95]), 55);
-        assert_eq!(longest(&[10]), 90);
+        assert_eq!(longest_gap_ms(&[]), 100);
+        assert_eq!(longest_gap_ms(&[30, 40, 95]), 55);
+        assert_eq!(longest_gap_ms(&[10]), 90);
     }
 }

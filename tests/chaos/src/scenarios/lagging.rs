@@ -36,13 +36,13 @@ impl ScenarioRun {
         for other in &others {
             last = last.max(self.node(*other)?.status_number("last_log").await?);
         }
-        let purged = async || {
+        let are_logs_purged = async || {
             for other in &others {
                 self.node(*other).ok()?.status_number("purged").await.ok().filter(|purged| *purged > last)?;
             }
             Some(())
         };
-        eventually("the logs are purged", PURGE_TIMEOUT, purged).await.map(drop)
+        eventually("the logs are purged", PURGE_TIMEOUT, are_logs_purged).await.map(drop)
     }
 
     /// Waits until the node's count of installed snapshots exceeds `before`.

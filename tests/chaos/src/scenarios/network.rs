@@ -192,8 +192,8 @@ async fn slow_link(ctx: &mut ScenarioRun) -> Result<()> {
         let last = ctx.node(leader)?.status_number("last_log").await?;
         Ok(last.saturating_sub(ctx.node(follower)?.status_number("applied").await?))
     };
-    let caught_up = async || lag().await.ok().filter(|lag| *lag <= MAX_LAG_ENTRIES);
-    let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, caught_up)
+    let has_caught_up = async || lag().await.ok().filter(|lag| *lag <= MAX_LAG_ENTRIES);
+    let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, has_caught_up)
         .await
         .or_violation("I14", "over a slow link")?
         .1;

@@ -106,13 +106,13 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
     // those that the leader abandoned while the follower was paused.
     proxy.corrupt(MARKER.as_bytes());
     ctx.node(follower)?.resume()?;
-    let outcome = async || {
+    let transfer_outcome = async || {
         if ctx.read_metric(follower, "woad_snapshot_installs_total").await.ok()? > before {
             return Some(false);
         }
         ctx.fixture.cluster.nodes.iter().any(|node| node.log().contains(CHECKSUM_ERROR)).then_some(true)
     };
-    let outcome = eventually("a snapshot is rejected or installed", TRANSFER_TIMEOUT, outcome).await;
+    let outcome = eventually("a snapshot is rejected or installed", TRANSFER_TIMEOUT, transfer_outcome).await;
     let (is_rejected, _) = outcome.or_violation("I14", "catching up by snapshot")?;
     if !is_rejected {
         // If the replicas are equal, the corruption missed and the scenario was not exercised.

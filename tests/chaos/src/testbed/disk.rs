@@ -75,21 +75,21 @@ impl LoopDisk {
     /// Fills the disk, leaving the given number of bytes free.
     pub(crate) fn fill(&self, keep_free: u64) -> Result<()> {
         let file = fs::File::create(self.ballast_path())?;
-        let free = || -> Result<u64> {
+        let free_bytes = || -> Result<u64> {
             let free = rustix::fs::statvfs(&self.mount_point)?;
             Ok((free.f_bavail * free.f_frsize).saturating_sub(keep_free))
         };
         let mut length = 0;
         // An allocation that does not fit fails, but still takes as much space as there is.
         for _ in 0..MAX_FILL_ROUNDS {
-            let available = free()?;
+            let available = free_bytes()?;
             if available < BLOCK_BYTES {
                 break;
             }
             let _ = rustix::fs::fallocate(&file, rustix::fs::FallocateFlags::empty(), length, available);
             length = file.metadata()?.len().max(length + BLOCK_BYTES);
         }
-        ensure!(free()? < MAX_LEFTOVER_BYTES, "{} bytes are still free", free()?);
+        ensure!(free_bytes()? < MAX_LEFTOVER_BYTES, "{} bytes are still free", free_bytes()?);
         Ok(())
     }
 

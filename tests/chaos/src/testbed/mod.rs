@@ -88,8 +88,8 @@ impl Testbed {
         let mut disks = Vec::new();
         for node_index in 0..nodes {
             let disk = LoopDisk::create(&self.dir, &format!("{cluster}-{}", node_index + 1))?;
-            let at = |port: u16| SocketAddr::from((node_ip(node_index), port + cluster));
-            let mut site = NodeSpec::new(at(8_443), at(7_443));
+            let socket_address = |port: u16| SocketAddr::from((node_ip(node_index), port + cluster));
+            let mut site = NodeSpec::new(socket_address(8_443), socket_address(7_443));
             site.data_dir = Some(disk.mount_point().join("woad"));
             site.wrapper = vec!["nsenter".into(), format!("--net={}", netns_path(node_index)).into()];
             site.environment = environment.to_vec();

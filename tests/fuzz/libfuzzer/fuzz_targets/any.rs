@@ -20,9 +20,9 @@ fn export_seeds_and_dictionary() -> &'static Target {
         }
     }
     if let Some(file) = std::env::var_os("WOAD_FUZZ_WORDS") {
-        let quoted = |byte: u8| format!("\\x{byte:02x}");
-        let word = |word: &&str| format!("\"{}\"\n", word.bytes().map(quoted).collect::<String>());
-        let dictionary: String = target.dictionary.iter().map(word).collect();
+        let escape_byte = |byte: u8| format!("\\x{byte:02x}");
+        let format_word = |word: &&str| format!("\"{}\"\n", word.bytes().map(escape_byte).collect::<String>());
+        let dictionary: String = target.dictionary.iter().map(format_word).collect();
         std::fs::write(file, dictionary).expect("cannot write the dictionary");
     }
     target

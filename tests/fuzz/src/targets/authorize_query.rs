@@ -44,13 +44,13 @@ pub fn target(data: &[u8]) {
     let request = parsed.request;
     let decoded = AuthorizationRequest::from_bytes(&request.to_bytes());
     assert_eq!(decoded.as_ref(), Some(&request), "a request must survive a round trip");
-    let sent =
+    let sent_values =
         |name: &str| pairs.iter().filter(|(key, _)| key == name).map(|(_, value)| value.as_str()).collect::<Vec<_>>();
-    assert_eq!(sent("client_id"), [request.client_id()]);
-    assert_eq!(sent("redirect_uri").first().copied(), request.redirect_uri());
-    assert!(sent("redirect_uri").len() <= 1, "a request with two redirect URIs must be rejected");
+    assert_eq!(sent_values("client_id"), [request.client_id()]);
+    assert_eq!(sent_values("redirect_uri").first().copied(), request.redirect_uri());
+    assert!(sent_values("redirect_uri").len() <= 1, "a request with two redirect URIs must be rejected");
     if let Some(state) = request.state() {
-        assert_eq!(sent("state").iter().filter(|value| !value.is_empty()).copied().collect::<Vec<_>>(), [state]);
+        assert_eq!(sent_values("state").iter().filter(|value| !value.is_empty()).copied().collect::<Vec<_>>(), [state]);
     }
     assert!(request.to_bytes().len() <= 64 * 1024, "an encoded request must not exceed 64 KiB");
 }

@@ -48,8 +48,8 @@ let body = data.get(at + 1..).unwrap_or_default();
         headers.insert(AUTHORIZATION, value);
     }
     let Ok(credentials) = Credentials::from_request(&headers, &form) else { return };
-    let texts = || credentials.client_id.chars().chain(credentials.secret.iter().flat_map(|secret| secret.chars()));
-    assert!(!credentials.client_id.is_empty() && !texts().any(char::is_control));
+    let credential_chars = || credentials.client_id.chars().chain(credentials.secret.iter().flat_map(|secret| secret.chars()));
+    assert!(!credentials.client_id.is_empty() && !credential_chars().any(char::is_control));
     assert!(form.get("client_id").is_none_or(|id| id == credentials.client_id), "a request must name only one client");
     if header.is_empty() {
         assert_eq!(credentials.secret.as_deref(), form.get("client_secret"));

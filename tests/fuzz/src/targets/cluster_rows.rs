@@ -48,15 +48,15 @@ fn seeds() -> Vec<Vec<u8>> {
 /// corrupted one opens nothing.
 pub fn target(data: &[u8]) {
     let mut script = InputScript::new(data);
-    let mut row = |key: Vec<u8>| {
+    let mut write_row = |key: Vec<u8>| {
         let value = layout::row_value(Revision(1), None, script.next_bytes(255));
         WriteOp::Set(Keyspace::State, key, Some(value))
     };
     let writes = vec![
-        row(layout::row_key(DataKeys::ID, &1_u32.to_bytes())),
-        row(layout::row_key(ClusterRecord::ID, &().to_bytes())),
-        row(layout::row_key(JoinTokens::ID, &[0; 8])),
-        row(layout::row_key(DataKeys::ID, &2_u32.to_bytes())),
+        write_row(layout::row_key(DataKeys::ID, &1_u32.to_bytes())),
+        write_row(layout::row_key(ClusterRecord::ID, &().to_bytes())),
+        write_row(layout::row_key(JoinTokens::ID, &[0; 8])),
+        write_row(layout::row_key(DataKeys::ID, &2_u32.to_bytes())),
     ];
     let kv = MemoryKv::default();
     kv.write(Batch { writes }).unwrap();

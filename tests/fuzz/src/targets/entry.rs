@@ -42,7 +42,7 @@ fn initial_entry() -> TxEntry {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let unchanged = |key, revision| guard::Kind::Unchanged(KeyRevision { key, revision });
+    let unchanged_guard = |key, revision| guard::Kind::Unchanged(KeyRevision { key, revision });
     let put = mutation::Kind::Put(Put { key: test_row_key(b"a"), fields: b"new".to_vec(), expires_ms: 9000 });
     let delete_if = DeleteIf {
         key: test_row_key(b"b"),
@@ -60,10 +60,10 @@ fn seeds() -> Vec<Vec<u8>> {
         audited,
         build_entry(
             1,
-            vec![unchanged(test_row_key(b"a"), 1), guard::Kind::Absent(test_row_key(b"c"))],
+            vec![unchanged_guard(test_row_key(b"a"), 1), guard::Kind::Absent(test_row_key(b"c"))],
             vec![put, mutation::Kind::IndexPut(index)],
         ),
-        build_entry(2, vec![unchanged(test_row_key(b"b"), 2)], vec![mutation::Kind::Delete(test_row_key(b"b"))]),
+        build_entry(2, vec![unchanged_guard(test_row_key(b"b"), 2)], vec![mutation::Kind::Delete(test_row_key(b"b"))]),
         build_entry(
             4,
             Vec::new(),

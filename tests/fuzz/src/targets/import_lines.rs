@@ -35,9 +35,9 @@ pub fn target(data: &[u8]) {
     }
     let data = text.as_slice();
     let Ok((lines, errors)) = record_line::read_json_lines(data) else { return };
-    let numbers = || lines.iter().map(|line| line.number).chain(errors.iter().map(|errors| errors.number));
+    let line_numbers = || lines.iter().map(|line| line.number).chain(errors.iter().map(|errors| errors.number));
     let line_count = data.split(|byte| *byte == b'\n').count();
-    assert!(lines.len() + errors.len() <= line_count && numbers().all(|number| (1..=line_count).contains(&number)));
+    assert!(lines.len() + errors.len() <= line_count && line_numbers().all(|number| (1..=line_count).contains(&number)));
     for line in &lines {
         let record = line.record();
         assert!(!record.contains_key("kind"));

@@ -34,8 +34,8 @@ pub const TARGET: Target = Target {
 
 fn seeds() -> Vec<Vec<u8>> {
     use base64::Engine;
-    let claims = |token: &str| base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok();
-    VALID_TOKENS.lines().filter_map(claims).collect()
+    let decode_claims = |token: &str| base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok();
+    VALID_TOKENS.lines().filter_map(decode_claims).collect()
 }
 
 /// Signs arbitrary bytes as claims. Checks that they are accepted only if the timestamps are integers, the issuer is

@@ -36,9 +36,9 @@ pub fn target(data: &[u8]) {
     let mut reader = KeyReader::new(data);
     while !reader.is_empty() && reader.read_variable().is_ok() {}
     let mut script = InputScript::new(data);
-    let mut texts = || String::from_utf8_lossy(script.next_bytes(12)).into_owned();
-    let left = (texts(), texts());
-let right = (texts(), texts());
+    let mut next_string = || String::from_utf8_lossy(script.next_bytes(12)).into_owned();
+    let left = (next_string(), next_string());
+let right = (next_string(), next_string());
     assert_eq!(
         left.cmp(&right),
         left.to_bytes().cmp(&right.to_bytes()),

@@ -47,11 +47,11 @@ pub fn target(data: &[u8]) {
     let Ok(requested) = Scope::parse(requested).and_then(|requested| canonicalise(&requested, &[])) else { return };
     for rule in [PolicyRule::Permit, PolicyRule::Deny] {
         let equal = policy_matches(MatchingPolicy::Equal, rule, policy_scope, &requested);
-        let name = |scope: &Scope| {
+        let normalize_scope = |scope: &Scope| {
             let text = scope.as_str();
             if text.contains(":/") { percent_decode(text.strip_suffix('/').unwrap_or(text)) } else { text.to_owned() }
         };
-        assert!(equal != Some(true) || Scope::parse(policy_scope).is_ok_and(|scope| name(&scope) == name(&requested)));
+        assert!(equal != Some(true) || Scope::parse(policy_scope).is_ok_and(|scope| normalize_scope(&scope) == normalize_scope(&requested)));
         let _ = policy_matches(MatchingPolicy::Regexp, rule, policy_scope, &requested);
     }
     let path = policy_matches(MatchingPolicy::Path, PolicyRule::Permit, policy_scope, &requested);

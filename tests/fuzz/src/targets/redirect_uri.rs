@@ -46,13 +46,13 @@ fn is_allowed_by_reference(registered: &str, sent: &str) -> bool {
         return true;
     }
     let (Ok(mut one), Ok(mut other)) = (Url::parse(registered), Url::parse(sent)) else { return false };
-    let loopback = |url: &Url| match url.host() {
+    let is_loopback = |url: &Url| match url.host() {
         Some(Host::Ipv4(address)) => address.to_string() == "127.0.0.1",
         Some(Host::Ipv6(address)) => address.is_loopback(),
         _ => false,
     };
     let is_http_loopback =
-        |url: &Url| url.scheme() == "http" && loopback(url) && url.username().is_empty() && url.password().is_none();
+        |url: &Url| url.scheme() == "http" && is_loopback(url) && url.username().is_empty() && url.password().is_none();
     is_http_loopback(&one)
         && is_http_loopback(&other)
         && one.set_port(None).is_ok()

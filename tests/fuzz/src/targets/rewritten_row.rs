@@ -63,13 +63,13 @@ impl Table for Rows {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let part = |number| NestedMessage { number, texts: vec!["x".into()] };
+    let nested_message = |number| NestedMessage { number, texts: vec!["x".into()] };
     let newer = NewerRow {
         name: "a".into(),
         count: 7,
-        shared_messages: vec![part(1), NestedMessage::default()],
+        shared_messages: vec![nested_message(1), NestedMessage::default()],
         texts: vec!["t".into(), String::new()],
-        part: Some(part(2)),
+        part: Some(nested_message(2)),
         fixed: 9,
         double: Some(0.0),
         numbers: vec![1, 300],

@@ -31,7 +31,7 @@ pub const TARGET: Target = Target {
 fn sample_resources() -> &'static [(FuzzResourceType, Map<String, Value>); 4] {
     static RESOURCES: OnceLock<[(FuzzResourceType, Map<String, Value>); 4]> = OnceLock::new();
     RESOURCES.get_or_init(|| {
-        let object = |value: Value| value.as_object().cloned().unwrap_or_default();
+        let to_object = |value: Value| value.as_object().cloned().unwrap_or_default();
         let ada = json!({
             "userName": "ada", "active": true, "name": {"givenName": "Ada", "familyName": "Lovelace"}, "title": "",
             "emails": [{"value": "ada@example.org", "type": "work", "primary": true}, {"value": "a@x.org"}],
@@ -40,9 +40,9 @@ fn sample_resources() -> &'static [(FuzzResourceType, Map<String, Value>); 4] {
         });
         let group = json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a"}]});
         [
-            (FuzzResourceType::User, object(ada)),
+            (FuzzResourceType::User, to_object(ada)),
             (FuzzResourceType::User, Map::new()),
-            (FuzzResourceType::Group, object(group)),
+            (FuzzResourceType::Group, to_object(group)),
             (FuzzResourceType::Group, Map::new()),
         ]
     })

@@ -47,8 +47,8 @@ fn seeds() -> Vec<Vec<u8>> {
         json!([{"op": "replace", "path": "active", "value": false}, {"op": "remove", "path": "urn:indigo-dc:scim:schemas:IndigoUser"}, {"op": "replace", "path": "addresses[primary eq true]", "value": {"country": "IT"}}]),
     ];
     let message = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
-    let body = |operations| json!({"schemas": [message], "Operations": operations}).to_string().into_bytes();
-    operations.into_iter().map(body).collect()
+    let patch_body = |operations| json!({"schemas": [message], "Operations": operations}).to_string().into_bytes();
+    operations.into_iter().map(patch_body).collect()
 }
 
 fn initial_resource(kind: FuzzResourceType) -> Map<String, Value> {

@@ -43,8 +43,8 @@ impl FaultInjector {
         }
         let follower = rest[simulation.rng.random_range(0..rest.len())];
         let others: Vec<usize> = rest.into_iter().filter(|at| *at != follower).collect();
-        let pairs = || [leader, follower].into_iter().flat_map(|a| others.iter().map(move |b| (a, *b)));
-        if pairs().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(a, b))) {
+        let host_pairs = || [leader, follower].into_iter().flat_map(|a| others.iter().map(move |b| (a, *b)));
+        if host_pairs().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(a, b))) {
             return;
         }
         let leader_cut_ticks = simulation.rng.random_range(900..2_800);
@@ -57,7 +57,7 @@ impl FaultInjector {
             initial_last_index: last_log_index(simulation, leader),
         };
         simulation.shared.borrow_mut().record_fault("stranded", &format!("{stranded:?}"));
-        for (a, b) in pairs() {
+        for (a, b) in host_pairs() {
             self.claim_link(a, b);
         }
         for other in others {

@@ -33,7 +33,7 @@ async fn race(nodes: &[HttpsEndpoint], token: &str, path: &str, bodies: Vec<Valu
 async fn only_one_of_200_creates_of_a_name_succeeds_across_three_nodes() -> Result<()> {
     let fixture = Fixture::new().await?;
     let client = fixture.create_api_client("provisioner").await?;
-    let user = |user_name: String, email: String| {
+    let user_body = |user_name: String, email: String| {
         json!({
             "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"],
             "userName": user_name,
@@ -41,8 +41,8 @@ async fn only_one_of_200_creates_of_a_name_succeeds_across_three_nodes() -> Resu
             "emails": [{ "value": email }],
         })
     };
-    let same_name = (0..CONCURRENCY).map(|n| user("mira".into(), format!("mira{n}@example.org")));
-    let same_email = (0..CONCURRENCY).map(|n| user(format!("user{n}"), "shared@example.org".into()));
+    let same_name = (0..CONCURRENCY).map(|n| user_body("mira".into(), format!("mira{n}@example.org")));
+    let same_email = (0..CONCURRENCY).map(|n| user_body(format!("user{n}"), "shared@example.org".into()));
     let group = json!({ "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"], "displayName": "cms" });
     let expected = BTreeMap::from([(201, 1), (409, CONCURRENCY - 1)]);
     for (label, path, bodies) in [

@@ -76,10 +76,10 @@ impl ApiClient {
             RequestBody::Scim(body) => request.header(CONTENT_TYPE, "application/scim+json").body(body.to_string()),
             RequestBody::Form(body) => request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body),
             RequestBody::Multipart(fields) => {
-                let part = |(name, value): &(&str, &str)| {
+                let format_part = |(name, value): &(&str, &str)| {
                     format!("--part\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n")
                 };
-                let body = fields.iter().map(part).collect::<String>() + "--part--\r\n";
+                let body = fields.iter().map(format_part).collect::<String>() + "--part--\r\n";
                 request.header(CONTENT_TYPE, "multipart/form-data; boundary=part").body(body)
             }
         };

@@ -36,8 +36,8 @@ impl Polarity {
 
 /// Collects the entities that can cause a denial from an expression in Cedar's JSON policy format.
 fn collect_denying(node: &Value, polarity: Polarity, denying: &mut BTreeSet<EntityName>) {
-    let string = |key| node.get(key).and_then(Value::as_str);
-    if let (Some(kind), Some(id)) = (string("type"), string("id"))
+    let string_field = |key| node.get(key).and_then(Value::as_str);
+    if let (Some(kind), Some(id)) = (string_field("type"), string_field("id"))
         && polarity != Polarity::Grants
     {
         denying.insert((kind.to_owned(), id.to_owned()));
@@ -48,7 +48,7 @@ fn collect_denying(node: &Value, polarity: Polarity, denying: &mut BTreeSet<Enti
     for (key, child) in node.as_object().into_iter().flatten() {
         let polarity = match key.as_str() {
             "!" => polarity.negated(),
-            "body" if string("kind") == Some("unless") => polarity.negated(),
+            "body" if string_field("kind") == Some("unless") => polarity.negated(),
             "principal" | "resource" | "conditions" | "body" | "entity" | "__entity" | "Value" | "Set" | "in"
             | "is" | "&&" | "||" | "left" | "right" | "arg" | "if-then-else" | "then" | "else" => polarity,
             _ => Polarity::Either,

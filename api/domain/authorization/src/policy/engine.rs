@@ -72,12 +72,12 @@ fn parse_policies(name: &str, text: &str, validator: &Validator) -> Result<Vec<P
     {
         return Err(format_diagnostic(warning, text));
     }
-    let renamed = |(position, policy): (usize, &Policy)| {
+    let assign_id = |(position, policy): (usize, &Policy)| {
         policy.new_id(PolicyId::new(
             policy.annotation("id").map_or_else(|| format!("{name}#{}", position + 1), str::to_owned),
         ))
     };
-    Ok(parsed.policies().enumerate().map(renamed).collect())
+    Ok(parsed.policies().enumerate().map(assign_id).collect())
 }
 
 impl PolicyEngine {
@@ -156,7 +156,7 @@ impl PolicyEngine {
                 denying.extend(action.resource_types.iter().map(|kind| (name, kind, resource.clone())));
             }
         }
-        let request = |(action, kind, scoped): (&String, &String, Option<(String, String)>)| {
+        let build_request = |(action, kind, scoped): (&String, &String, Option<(String, String)>)| {
             let (id, properties) = match scoped {
                 Some((scope_type, id)) if scope_type == *kind => (id, Map::new()),
                 Some((scope_type, id)) => (
@@ -171,21 +171,21 @@ impl PolicyEngine {
                 context: Map::new(),
             }
         };
-        denying.into_iter().map(request).collect()
+        denying.into_iter().map(build_request).collect()
     }
 
     fn parse_parents(&self, resource: &PolicyResource, aliases: &UserAliases) -> Option<Vec<EntityUid>> {
         let Some(parents) = resource.properties.get(PARENTS).filter(|item| !item.is_null()) else {
             return Some(Vec::new());
         };
-        let parent = |item: &Value| {
+        let parse_parent = |item: &Value| {
             Some(resolve_uid(
                 &self.schema.entities.get(item.get("type")?.as_str()?)?.0,
                 item.get("id")?.as_str()?,
                 aliases,
             ))
         };
-        parents.as_array().filter(|items| items.len() <= MAX_PARENTS)?.iter().map(parent).collect()
+        parents.as_array().filter(|items| items.len() <= MAX_PARENTS)?.iter().map(parse_parent).collect()
     }
 
     pub(crate) fn prepare(
@@ -330,16 +330,15 @@ impl PreparedRequest<'_> {
         let mut failed = BTreeSet::new();
         for set in sets {
             let response = authorizer.is_authorized(&request, set, &entities);
-            let name = |id: &PolicyId| AsRef::<str>::as_ref(id).to_owned();
+            let policy_name = |id: &PolicyId| AsRef::<str>::as_ref(id).to_owned();
             match response.decision() {
                 Decision::Allow => permitted = true,
-                Decision::Deny => forbids.extend(response.diagnostics().reason().map(name)),
+                Decision::Deny => forbids.extend(response.diagnostics().reason().map(policy_name)),
             }
             failed.extend(
-                response
-                    .diagnostics()
-                    .errors()
-                    .map(|cedar_policy::AuthorizationError::PolicyEvaluationError(error)| name(error.policy_id())),
+                response.diagnostics().errors().map(
+                    |cedar_policy::AuthorizationError::PolicyEvaluationError(error)| policy_name(error.policy_id()),
+                ),
             );
         }
         // Cedar skips a policy that fails to evaluate, so a faulty `forbid` would deny nothing.

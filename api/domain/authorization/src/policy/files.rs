@@ -205,14 +205,14 @@ impl PolicyChange {
                 after.written.remove(name);
             }
         }
-        let kib = |new_only: bool| {
+        let size_kib = |new_only: bool| {
             let counted = after.files.iter().filter(|(name, _)| !new_only || !after.written.contains_key(*name));
             counted.map(|(_, text)| text.len()).sum::<usize>().div_ceil(1024)
         };
         let limits = [
             (after.files.len(), MAX_FILES, "files in a policy set"),
-            (kib(false), MAX_KIB, "KiB in a policy set"),
-            (kib(true), MAX_CHANGE_KIB, "KiB of changed files in one request"),
+            (size_kib(false), MAX_KIB, "KiB in a policy set"),
+            (size_kib(true), MAX_CHANGE_KIB, "KiB of changed files in one request"),
         ];
         if let Some((_, limit, unit)) = limits.into_iter().find(|(count, limit, _)| count > limit) {
             return Err(AuthorizationError::LimitExceeded(limit, unit));

@@ -59,13 +59,13 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
             &root(),
         )
         .unwrap();
-    let revision = || fixture.with_engine(|view, asker, _| asker.policy_revision(view));
-    let compiled = revision();
+    let policy_revision = || fixture.with_engine(|view, asker, _| asker.policy_revision(view));
+    let compiled = policy_revision();
     fixture.rename_group(guests, "the \"visitors\"", &fixture.caller("ada")).unwrap();
-    assert_ne!(revision(), compiled, "nodes must compile the policies again");
+    assert_ne!(policy_revision(), compiled, "nodes must compile the policies again");
     fixture.join(BEN, fixture.create_group(2, "guests", None));
-    let reasons = || ["mira", "ben"].map(|user| fixture.denial_reason(user, &json!({})));
-    assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
+    let denial_reasons = || ["mira", "ben"].map(|user| fixture.denial_reason(user, &json!({})));
+    assert_eq!(denial_reasons(), [json!("forbidden"), Value::Null]);
     let files = fixture.read(|view| PolicySetFiles::read(view, &vo(), "wiki", None, &root())).unwrap();
     assert_eq!(files.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
     assert_eq!(fixture.apply_change(&build_change(&[("more.cedar", PERMIT_ALL)]), &root()), Ok(2));
@@ -73,7 +73,7 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
         fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()),
         Ok(3)
     );
-    assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
+    assert_eq!(denial_reasons(), [json!("forbidden"), Value::Null]);
 }
 
 #[test]

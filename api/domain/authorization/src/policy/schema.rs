@@ -66,9 +66,13 @@ fn is_too_deep(text: &str) -> bool {
 
 /// Parses a type in Cedar's JSON schema format. `common` has the schema's named types.
 fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<SchemaType, String> {
-    let text = |name| declared.get(name).and_then(Value::as_str).unwrap_or_default();
+    let string_field = |name| declared.get(name).and_then(Value::as_str).unwrap_or_default();
     let depth = depth.checked_sub(1).ok_or_else(|| format!("types are nested more than {MAX_DEPTH} deep"))?;
-    let name = if matches!(text("type"), "Extension" | "EntityOrCommon") { text("name") } else { text("type") };
+    let name = if matches!(string_field("type"), "Extension" | "EntityOrCommon") {
+        string_field("name")
+    } else {
+        string_field("type")
+    };
     if let Some(referenced) = common.get(name) {
         return parse_type(referenced, common, depth);
     }
@@ -82,7 +86,7 @@ fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Re
                 .map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
             SchemaType::Record(attributes.collect::<Result<_, String>>()?)
         }
-        "Entity" => SchemaType::Entity(parse_type_name(text("name"))?),
+        "Entity" => SchemaType::Entity(parse_type_name(string_field("name"))?),
         "ipaddr" => SchemaType::Extension(|text| RestrictedExpression::new_ip(text)),
         "decimal" => SchemaType::Extension(|text| RestrictedExpression::new_decimal(text)),
         "datetime" => SchemaType::Extension(|text| RestrictedExpression::new_datetime(text)),
@@ -112,7 +116,7 @@ impl PolicySchema {
         let (json, _) = schema_str_to_json_with_resolved_types(&text).map_err(|error| error.to_string())?;
         let json = json.get("").unwrap_or(&Value::Null);
         let common = json.get("commonTypes").and_then(Value::as_object).cloned().unwrap_or_default();
-        let shape = |declared: Option<&Value>| match declared
+        let parse_shape = |declared: Option<&Value>| match declared
             .map(|declared| parse_type(declared, &common, MAX_DEPTH))
             .transpose()?
         {
@@ -122,7 +126,7 @@ impl PolicySchema {
         let mut entities = BTreeMap::new();
         let mut types_with_parents = BTreeSet::new();
         for (name, declared) in object_members(json, "entityTypes") {
-            entities.insert(name.clone(), (parse_type_name(name)?, shape(declared.get("shape"))?));
+            entities.insert(name.clone(), (parse_type_name(name)?, parse_shape(declared.get("shape"))?));
             types_with_parents.extend(declared.pointer("/memberOfTypes/0").map(|_| name.clone()));
         }
         let action_entities = cedar.action_entities().map_err(|error| error.to_string())?;
@@ -138,7 +142,7 @@ impl PolicySchema {
             let anchors =
                 action_entities.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
             let resource_types = types.map(ToString::to_string).collect();
-            let context = shape(declared.pointer("/appliesTo/context"))?;
+            let context = parse_shape(declared.pointer("/appliesTo/context"))?;
             actions.insert(name.clone(), SchemaAction { entity: entity.clone(), anchors, resource_types, context });
         }
         Ok((

@@ -78,9 +78,9 @@ fn a_forbid_that_cannot_be_evaluated_forbids() {
     let fixture = Fixture::new();
     let policies =
         format!("{PERMIT_ALL}\n@id(\"adults\") forbid (principal, action, resource) when {{ principal.age < 18 }};");
-    let schema = |age: &str| format!("{SCHEMA} entity User in [Group, Role] {{ {age}: Long }};");
-    assert_rejected(fixture.save_policies(&schema("age?"), &policies), "wiki.cedar: line 2");
-    fixture.save_policies(&schema("age"), &policies).unwrap();
+    let build_schema = |age: &str| format!("{SCHEMA} entity User in [Group, Role] {{ {age}: Long }};");
+    assert_rejected(fixture.save_policies(&build_schema("age?"), &policies), "wiki.cedar: line 2");
+    fixture.save_policies(&build_schema("age"), &policies).unwrap();
     let read = build_request("read", &json!({}));
     assert_eq!(fixture.decide("mira", &read), json!({ "reason": "forbid_failed", "policies": ["adults"] }));
     for (age, expected) in [("17", json!("forbidden")), ("soon", json!("invalid_value")), ("18", Value::Null)] {

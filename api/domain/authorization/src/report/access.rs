@@ -23,7 +23,7 @@ fn build_rows(
 ) -> Result<Vec<ReportRow>, AbortError> {
     let id = user.key.1;
     let mut all = Vec::new();
-    let name =
+    let group_name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| unchecked::group::full_name(view, &realm.key, group));
     if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
         let groups = unchecked::group::effective_groups(view, &realm.key, id)?
@@ -35,7 +35,7 @@ fn build_rows(
         let effective_roles = CatalogueCache::new(view, &realm.key)
             .effective_roles(id, &|application| filter.matches_application(application))?;
         for assignment in effective_roles.into_iter().filter(|assignment| filter.matches_role(&assignment.role)) {
-            let by_group = name(assignment.via_group)?;
+            let by_group = group_name(assignment.via_group)?;
             let through = assignment.included_by.map(|role| role.to_string());
             all.push(AccessEntry {
                 by_group,
@@ -47,10 +47,10 @@ fn build_rows(
     let scopes: ScopeList = match filter {
         AccessFilter::User(_) => {
             for assignment in unchecked::role::list_for_user(view, &realm.key, &user)? {
-                let role = name(assignment.role.group())?
+                let role = group_name(assignment.role.group())?
                     .map_or_else(|| assignment.role.name().to_owned(), |group| format!("manager:{group}"));
                 all.push(AccessEntry {
-                    by_group: name(assignment.via_group)?,
+                    by_group: group_name(assignment.via_group)?,
                     ..AccessEntry::direct("woad-role", role, assignment.ends_ms)
                 });
             }

@@ -36,7 +36,7 @@ pub(super) fn start_assignments(
         {
             return Ok(Vec::new());
         }
-        let row = |name: String| {
+        let build_row = |name: String| {
             let holder_cells =
                 [role.to_string().into(), find::holder_kind(holder).into(), holder.to_string().into(), name.into()];
             holder_cells
@@ -44,7 +44,7 @@ pub(super) fn start_assignments(
                 .chain([assignment.row.starts_ms, assignment.row.ends_ms].map(format_timestamp))
                 .collect()
         };
-        Ok(find::holder_name(view, &realm.key, holder)?.map(row).into_iter().collect())
+        Ok(find::holder_name(view, &realm.key, holder)?.map(build_row).into_iter().collect())
     });
     Ok((&["role", "holder", "id", "name", "starts", "ends"], step))
 }

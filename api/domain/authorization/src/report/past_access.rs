@@ -85,65 +85,69 @@ impl ReplayedState {
 
     /// Applies an event to the state. Returns `None` if the event is not relevant to this report.
     fn apply_event(&mut self, body: &AuditEventBody<'_>, at: u64) -> Option<()> {
-        let text = |name| body.changes.get(name).and_then(Value::as_str);
-        let texts =
+        let string_field = |name| body.changes.get(name).and_then(Value::as_str);
+        let string_list =
             |name| body.changes.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-        let time = |name| body.changes.get(name).and_then(Value::as_u64).unwrap_or_default();
-        let user = || UserId::parse(&body.object).ok();
-        let group = || GroupId::parse(&body.object).ok();
-        let member = || UserId::parse(text("user")?).ok();
-        let role = || RoleName::parse(text("role")?).ok();
-        let validity = MembershipPeriod { starts_ms: time("starts_ms"), ends_ms: time("ends_ms") };
-        let parent = text("parent").and_then(|id| GroupId::parse(id).ok());
+        let time_field = |name| body.changes.get(name).and_then(Value::as_u64).unwrap_or_default();
+        let parse_user = || UserId::parse(&body.object).ok();
+        let parse_group = || GroupId::parse(&body.object).ok();
+        let parse_member = || UserId::parse(string_field("user")?).ok();
+        let parse_role = || RoleName::parse(string_field("role")?).ok();
+        let validity = MembershipPeriod { starts_ms: time_field("starts_ms"), ends_ms: time_field("ends_ms") };
+        let parent = string_field("parent").and_then(|id| GroupId::parse(id).ok());
         // A change that a restore has repeated is identified by its `kind`.
-        let event_name = if body.what == "restore.repeat" { text("kind")? } else { &body.what };
-        let holder = || {
-            if event_name.starts_with("group") { group().map(RoleHolder::Group) } else { user().map(RoleHolder::User) }
+        let event_name = if body.what == "restore.repeat" { string_field("kind")? } else { &body.what };
+        let parse_holder = || {
+            if event_name.starts_with("group") {
+                parse_group().map(RoleHolder::Group)
+            } else {
+                parse_user().map(RoleHolder::User)
+            }
         };
         match event_name {
             "user.create" => {
-                self.users.insert(user()?, body.changes.get("active") != Some(&Value::Bool(false)));
+                self.users.insert(parse_user()?, body.changes.get("active") != Some(&Value::Bool(false)));
             }
             "user.suspend" | "suspension" | "deletion" | "user.restore" => {
-                self.users.insert(user()?, event_name == "user.restore");
+                self.users.insert(parse_user()?, event_name == "user.restore");
             }
             "user.delete" => {
-                self.users.remove(&user()?);
-                self.memberships.remove(&user()?);
-                self.assignments.remove(&holder()?);
+                self.users.remove(&parse_user()?);
+                self.memberships.remove(&parse_user()?);
+                self.assignments.remove(&parse_holder()?);
             }
-            "group.create" => drop(self.groups.insert(group()?, (text("name")?.to_owned(), parent))),
-            "group.update" => text("name")?.clone_into(&mut self.groups.get_mut(&group()?)?.0),
-            "group.move" => self.groups.get_mut(&group()?)?.1 = parent,
+            "group.create" => drop(self.groups.insert(parse_group()?, (string_field("name")?.to_owned(), parent))),
+            "group.update" => string_field("name")?.clone_into(&mut self.groups.get_mut(&parse_group()?)?.0),
+            "group.move" => self.groups.get_mut(&parse_group()?)?.1 = parent,
             "group.delete" => {
-                let deleted = group()?;
+                let deleted = parse_group()?;
                 self.groups.remove(&deleted);
                 self.assignments.remove(&RoleHolder::Group(deleted));
                 self.memberships
                     .values_mut()
                     .for_each(|user_memberships| user_memberships.retain(|id, _| *id != deleted));
             }
-            "group.add_member" => self.add_member(member()?, group()?, validity, at),
+            "group.add_member" => self.add_member(parse_member()?, parse_group()?, validity, at),
             "group.remove_member" | "member" => {
-                let left: Vec<GroupId> = texts("left").filter_map(|id| GroupId::parse(id).ok()).collect();
-                self.memberships.get_mut(&member()?)?.retain(|id, _| !left.contains(id));
+                let left: Vec<GroupId> = string_list("left").filter_map(|id| GroupId::parse(id).ok()).collect();
+                self.memberships.get_mut(&parse_member()?)?.retain(|id, _| !left.contains(id));
             }
             "app_role.define" | "app-role-includes" => {
                 self.roles.insert(
                     RoleName::parse(&body.object).ok()?,
-                    texts("includes").filter_map(|name| RoleName::parse(name).ok()).collect(),
+                    string_list("includes").filter_map(|name| RoleName::parse(name).ok()).collect(),
                 );
             }
             "app_role.delete" | "app-role-deletion" => self.remove_roles(|role| role.to_string() == body.object),
             "client.delete" | "client.expire" => self.remove_roles(|role| role.application() == body.object),
             "user.grant_app_role" | "group.grant_app_role" => {
-                self.assignments.entry(holder()?).or_default().insert(role()?, validity);
+                self.assignments.entry(parse_holder()?).or_default().insert(parse_role()?, validity);
             }
             "app-role" | "group-app-role" if validity.ends_ms != 0 => {
-                self.assignments.get_mut(&holder()?)?.get_mut(&role()?)?.ends_ms = validity.ends_ms;
+                self.assignments.get_mut(&parse_holder()?)?.get_mut(&parse_role()?)?.ends_ms = validity.ends_ms;
             }
             "user.withdraw_app_role" | "group.withdraw_app_role" | "app-role" | "group-app-role" => {
-                self.assignments.get_mut(&holder()?)?.remove(&role()?);
+                self.assignments.get_mut(&parse_holder()?)?.remove(&parse_role()?);
             }
             _ => return None,
         }

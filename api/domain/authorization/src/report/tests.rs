@@ -85,16 +85,16 @@ fn dry_run_lists_exactly_the_users_whose_scopes_change() {
         attribute: Some(PolicyFields::parse_attribute_condition("trained=yes")),
         ..deny.clone()
     };
-    let tried = |fields| {
+    let simulate = |fields| {
         fixture.run_report(
             fixture.read(|view| simulate_scope_policy(view, &vo(), None, Some(fields), None, &root())).unwrap(),
             usize::MAX,
         )
     };
-    assert_eq!(cells(&tried(&deny), &["gains", "loses"]), [r#"[] ["compute.create"]"#; 65]);
+    assert_eq!(cells(&simulate(&deny), &["gains", "loses"]), [r#"[] ["compute.create"]"#; 65]);
     fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &deny, &root()));
     assert_eq!(
-        cells(&tried(&permit), &["user_name", "gains"]),
+        cells(&simulate(&permit), &["user_name", "gains"]),
         [r#"p3 ["compute.create"]"#, r#"p59 ["compute.create"]"#]
     );
     fixture.run_operation(|tx| scope_policy::create(tx, &vo(), &permit, &root()));

@@ -46,14 +46,14 @@ pub(super) fn start_daily_usage(
         table.next = None;
         for number in period.by_ref().take(50) {
             let nodes = view.scan::<DailyStats>(&(realm.key.clone(), number), None, usize::MAX)?;
-            let sum = |field: fn(&stats::DailyStatsRecord) -> u64| {
+            let sum_nodes = |field: fn(&stats::DailyStatsRecord) -> u64| {
                 nodes.iter().map(|node| field(&node.row)).sum::<u64>().into()
             };
             table.rows.push(vec![
                 format_day(number),
-                sum(|row| row.users.iter().sum()),
-                sum(|row| row.sign_ins),
-                sum(|row| row.tokens),
+                sum_nodes(|row| row.users.iter().sum()),
+                sum_nodes(|row| row.sign_ins),
+                sum_nodes(|row| row.tokens),
             ]);
         }
         Ok(!period.is_empty())

@@ -81,11 +81,11 @@ fn review_opens_with_a_complete_list_and_revokes_unconfirmed_access() {
         fixture.grant_role("wiki/editor", User(user));
     }
     fixture.create_review(Some("wiki"), None);
-    let list = || fixture.report("review", &[("review", "1")]);
-    assert!(!list().complete);
+    let run_report = || fixture.report("review", &[("review", "1")]);
+    assert!(!run_report().complete);
     assert_rejected(fixture.submit_decision(MIRA, "wiki/editor", true, &ada), "review-not-open");
     fixture.run_review_job();
-    assert_eq!((list().complete, list().rows.len()), (true, 213));
+    assert_eq!((run_report().complete, run_report().rows.len()), (true, 213));
 
     assert_rejected(fixture.submit_decision(ADA, "wiki/editor", true, &ada), "own-access");
     fixture.submit_decision(MIRA, "wiki/editor", true, &ada).unwrap();
@@ -144,15 +144,15 @@ fn extended_review_is_kept_for_400_days_after_its_cancellation() {
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
     fixture.run_review_job();
     assert_eq!(fixture.memory.with_view(find_due).unwrap(), DueReviews::default());
-    let stored = || {
+    let stored_counts = || {
         let reviews = fixture.memory.with_view(|view| view.scan::<AccessReviews>(&vo(), None, 9)).unwrap();
         let items = fixture.memory.with_view(|view| view.scan::<ReviewItems>(&vo(), None, 999)).unwrap();
         (reviews.len(), items.iter().filter(|item| item.row.decision.is_empty()).count())
     };
     fixture.advance_time(Duration::from_millis(399 * DAY_MS));
-    assert_eq!(stored(), (1, 201));
+    assert_eq!(stored_counts(), (1, 201));
     fixture.advance_time(Duration::from_millis(2 * DAY_MS));
-    assert_eq!(stored(), (0, 0));
+    assert_eq!(stored_counts(), (0, 0));
 }
 
 #[test]
@@ -191,10 +191,10 @@ fn held_review_counts_each_affected_user_once() {
     fixture.create_review(Some("wiki"), None);
     fixture.run_review_job();
     fixture.advance_to_review_end();
-    let users = || fixture.read(|view| list(view, &vo(), &root())).unwrap()[0].held_users;
-    assert_eq!((fixture.review_state(), users()), (("held", 4), 203));
+    let held_users = || fixture.read(|view| list(view, &vo(), &root())).unwrap()[0].held_users;
+    assert_eq!((fixture.review_state(), held_users()), (("held", 4), 203));
     fixture.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
-    assert_eq!(users(), 0);
+    assert_eq!(held_users(), 0);
 }
 
 #[test]

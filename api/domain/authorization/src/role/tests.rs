@@ -149,16 +149,16 @@ fn role_that_needs_approval_always_requires_two_administrators() {
     let owner = testing::role_name("wiki/owner");
     fixture.define_role_as("wiki/owner", &[], true, &ada).unwrap();
     let propose = |holder| fixture.run(|tx| grant(tx, &vo(), &owner, holder, UNLIMITED, &ada));
-    let agree = |user, by| fixture.run(|tx| approve(tx, &vo(), &owner, User(user), None, by));
+    let approve_as = |user, by| fixture.run(|tx| approve(tx, &vo(), &owner, User(user), None, by));
     assert_eq!(propose(User(MIRA)), Ok(GrantOutcome::Proposed));
-    assert_rejected(agree(MIRA, &ada), "needs-second-person");
+    assert_rejected(approve_as(MIRA, &ada), "needs-second-person");
     assert!(fixture.roles_of("mira").is_empty());
     assert_rejected(fixture.run(|tx| approve(tx, &vo(), &owner, User(MIRA), Some(1), &olaf)), "no-such-proposal");
-    assert_eq!(agree(MIRA, &olaf), Ok(()));
+    assert_eq!(approve_as(MIRA, &olaf), Ok(()));
     assert_eq!(fixture.roles_of("mira"), ["wiki/owner"]);
 
     propose(User(testing::OLAF)).unwrap();
-    assert_rejected(agree(testing::OLAF, &olaf), "needs-second-person");
+    assert_rejected(approve_as(testing::OLAF, &olaf), "needs-second-person");
     assert_rejected(propose(Group(fixture.create_group(1, "cms", None))), "needs-approval");
     assert_rejected(fixture.define_role_as("staff", &["wiki/owner"], false, &ada), "needs-approval");
     assert_rejected(fixture.define_role_as("wiki/owner", &[], false, &ada), "needs-approval");
@@ -166,7 +166,7 @@ fn role_that_needs_approval_always_requires_two_administrators() {
 
     propose(User(BEN)).unwrap();
     fixture.advance_time(Duration::from_secs(8 * 86_400));
-    assert_rejected(agree(BEN, &root()), "no-such-proposal");
+    assert_rejected(approve_as(BEN, &root()), "no-such-proposal");
 }
 
 #[test]

@@ -54,10 +54,10 @@ fn run_job(fixture: &TestRealm) -> usize {
 
 /// Returns the kind of each queued email, by recipient.
 fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
-    let list = |view: &raft_store_core::View<'_>| {
+    let list_emails = |view: &raft_store_core::View<'_>| {
         outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
     };
-    let emails = fixture.memory.with_view(list).unwrap();
+    let emails = fixture.memory.with_view(list_emails).unwrap();
     let by_recipient: BTreeMap<_, _> =
         emails.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
     assert_eq!(by_recipient.len(), emails.len(), "one email per user");
@@ -66,10 +66,10 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
 
 /// Simulates a mail server that accepts every email.
 fn deliver(fixture: &TestRealm) {
-    let list = |view: &raft_store_core::View<'_>| {
+    let list_emails = |view: &raft_store_core::View<'_>| {
         outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
     };
-    for email in fixture.memory.with_view(list).unwrap() {
+    for email in fixture.memory.with_view(list_emails).unwrap() {
         fixture.run_operation(|tx| outbox::discard(tx, &email.key, &Caller::system()));
     }
 }
@@ -80,10 +80,10 @@ fn all_users_are_notified_once_of_a_new_aup_and_again_before_the_deadline() {
     assert_eq!(run_job(&fixture), 0, "the realm has no AUP");
     set_aup(&fixture, &yearly_aup());
     assert_eq!(run_job(&fixture), 2);
-    let both = |kind: &str| -> BTreeMap<String, String> {
+    let expected_emails = |kind: &str| -> BTreeMap<String, String> {
         ["anna", "ben"].map(|name| (format!("{name}@example.org"), kind.to_owned())).into()
     };
-    assert_eq!(queued_emails(&fixture), both("rules-to-sign"));
+    assert_eq!(queued_emails(&fixture), expected_emails("rules-to-sign"));
     assert_eq!(run_job(&fixture), 0);
     deliver(&fixture);
     fixture.run_operation(|tx| aup::sign_on_behalf(tx, &vo(), ANNA, None, &Caller::system()));
@@ -163,26 +163,34 @@ fn batch_is_processed_only_once() {
 
 #[test]
 fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
-    let user = |signed| user::User { aup_signed_ms: signed, created_ms: 5, ..user::User::default() };
+    let user_signed_at = |signed| user::User { aup_signed_ms: signed, created_ms: 5, ..user::User::default() };
     let row = aup::AupDocument::default();
     let day = 86_400_000;
-    let notified = |terms: aup::AupTerms, signed, from, to| {
-        AupNotice::find_due(&aup::AcceptableUsePolicy { document: row.clone(), terms }, &user(signed), from, to)
+    let due_notice = |terms: aup::AupTerms, signed, from, to| {
+        AupNotice::find_due(
+            &aup::AcceptableUsePolicy { document: row.clone(), terms },
+            &user_signed_at(signed),
+            from,
+            to,
+        )
     };
     let touched = aup::AupTerms { effective_at_ms: day, grace_until_ms: day, invalid_before_ms: 0, validity_days: 0 };
-    assert_eq!(notified(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { deadline_ms: None }));
-    assert_eq!(notified(touched, 10, day + 9, 9 * day), None);
-    assert_eq!(notified(touched, day, day - 1, 9 * day), None, "the signature does not expire");
+    assert_eq!(due_notice(touched, 10, day - 1, day + 9), Some(AupNotice::SignatureRequired { deadline_ms: None }));
+    assert_eq!(due_notice(touched, 10, day + 9, 9 * day), None);
+    assert_eq!(due_notice(touched, day, day - 1, 9 * day), None, "the signature does not expire");
     let new = aup::AupTerms { grace_until_ms: 15 * day, ..touched };
-    assert_eq!(notified(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) }));
+    assert_eq!(due_notice(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) }));
     assert_eq!(
-        notified(new, 10, 13 * day, 14 * day),
+        due_notice(new, 10, 13 * day, 14 * day),
         Some(AupNotice::SignatureRequired { deadline_ms: Some(15 * day) })
     );
     let ending = aup::AupTerms { validity_days: 10, ..touched };
     assert_eq!(
-        notified(ending, 2 * day, 10 * day, 11 * day),
+        due_notice(ending, 2 * day, 10 * day, 11 * day),
         Some(AupNotice::SignatureExpiry { expires_at_ms: Some(12 * day) })
     );
-    assert_eq!(notified(ending, 2 * day, 11 * day, 12 * day), Some(AupNotice::SignatureExpiry { expires_at_ms: None }));
+    assert_eq!(
+        due_notice(ending, 2 * day, 11 * day, 12 * day),
+        Some(AupNotice::SignatureExpiry { expires_at_ms: None })
+    );
 }

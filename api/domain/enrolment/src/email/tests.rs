@@ -42,11 +42,11 @@ fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailCo
 
 fn set_template(fixture: &TestRealm, kind: &str, language: &str, source: &str) -> Result<(), EmailTemplateError> {
     let key = EmailTemplateKey::parse(kind, language)?;
-    let set = |tx: &mut raft_store_core::Tx<'_>| -> TxResult<(), EmailTemplateError> {
+    let set_override = |tx: &mut raft_store_core::Tx<'_>| -> TxResult<(), EmailTemplateError> {
         let realm = realm::get(tx, &vo())?.unwrap();
         overrides::set(tx, &realm, &key, source, &system_caller())
     };
-    fixture.memory.run(set).unwrap()
+    fixture.memory.run(set_override).unwrap()
 }
 
 /// If this fails for a new kind of email, its entry in `kind.rs` lacks an example for one of its variables.
@@ -75,17 +75,17 @@ fn every_email_renders_in_every_language() {
 #[test]
 fn users_get_emails_in_their_language() {
     let fixture = new_fixture();
-    let subject = |language| send_example(&fixture, language, EmailKind::ForgottenPassword).subject;
-    assert_eq!(subject("de-CH, en;q=0.5"), "Neues Passwort bei vo");
-    assert_eq!(subject("pl, de"), "Neues Passwort bei vo");
-    assert_eq!(subject("fr-CH, de"), "Un nouveau mot de passe chez vo");
-    assert_eq!(subject("it"), "Una nuova password presso vo");
-    assert_eq!(subject(""), "A new password at vo");
+    let subject_in = |language| send_example(&fixture, language, EmailKind::ForgottenPassword).subject;
+    assert_eq!(subject_in("de-CH, en;q=0.5"), "Neues Passwort bei vo");
+    assert_eq!(subject_in("pl, de"), "Neues Passwort bei vo");
+    assert_eq!(subject_in("fr-CH, de"), "Un nouveau mot de passe chez vo");
+    assert_eq!(subject_in("it"), "Una nuova password presso vo");
+    assert_eq!(subject_in(""), "A new password at vo");
     let settings = SettingsPatch { mail_language: Some("de".into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, display_name: Some("Atlas".into()), ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &system_caller()));
-    assert_eq!(subject("pl"), "Neues Passwort bei Atlas");
-    assert_eq!(subject("en"), "A new password at Atlas");
+    assert_eq!(subject_in("pl"), "Neues Passwort bei Atlas");
+    assert_eq!(subject_in("en"), "A new password at Atlas");
 }
 
 #[test]
@@ -93,15 +93,15 @@ fn realm_can_override_templates_and_add_languages() {
     let fixture = new_fixture();
     set_template(&fixture, " Account-Suspended", "EN", "Subject: Bye\r\n\r\nBye {{ name }}").unwrap();
     set_template(&fixture, "account-suspended", "pl", "Subject: Do widzenia\n\nDo widzenia {{ name }}").unwrap();
-    let text = |language| send_example(&fixture, language, EmailKind::AccountSuspended).text;
-    assert_eq!((text("en"), text("pl")), ("Bye Mira Vogt\n".into(), "Do widzenia Mira Vogt\n".into()));
-    assert!(text("de").contains("gesperrt"));
+    let body_in = |language| send_example(&fixture, language, EmailKind::AccountSuspended).text;
+    assert_eq!((body_in("en"), body_in("pl")), ("Bye Mira Vogt\n".into(), "Do widzenia Mira Vogt\n".into()));
+    assert!(body_in("de").contains("gesperrt"));
     let templates = fixture.memory.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
     let replaced: Vec<_> = templates.iter().filter(|text| text.is_custom).map(|text| text.language.as_str()).collect();
     assert_eq!((replaced, templates.len()), (vec!["en", "pl"], 4 * EmailKind::ALL.len() + 1));
     let key = EmailTemplateKey::parse("account-suspended", "en").unwrap();
     fixture.run_operation(|tx| overrides::reset(tx, &vo(), &key, &system_caller()));
-    assert!(text("en").contains("suspended"));
+    assert!(body_in("en").contains("suspended"));
     assert_eq!(
         fixture.memory.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(),
         Err(EmailTemplateError::NotFound)

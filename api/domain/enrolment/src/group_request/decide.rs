@@ -183,12 +183,12 @@ fn notify_requester(
     let user = user::get(tx, &realm.key, user)?.filter(|_| is_available(&realm.row));
     let Some(to) = user.and_then(|user| EmailRecipient::from_user(&user.row)) else { return Ok(()) };
     let name = groups::full_name(tx, &realm.key, group)?;
-    let url = |path| email::absolute_url(&realm.row, path);
+    let link_to = |path| email::absolute_url(&realm.row, path);
     let (email_kind, values) = if reason.is_empty() {
         let until = (ends_ms != 0).then(|| format_last_day(ends_ms));
-        (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": url("/account") }))
+        (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": link_to("/account") }))
     } else {
-        (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": url("/account/groups") }))
+        (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": link_to("/account/groups") }))
     };
     let email_request = EmailRequest { kind: email_kind, recipient: &to, values, topic: "", valid_until: None };
     let _goes_on_without = email::send(tx, realm, &email_request, random)?;

@@ -37,7 +37,7 @@ impl ResolvedInvitation {
     fn new(read: &impl Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
         let realm = &invitation.key.0;
         let row = &invitation.row;
-        let user = |id: Option<UserId>| match id {
+        let load_user = |id: Option<UserId>| match id {
             Some(id) => Ok::<_, AbortError>(user::get(read, realm, id)?.map(|user| user.row)),
             None => Ok(None),
         };
@@ -46,8 +46,8 @@ impl ResolvedInvitation {
         let email_message = read.get::<Outbox>(&(realm.to_string(), row.message_id()?))?.map(|message| message.row);
         Ok(Self {
             groups,
-            inviter: user(row.inviter()?)?,
-            claimant: user(row.claimant()?)?,
+            inviter: load_user(row.inviter()?)?,
+            claimant: load_user(row.claimant()?)?,
             approvable_groups: None,
             email_message,
             invitation,

@@ -108,17 +108,17 @@ fn member_with_a_forwarded_invitation_joins_after_the_inviter_approves() {
     assert_eq!(fixture.sent_emails(), ["bert@example.org invitation", "max@example.org invitation-claimed"]);
     let realm = fixture.realm_row();
     let random = fixture.random();
-    let allowed = |actor| {
+    let approve_as = |actor| {
         let caller = fixture.session_caller(actor);
         fixture.memory.run(|tx| approve_claim(tx, &realm, id, random, &caller))
     };
     for unknown in [MIRA, PETRA, PAT] {
-        assert!(matches!(allowed(unknown), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
+        assert!(matches!(approve_as(unknown), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     }
-    assert_eq!(allowed(MAX).unwrap(), Ok(()));
+    assert_eq!(approve_as(MAX).unwrap(), Ok(()));
     assert_eq!(fixture.groups(MIRA), ["cms"]);
     assert_eq!(fixture.sent_emails().last().unwrap(), "mira@example.org invitation-allowed");
-    assert_eq!(allowed(MAX).unwrap(), Err(InvitationNotFoundError));
+    assert_eq!(approve_as(MAX).unwrap(), Err(InvitationNotFoundError));
 }
 
 #[test]
@@ -192,12 +192,12 @@ fn managers_can_invite_to_the_groups_offered_at_registration() {
         ),
         (3, 1, 0)
     );
-    let offered = |actor| {
+    let count_invitable = |actor| {
         let realm = fixture.realm_row();
         let caller = fixture.session_caller(actor);
         fixture.memory.with_view(|view| list_invitable_groups(view, &realm, &caller)).unwrap().len()
     };
-    assert_eq!((offered(ADA), offered(MAX), offered(PETRA)), (1, 1, 0));
+    assert_eq!((count_invitable(ADA), count_invitable(MAX), count_invitable(PETRA)), (1, 1, 0));
 }
 
 #[test]

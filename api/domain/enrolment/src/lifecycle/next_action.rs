@@ -203,7 +203,8 @@ mod tests {
 
     #[test]
     fn end_time_goes_through_all_stages() {
-        let state = |expiry, is_usable| LifecycleState { end_time_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
+        let build_state =
+            |expiry, is_usable| LifecycleState { end_time_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
         for (expiry, is_usable, action) in [
             (None, true, Some(LifecycleAction::Warn(EndDate))),
             (Some(expiry_at(Announced, EndDate, false)), true, Some(LifecycleAction::Warn(EndDate))),
@@ -221,26 +222,26 @@ mod tests {
             // The user was resumed.
             (Some(expiry_at(PendingRemoval, EndDate, true)), true, Some(LifecycleAction::Warn(EndDate))),
         ] {
-            assert_eq!(state(expiry, is_usable).next_action(), action, "{expiry:?} {is_usable}");
-            let exempt = LifecycleState { is_exempt: true, ..state(expiry, is_usable) };
+            assert_eq!(build_state(expiry, is_usable).next_action(), action, "{expiry:?} {is_usable}");
+            let exempt = LifecycleState { is_exempt: true, ..build_state(expiry, is_usable) };
             assert_eq!(exempt.next_action(), expiry.map(|_| LifecycleAction::Cancel));
         }
         let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndDate, false) };
-        assert_eq!(state(Some(late), false).next_action(), Some(LifecycleAction::Postpone));
+        assert_eq!(build_state(Some(late), false).next_action(), Some(LifecycleAction::Postpone));
         let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndDate, false) };
-        assert_eq!(state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndDate)));
+        assert_eq!(build_state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndDate)));
     }
 
     #[test]
     fn end_time_is_announced_once_two_weeks_ahead() {
-        let next = |days: u64, expiry| {
+        let action_for = |days: u64, expiry| {
             LifecycleState { end_time_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action()
         };
-        assert_eq!(next(15, None), None);
-        assert_eq!(next(14, None), Some(LifecycleAction::Announce));
-        assert_eq!(next(1, Some(expiry_at(Announced, EndDate, false))), None);
+        assert_eq!(action_for(15, None), None);
+        assert_eq!(action_for(14, None), Some(LifecycleAction::Announce));
+        assert_eq!(action_for(1, Some(expiry_at(Announced, EndDate, false))), None);
         assert_eq!(
-            next(90, Some(expiry_at(Announced, EndDate, false))),
+            action_for(90, Some(expiry_at(Announced, EndDate, false))),
             Some(LifecycleAction::Cancel),
             "the end time was postponed"
         );
@@ -317,8 +318,8 @@ mod tests {
                 Some(LifecycleAction::Cancel),
             ),
         ] {
-            let next = |state: LifecycleState| LifecycleState { is_usable: works, expiry, ..state }.next_action();
-            assert_eq!((next(idle), next(used)), (expected_idle, expected_used), "{expiry:?} {works}");
+            let action_for = |state: LifecycleState| LifecycleState { is_usable: works, expiry, ..state }.next_action();
+            assert_eq!((action_for(idle), action_for(used)), (expected_idle, expected_used), "{expiry:?} {works}");
         }
         let ended =
             LifecycleState { end_time_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };

@@ -129,10 +129,11 @@ fn removal_is_postponed_by_the_delay_of_its_email() {
     set_account_end(&fixture, MIRA, NOW_MS - DAY_MS);
     assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
     fixture.advance_time(DAY * 2);
-    let waiting = |view: &View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &job_caller());
+    let list_emails =
+        |view: &View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &job_caller());
     let sender = SenderProcess { node: 1, process: 1 };
     let sent = DeliveryOutcome::Sent("250 queued".into());
-    for email in fixture.memory.with_view(waiting).unwrap() {
+    for email in fixture.memory.with_view(list_emails).unwrap() {
         fixture.memory.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
     }
     assert!(run_job(&fixture).is_empty());
@@ -284,19 +285,19 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
     let realm = realm_row(&fixture);
     let many = ExpiryTally { total: 1_000, affected: 300 };
-    let approval_requests = || {
+    let queue_request = || {
         fixture
             .memory
             .run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller()))
             .unwrap();
     };
-    approval_requests();
-    approval_requests();
+    queue_request();
+    queue_request();
     assert_eq!(email_summaries(&fixture), ["anna@example.org ends-waiting"]);
-    let waits = || {
+    let is_awaiting_approval = || {
         fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some()
     };
-    assert!(waits());
+    assert!(is_awaiting_approval());
     fixture.memory.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
-    assert!(!waits());
+    assert!(!is_awaiting_approval());
 }

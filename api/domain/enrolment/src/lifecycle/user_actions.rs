@@ -36,19 +36,19 @@ fn plan_stage(
     let user = &account.row.user_name;
     let end_ms = account.row.end_time_ms;
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
-    let values = |until: String| json!({ "user": user, "until": until, "help": help });
+    let template_values = |until: String| json!({ "user": user, "until": until, "help": help });
     Some(match action {
         LifecycleAction::Announce => NextStage {
             stage: ExpiryStage::Announced,
             cause: ExpiryCause::EndDate,
             until_ms: end_ms,
-            email: Some((EmailKind::AccountExpiring, values(format_last_day(end_ms)))),
+            email: Some((EmailKind::AccountExpiring, template_values(format_last_day(end_ms)))),
         },
         LifecycleAction::Warn(cause) => {
             let until_ms = now + days.grace_ms(cause);
             let until = format_last_full_day(until_ms);
             let content = match cause {
-                ExpiryCause::EndDate => (EmailKind::AccountInGrace, values(until)),
+                ExpiryCause::EndDate => (EmailKind::AccountInGrace, template_values(until)),
                 ExpiryCause::Unused => {
                     let days = days.unused;
                     let link = email::absolute_url(&realm.row, "/account");
@@ -169,8 +169,9 @@ fn update_stage_labels(
         };
         if let Some((status, text)) = label_values {
             let values = [status.to_owned(), expiry.since_ms.to_string(), text];
-            let label = |(name, value): (&str, String)| Label { prefix: String::new(), name: name.to_owned(), value };
-            labels.extend(STAGE_LABELS.into_iter().zip(values).map(label));
+            let to_label =
+                |(name, value): (&str, String)| Label { prefix: String::new(), name: name.to_owned(), value };
+            labels.extend(STAGE_LABELS.into_iter().zip(values).map(to_label));
         }
     }
     if labels != account.row.labels {

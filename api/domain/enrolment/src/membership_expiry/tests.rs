@@ -97,32 +97,32 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     let expiring = list_cms(&max).unwrap().unwrap();
     assert_eq!((expiring.group_name.as_str(), expiring.count, expiring.members[0].1.key.1), ("cms", 1, PAT));
 
-    let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
+    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
     let extend = |user, group, ends_ms, caller: &Caller| {
         fixture.memory.run(|tx| extend(tx, &vo(), user, group, ends_ms, caller)).unwrap()
     };
-    let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
-    assert_eq!(extend(PAT, PROD, day(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
-    assert_eq!(extend(PAT, CMS, day(20), &max), Err(ExtendMembershipError::NotLater));
-    assert_eq!(extend(PETRA, CMS, day(40), &max), Err(ExtendMembershipError::NotMember));
-    assert_eq!(extend(PAT, CMS, day(40), &max), Ok(()));
-    assert_eq!((ends(CMS), ends(PROD)), (day(40), day(40)));
+    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
+    assert_eq!(extend(PAT, PROD, days_from_now(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
+    assert_eq!(extend(PAT, CMS, days_from_now(20), &max), Err(ExtendMembershipError::NotLater));
+    assert_eq!(extend(PETRA, CMS, days_from_now(40), &max), Err(ExtendMembershipError::NotMember));
+    assert_eq!(extend(PAT, CMS, days_from_now(40), &max), Ok(()));
+    assert_eq!((membership_end(CMS), membership_end(PROD)), (days_from_now(40), days_from_now(40)));
     assert_eq!(extend(PAT, CMS, 0, &max), Ok(()), "zero removes the expiry");
-    assert_eq!((ends(CMS), ends(PROD)), (0, 0));
+    assert_eq!((membership_end(CMS), membership_end(PROD)), (0, 0));
 }
 
 #[test]
 fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     let fixture = Fixture::new();
-    let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
+    let days_from_now = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
     join(&fixture, PAT, CMS, 30);
     join(&fixture, PAT, PROD, 30);
     let key = (vo(), PAT, PROD);
-    fixture.hold_end_date(&key, day(5), day(30));
+    fixture.hold_end_date(&key, days_from_now(5), days_from_now(30));
 
     let manager = fixture.session_caller(MAX);
-    fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, day(40), &manager));
+    fixture.run_operation(|tx| extend(tx, &vo(), PAT, CMS, days_from_now(40), &manager));
     assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
-    let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
-    assert_eq!((ends(CMS), ends(PROD)), (day(40), day(5)));
+    let membership_end = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
+    assert_eq!((membership_end(CMS), membership_end(PROD)), (days_from_now(40), days_from_now(5)));
 }

@@ -84,20 +84,20 @@ impl NoticeEvent {
             return None;
         }
         let user_id = || UserId::parse(&object).ok();
-        let client = || ClientId::parse(&object).ok();
+        let client_id = || ClientId::parse(&object).ok();
         let has_kind = |kind: &str| changes.get("kind").is_some_and(|candidate| candidate == kind);
-        let factors = |change| user_id().map(|id| Self::FactorsChanged(id, change));
+        let factors_changed = |change| user_id().map(|id| Self::FactorsChanged(id, change));
         match what.as_ref() {
-            "user.add_factor" if has_kind("recovery_codes") => factors(FactorChange::RecoveryCodesRenewed),
-            "user.add_factor" => factors(FactorChange::Added),
-            "user.remove_factor" => factors(FactorChange::Removed),
-            "user.use_recovery_code" => factors(FactorChange::RecoveryCodeUsed),
-            "user.passkey_changed" if has_kind("counter") => factors(FactorChange::PasskeyCopied),
+            "user.add_factor" if has_kind("recovery_codes") => factors_changed(FactorChange::RecoveryCodesRenewed),
+            "user.add_factor" => factors_changed(FactorChange::Added),
+            "user.remove_factor" => factors_changed(FactorChange::Removed),
+            "user.use_recovery_code" => factors_changed(FactorChange::RecoveryCodeUsed),
+            "user.passkey_changed" if has_kind("counter") => factors_changed(FactorChange::PasskeyCopied),
             "session.start" if changes.get("new_browser").is_some() => user_id().map(Self::NewBrowser),
             "user.suspend" => Some(Self::UserStatus { id: user_id()?, active: false }),
             "user.restore" => Some(Self::UserStatus { id: user_id()?, active: true }),
-            "client.disable" => Some(Self::ClientStatus { id: client()?, active: false }),
-            "client.enable" => Some(Self::ClientStatus { id: client()?, active: true }),
+            "client.disable" => Some(Self::ClientStatus { id: client_id()?, active: false }),
+            "client.enable" => Some(Self::ClientStatus { id: client_id()?, active: true }),
             "user.update" => {
                 let fields = changes.get("fields").and_then(Value::as_array)?;
                 let is_service_account_change = fields.iter().any(|field| field == "serviceAccount");

@@ -66,17 +66,17 @@ fn build_user_notice(
 ) -> NoticeContent {
     let user = &account.row.user_name;
     let id = account.key.1;
-    let url = |path| absolute_url(&realm.row, path);
+    let link_to = |path| absolute_url(&realm.row, path);
     let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
     let (kind, values, topic_prefix) = match event {
         NoticeEvent::UserStatus { active: true, .. } => {
-            (EmailKind::AccountRestored, json!({ "user": user, "link": url("/account") }), "status")
+            (EmailKind::AccountRestored, json!({ "user": user, "link": link_to("/account") }), "status")
         }
         NoticeEvent::PasswordChanged(_) => {
-            (EmailKind::PasswordChanged, json!({ "user": user, "link": url("/forgotten") }), "password")
+            (EmailKind::PasswordChanged, json!({ "user": user, "link": link_to("/forgotten") }), "password")
         }
         NoticeEvent::FactorsChanged(_, change) => {
-            let rest = [("user", json!(user)), ("link", json!(url("/account"))), ("help", json!(help))];
+            let rest = [("user", json!(user)), ("link", json!(link_to("/account"))), ("help", json!(help))];
             let values = FactorChange::ALL
                 .map(|candidate| (candidate.name(), json!(candidate == *change)))
                 .into_iter()
@@ -84,7 +84,7 @@ fn build_user_notice(
             (EmailKind::FactorsChanged, values.collect(), change.name())
         }
         NoticeEvent::NewBrowser(_) => {
-            (EmailKind::NewBrowser, json!({ "user": user, "link": url("/account") }), "browser")
+            (EmailKind::NewBrowser, json!({ "user": user, "link": link_to("/account") }), "browser")
         }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;

@@ -24,8 +24,8 @@ fn set_email_language(fixture: &TestRealm, language: &str) {
 /// Runs all due work and returns the kinds of the new emails.
 fn run_job(fixture: &TestRealm) -> Vec<String> {
     let previous = email_kinds(fixture);
-    let next = || fixture.memory.with_view(|view| find_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
-    while let Some(due) = next() {
+    let next_notice = || fixture.memory.with_view(|view| find_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+    while let Some(due) = next_notice() {
         let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         assert!(fixture.memory.run(|tx| send_due(tx, &vo(), &due, random)).unwrap());
         // A concurrent leader that repeats the work writes nothing.

@@ -43,7 +43,7 @@ fn register_again(fixture: &Fixture, certificate: CertificateIdentity) -> Reques
 #[test]
 fn approver_sees_possible_duplicate_members() {
     let fixture = new_fixture();
-    let duplicates = |certificate| {
+    let duplicates_of = |certificate| {
         let id = register_again(&fixture, certificate);
         let duplicates = fixture.memory.with_view(|view| {
             let request = registration::get(view, &vo(), id)?.unwrap();
@@ -51,12 +51,12 @@ fn approver_sees_possible_duplicate_members() {
         });
         duplicates.unwrap().into_iter().map(|(member, likeness)| (member == MIRA, likeness.name())).collect::<Vec<_>>()
     };
-    assert_eq!(duplicates(certificate("CN=M. Vogt", "CN=New CA")), [(true, "name")]);
+    assert_eq!(duplicates_of(certificate("CN=M. Vogt", "CN=New CA")), [(true, "name")]);
     assert_eq!(
-        duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")),
+        duplicates_of(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")),
         [(true, "certificate-name"), (true, "name")]
     );
-    assert_eq!(duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=Old CA")), [(true, "certificate"), (true, "name")]);
+    assert_eq!(duplicates_of(certificate("CN=Mira Vogt,O=Lab", "CN=Old CA")), [(true, "certificate"), (true, "name")]);
 }
 
 #[test]
@@ -73,18 +73,18 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
         1,
         "registrations are not merged automatically"
     );
-    let merged =
+    let merge_as =
         |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
     for other in [anonymous_caller(), fixture.session_caller(PAT)] {
-        assert_eq!(merged(&other).unwrap_err(), MergeRegistrationError::WrongUser);
+        assert_eq!(merge_as(&other).unwrap_err(), MergeRegistrationError::WrongUser);
     }
-    let mira = merged(&fixture.session_caller(MIRA)).unwrap();
+    let mira = merge_as(&fixture.session_caller(MIRA)).unwrap();
     assert_eq!((mira.key.1, mira.row.certificates.len(), mira.row.emails.len()), (MIRA, 2, 2));
     assert_eq!(mira.row.name.unwrap().given, "Mira", "Mira's profile is unchanged");
     assert!(fixture.user_named("lena").is_none(), "no second account is created");
     let request = fixture.find_registration(&link).unwrap();
     assert_eq!((request.row.status().unwrap(), request.row.account().unwrap()), (RequestStatus::Approved, MIRA));
-    assert!(merged(&fixture.session_caller(MIRA)).is_err());
+    assert!(merge_as(&fixture.session_caller(MIRA)).is_err());
 }
 
 #[test]

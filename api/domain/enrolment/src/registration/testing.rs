@@ -128,9 +128,9 @@ impl Fixture {
                 .collect::<Result<Vec<_>, _>>()
         });
         let entries = read.unwrap().into_iter().flatten();
-        let text = |content| {
+        let email_text = |content| {
             if let Some(MessageContent::Email(EmailContent { text, .. })) = content { text } else { String::new() }
         };
-        entries.map(|email| (email.message.row.to, email.message.row.about, text(email.content))).collect()
+        entries.map(|email| (email.message.row.to, email.message.row.about, email_text(email.content))).collect()
     }
 }

@@ -233,15 +233,15 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     assert_eq!(request_view.unwrap().last_email.unwrap().answer, "550 no such domain");
 
     let second = fixture.new_link();
-    let again =
+    let resend_to =
         |corrected: &str| fixture.memory.run(|tx| resend(tx, &realm, id, Some(corrected), &second, &ada)).unwrap();
-    assert_eq!(again("mira@example.org").unwrap_err(), ResendError::EmailTaken);
-    assert!(matches!(again("nowhere"), Err(ResendError::InvalidEmail(_))));
-    assert_eq!(again(LENA).unwrap().row.email, LENA);
+    assert_eq!(resend_to("mira@example.org").unwrap_err(), ResendError::EmailTaken);
+    assert!(matches!(resend_to("nowhere"), Err(ResendError::InvalidEmail(_))));
+    assert_eq!(resend_to(LENA).unwrap().row.email, LENA);
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
     assert_eq!(fixture.confirm_registration(&first), Err(RegistrationNotFoundError), "the old link is no longer valid");
     assert!(fixture.confirm_registration(&second).is_ok());
-    assert_eq!(again("x@example.org").unwrap_err(), ResendError::EmailNotChangeable);
+    assert_eq!(resend_to("x@example.org").unwrap_err(), ResendError::EmailNotChangeable);
 }
 
 #[test]
@@ -250,13 +250,13 @@ fn a_lost_link_to_the_first_password_is_sent_again() {
     let (id, _) = fixture.confirmed_applicant(&lena_registration());
     let realm = fixture.realm_row();
     let ada = fixture.session_caller(ADA);
-    let again = || {
+    let resend_link = || {
         let fresh = fixture.new_link();
         fixture.memory.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(|_| fresh)
     };
-    assert_eq!(again().unwrap_err(), ResendError::NothingToSend(RequestStatus::Confirmed));
+    assert_eq!(resend_link().unwrap_err(), ResendError::NothingToSend(RequestStatus::Confirmed));
     fixture.approve_registration(id, &ada).unwrap();
-    assert!(fixture.password_link(&again().unwrap()).is_ok());
+    assert!(fixture.password_link(&resend_link().unwrap()).is_ok());
 }
 
 #[test]
@@ -271,35 +271,39 @@ fn the_link_to_the_first_password_goes_to_the_address_that_the_account_has_now()
     let right = vec![Email { value: LENA.into(), primary: true, ..Email::default() }];
     let patch = UserPatch { emails: Some(right), ..UserPatch::default() };
     fixture.run_operation(|tx| user::update(tx, &realm, account, &patch, None, Provenance::Administrator, &ada));
-    let again = || {
+    let resend_link = || {
         let fresh = fixture.new_link();
         fixture.memory.run(|tx| resend(tx, &realm, id, None, &fresh, &ada)).unwrap().map(drop)
     };
-    assert_eq!(again(), Ok(()));
+    assert_eq!(resend_link(), Ok(()));
     assert_eq!(fixture.queued_emails().pop().unwrap().0, LENA);
     fixture.set_user_active(account, false);
-    assert_eq!(again(), Err(ResendError::NothingToSend(RequestStatus::Approved)), "no link works for a suspended user");
+    assert_eq!(
+        resend_link(),
+        Err(ResendError::NothingToSend(RequestStatus::Approved)),
+        "no link works for a suspended user"
+    );
 }
 
 #[test]
 fn managers_decide_only_requests_for_their_group() {
     let fixture = Fixture::with_registration();
-    let to = |group: Option<GroupId>, name: &str| {
+    let register_in = |group: Option<GroupId>, name: &str| {
         let email = format!("{name}@lab.example");
         fixture.confirmed_applicant(&NewRegistration { user_name: name.into(), email, group, ..lena_registration() }).0
     };
-    let ours = to(Some(CMS), "nora");
-    let others = to(None, "otto");
-    let waiting_for = |by: &Caller| -> Vec<RequestId> {
+    let ours = register_in(Some(CMS), "nora");
+    let others = register_in(None, "otto");
+    let pending_for = |by: &Caller| -> Vec<RequestId> {
         let requests = fixture.memory.with_view(|view| list_pending(view, &fixture.realm_row(), by)).unwrap();
         requests.into_iter().map(|request| request.key.1).collect()
     };
-    assert_eq!(waiting_for(&fixture.session_caller(ADA)), [ours, others]);
+    assert_eq!(pending_for(&fixture.session_caller(ADA)), [ours, others]);
     assert_eq!(
-        (waiting_for(&fixture.session_caller(MAX)), waiting_for(&fixture.session_caller(PETRA))),
+        (pending_for(&fixture.session_caller(MAX)), pending_for(&fixture.session_caller(PETRA))),
         (vec![ours], vec![])
     );
-    assert_eq!(waiting_for(&fixture.session_caller(MIRA)), []);
+    assert_eq!(pending_for(&fixture.session_caller(MIRA)), []);
     let denied = fixture.decide_registration(others, &rejection("", false), &fixture.session_caller(MAX));
     assert!(matches!(denied, Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     fixture.approve_registration(ours, &fixture.session_caller(MAX)).unwrap();
@@ -371,21 +375,24 @@ fn missing_and_invalid_fields_are_reported() {
     let ada = fixture.session_caller(ADA);
     let fields = Some("affiliation=mandatory phone=optional".into());
     fixture.update_settings(SettingsPatch { profile_fields: fields, ..SettingsPatch::default() });
-    let with = |field: &str, value: &str| {
+    let registration_with = |field: &str, value: &str| {
         let values = [(field.to_owned(), value.to_owned())].into();
         NewRegistration { values, ..lena_registration() }
     };
     for (new, field) in [
         (lena_registration(), Some("affiliation")),
-        (with("affiliation", " "), Some("affiliation")),
-        (NewRegistration { email: "lena".into(), ..with("affiliation", "Lab") }, Some("emails.value")),
-        (NewRegistration { user_name: "le na".into(), ..with("affiliation", "Lab") }, Some("userName")),
-        (NewRegistration { family_name: "\u{a0}".into(), ..with("affiliation", "Lab") }, Some("name.familyName")),
-        (NewRegistration { notes: "\n".into(), ..with("affiliation", "Lab") }, Some("notes")),
+        (registration_with("affiliation", " "), Some("affiliation")),
+        (NewRegistration { email: "lena".into(), ..registration_with("affiliation", "Lab") }, Some("emails.value")),
+        (NewRegistration { user_name: "le na".into(), ..registration_with("affiliation", "Lab") }, Some("userName")),
+        (
+            NewRegistration { family_name: "\u{a0}".into(), ..registration_with("affiliation", "Lab") },
+            Some("name.familyName"),
+        ),
+        (NewRegistration { notes: "\n".into(), ..registration_with("affiliation", "Lab") }, Some("notes")),
     ] {
         assert_eq!(fixture.submit_registration(&new, &anonymous_caller()).unwrap_err().field(), field);
     }
-    let (id, _) = fixture.confirmed_applicant(&with("affiliation", " Lab "));
+    let (id, _) = fixture.confirmed_applicant(&registration_with("affiliation", " Lab "));
     fixture.approve_registration(id, &ada).unwrap();
     assert_eq!(fixture.user_named("lena").unwrap().affiliation, "Lab");
     fixture.update_settings(SettingsPatch { registration: Some("off".into()), ..SettingsPatch::default() });

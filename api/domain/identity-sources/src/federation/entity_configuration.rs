@@ -43,10 +43,10 @@ pub fn generate_client_key() -> Option<Zeroizing<String>> {
 /// Converts an authorization request's query for automatic registration. All parameters go into a signed request object
 /// with this `jti`, and those that OAuth 2.0 requires are repeated in the query.
 pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str, now: u64) -> String {
-    let value =
+    let to_claim_value =
         |name: &str, value: &str| if name == "max_age" { json!(value.parse::<u32>().ok()) } else { json!(value) };
     let pairs = form_urlencoded::parse(query.as_bytes());
-    let mut claims: JsonObject = pairs.map(|(name, text)| (name.to_string(), value(&name, &text))).collect();
+    let mut claims: JsonObject = pairs.map(|(name, text)| (name.to_string(), to_claim_value(&name, &text))).collect();
     let client_id = source.text(identity_source::CLIENT_ID);
     let issuer = source.text(identity_source::ISSUER);
     let jwt_claims = [
@@ -69,17 +69,18 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
 }
 
 fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceConfig]) -> Value {
-    let distinct = |mut values: Vec<String>| {
+    let sort_and_dedup = |mut values: Vec<String>| {
         values.sort();
         values.dedup();
         values
     };
-    let scopes =
-        distinct(sources.iter().flat_map(|source| source.items(identity_source::SCOPES)).map(str::to_owned).collect());
+    let scopes = sort_and_dedup(
+        sources.iter().flat_map(|source| source.items(identity_source::SCOPES)).map(str::to_owned).collect(),
+    );
     json!({
         "client_name": realm.row.display_name,
         "client_registration_types": ["automatic"],
-        "redirect_uris": distinct(sources.iter().map(|source| redirect_uri(&realm.row, source)).collect()),
+        "redirect_uris": sort_and_dedup(sources.iter().map(|source| redirect_uri(&realm.row, source)).collect()),
         "response_types": ["code"],
         "grant_types": ["authorization_code"],
         "scope": scopes.join(" "),
@@ -115,11 +116,12 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
         (!sources.is_empty())
             .then(|| (RELYING_PARTY_ENTITY_TYPE.to_owned(), build_relying_party_metadata(realm, &sources))),
     );
-    let trust_mark = |trust_mark| json!({ "trust_mark_type": trust_mark_type(trust_mark), "trust_mark": trust_mark });
+    let trust_mark_entry =
+        |trust_mark| json!({ "trust_mark_type": trust_mark_type(trust_mark), "trust_mark": trust_mark });
     let mut claims = json!({
         "iss": row.issuer, "sub": row.issuer, "iat": now, "exp": now + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,
         "authority_hints": row.federation_authorities.split_whitespace().collect::<Vec<_>>(),
-        "trust_marks": row.federation_trust_marks.split_whitespace().map(trust_mark).collect::<Vec<_>>(),
+        "trust_marks": row.federation_trust_marks.split_whitespace().map(trust_mark_entry).collect::<Vec<_>>(),
     });
     if let Some(claims) = claims.as_object_mut() {
         claims.retain(|_, value| *value != json!([]));

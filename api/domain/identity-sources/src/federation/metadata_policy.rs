@@ -97,7 +97,7 @@ impl ParameterPolicy {
 
     /// Rejects the operator combinations that the specification does not allow.
     fn validate(self) -> Result<Self, &'static str> {
-        let within = |subset: Option<&[Value]>, superset: Option<&[Value]>| {
+        let is_within = |subset: Option<&[Value]>, superset: Option<&[Value]>| {
             subset.zip(superset).is_none_or(|(subset, superset)| is_subset(subset, superset))
         };
         let add = self.add.as_deref();
@@ -116,10 +116,16 @@ impl ParameterPolicy {
                 "list operators are combined with single-value operators",
             ),
             (self.one_of.as_ref().is_some_and(Vec::is_empty), "one_of is empty"),
-            (!within(self.value.as_ref().map(std::slice::from_ref), self.one_of.as_deref()), "value is not in one_of"),
-            (!within(add, values) || !within(superset_of, values), "value does not contain all of add and superset_of"),
             (
-                ![values, add, superset_of].into_iter().all(|subset| within(subset, subset_of)),
+                !is_within(self.value.as_ref().map(std::slice::from_ref), self.one_of.as_deref()),
+                "value is not in one_of",
+            ),
+            (
+                !is_within(add, values) || !is_within(superset_of, values),
+                "value does not contain all of add and superset_of",
+            ),
+            (
+                ![values, add, superset_of].into_iter().all(|subset| is_within(subset, subset_of)),
                 "subset_of does not contain all of value, add and superset_of",
             ),
         ];
@@ -140,13 +146,13 @@ impl ParameterPolicy {
     }
 
     fn apply(self, original: Option<Value>) -> Result<Option<Value>, &'static str> {
-        let list = |value: Value| match value {
+        let to_list = |value: Value| match value {
             Value::Array(items) if items.len() <= MAX_VALUES => Ok(items),
             _ => Err("the value is not a list of at most 256 values"),
         };
         let mut current = self.value.or(original).filter(|value| !value.is_null());
         if let Some(add) = self.add {
-            current = Some(union(current.map(list).transpose()?.unwrap_or_default(), add).into());
+            current = Some(union(current.map(to_list).transpose()?.unwrap_or_default(), add).into());
         }
         let Some(mut current) = current.or(self.default) else {
             return if self.essential { Err("the parameter is essential but missing") } else { Ok(None) };
@@ -155,10 +161,10 @@ impl ParameterPolicy {
             return Err("the value is not in one_of");
         }
         if let Some(allowed) = self.subset_of {
-            current = intersection(list(current)?, &allowed).into();
+            current = intersection(to_list(current)?, &allowed).into();
         }
         match self.superset_of {
-            Some(needed) if !is_subset(&needed, &list(current.clone())?) => {
+            Some(needed) if !is_subset(&needed, &to_list(current.clone())?) => {
                 Err("the value does not contain all of superset_of")
             }
             _ => Ok(Some(current)),

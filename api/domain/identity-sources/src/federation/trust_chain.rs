@@ -22,11 +22,12 @@ impl NamingConstraints {
     fn allows(&self, id: &str) -> bool {
         let url = Url::parse(id).ok();
         let host = url.as_ref().and_then(Url::host_str).unwrap_or_default().trim_end_matches('.');
-        let matches = |name: &String| {
+        let matches_host = |name: &String| {
             let name = name.to_ascii_lowercase();
             if name.starts_with('.') { host.ends_with(&name) } else { host == name }
         };
-        !self.excluded.iter().any(matches) && self.permitted.as_ref().is_none_or(|list| list.iter().any(matches))
+        !self.excluded.iter().any(matches_host)
+            && self.permitted.as_ref().is_none_or(|list| list.iter().any(matches_host))
     }
 }
 
@@ -97,15 +98,19 @@ impl TrustChain {
     /// # Errors
     /// When the leaf is not of this type, the policies conflict, or its metadata violates them.
     pub fn resolve_metadata(&self, entity_type: &str) -> Result<JsonObject, String> {
-        let forbids = |item: &EntityStatement| {
+        let forbids_type = |item: &EntityStatement| {
             item.claims
                 .constraints
                 .allowed_entity_types
                 .as_ref()
                 .is_some_and(|list| !list.iter().any(|item| item == entity_type))
         };
-        let leaf =
-            self.leaf.claims.metadata.get(entity_type).filter(|_| !self.subordinate_statements.iter().any(forbids));
+        let leaf = self
+            .leaf
+            .claims
+            .metadata
+            .get(entity_type)
+            .filter(|_| !self.subordinate_statements.iter().any(forbids_type));
         let mut metadata = leaf.cloned().ok_or_else(|| {
             format!("{} has no entity type {entity_type} under {}", self.leaf.subject(), self.anchor())
         })?;

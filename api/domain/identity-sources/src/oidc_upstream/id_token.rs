@@ -103,37 +103,42 @@ pub fn verify_id_token(
         verify_jwt_signature(token, &["", "JWT"], &algorithms, keys).ok_or(UpstreamIdTokenError::InvalidSignature)?;
     let claims: Map<String, Value> =
         serde_json::from_slice(&signed).map_err(|_| UpstreamIdTokenError::InvalidClaim("content"))?;
-    let text = |name: &str| claims.get(name).and_then(Value::as_str);
-    let time = |name: &str| claims.get(name).and_then(Value::as_f64);
-    let issuer = text("iss").unwrap_or_default();
+    let string_claim = |name: &str| claims.get(name).and_then(Value::as_str);
+    let time_claim = |name: &str| claims.get(name).and_then(Value::as_f64);
+    let issuer = string_claim("iss").unwrap_or_default();
     if !is_accepted_issuer(source, issuer) {
         return Err(UpstreamIdTokenError::UnexpectedIssuer(to_single_line(issuer, 200)));
     }
     let client = source.text(identity_source::CLIENT_ID);
     let claimed = Claims::from_json(&claims);
     let audiences = claimed.get_all("aud").unwrap_or_default();
-    let seconds = |at: u64| f64::from(u32::try_from(at).unwrap_or(u32::MAX));
-    let now = seconds(now);
-    let min_auth_time = login_state.proved_after.map(seconds);
+    let to_float = |at: u64| f64::from(u32::try_from(at).unwrap_or(u32::MAX));
+    let now = to_float(now);
+    let min_auth_time = login_state.proved_after.map(to_float);
     let checks = [
         ("aud", audiences.iter().any(|audience| audience == client)),
-        ("azp", text("azp").map_or(audiences.len() == 1, |party| party == client)),
-        ("exp", time("exp").is_some_and(|expires_at| now < expires_at + LEEWAY_SECONDS)),
-        ("iat", time("iat").is_some_and(|issued_at| issued_at <= now + LEEWAY_SECONDS)),
-        ("nbf", time("nbf").is_none_or(|not_before| not_before <= now + LEEWAY_SECONDS)),
-        ("nonce", text("nonce").is_some_and(|nonce| nonce.as_bytes().ct_eq(login_state.nonce().as_bytes()).into())),
+        ("azp", string_claim("azp").map_or(audiences.len() == 1, |party| party == client)),
+        ("exp", time_claim("exp").is_some_and(|expires_at| now < expires_at + LEEWAY_SECONDS)),
+        ("iat", time_claim("iat").is_some_and(|issued_at| issued_at <= now + LEEWAY_SECONDS)),
+        ("nbf", time_claim("nbf").is_none_or(|not_before| not_before <= now + LEEWAY_SECONDS)),
+        (
+            "nonce",
+            string_claim("nonce").is_some_and(|nonce| nonce.as_bytes().ct_eq(login_state.nonce().as_bytes()).into()),
+        ),
         (
             "auth_time",
-            min_auth_time.zip(time("auth_time")).is_none_or(|(after, auth_time)| after <= auth_time + LEEWAY_SECONDS),
+            min_auth_time
+                .zip(time_claim("auth_time"))
+                .is_none_or(|(after, auth_time)| after <= auth_time + LEEWAY_SECONDS),
         ),
-        ("sub", text("sub").is_some_and(is_valid_subject)),
+        ("sub", string_claim("sub").is_some_and(is_valid_subject)),
     ];
     if let Some((claim, _)) = checks.into_iter().find(|(_, is_valid)| !is_valid) {
         return Err(UpstreamIdTokenError::InvalidClaim(claim));
     }
-    let methods = || ["acr", "amr"].into_iter().flat_map(|name| claimed.get_all(name).unwrap_or_default());
+    let claimed_methods = || ["acr", "amr"].into_iter().flat_map(|name| claimed.get_all(name).unwrap_or_default());
     let used_mfa =
-        source.items(identity_source::SECOND_FACTOR).any(|accepted| methods().any(|method| method == accepted));
+        source.items(identity_source::SECOND_FACTOR).any(|accepted| claimed_methods().any(|method| method == accepted));
     Ok(UpstreamIdentity {
         used_mfa,
         ..UpstreamIdentity::from_claims(source, claims).ok_or(UpstreamIdTokenError::InvalidClaim("sub"))?

@@ -57,12 +57,12 @@ impl ProviderMetadata {
     /// Creates the metadata from the endpoints in the settings.
     #[must_use]
     pub fn from_settings(source: &SourceConfig) -> Self {
-        let text = |setting| source.text(setting).to_owned();
+        let setting_text = |setting| source.text(setting).to_owned();
         Self {
-            authorization_endpoint: text(identity_source::AUTHORIZATION_URL),
-            token_endpoint: text(identity_source::TOKEN_URL),
-            userinfo_endpoint: text(identity_source::USERINFO_URL),
-            jwks_uri: text(identity_source::KEYS_URL),
+            authorization_endpoint: setting_text(identity_source::AUTHORIZATION_URL),
+            token_endpoint: setting_text(identity_source::TOKEN_URL),
+            userinfo_endpoint: setting_text(identity_source::USERINFO_URL),
+            jwks_uri: setting_text(identity_source::KEYS_URL),
             ..Self::default()
         }
     }

@@ -69,21 +69,22 @@ pub fn map_assertion(
     idp: &SamlIdp,
     assertion: &VerifiedAssertion,
 ) -> Result<(UpstreamIdentity, SourceAttributes), MappingError> {
-    let subject = |(name, value): (&str, &str)| format!("{name}:{value}");
+    let format_subject = |(name, value): (&str, &str)| format!("{name}:{value}");
     let received = source.items(identity_source::ID_FROM).filter_map(|word| find_identifier(assertion, word));
-    let received: Vec<_> =
-        received.filter(|identifier| text::validate(&subject(*identifier), 1, limits::IDENTITY).is_ok()).collect();
-    let linked = |identifier: &(&str, &str)| LinkedIdentity {
+    let received: Vec<_> = received
+        .filter(|identifier| text::validate(&format_subject(*identifier), 1, limits::IDENTITY).is_ok())
+        .collect();
+    let to_identity = |identifier: &(&str, &str)| LinkedIdentity {
         kind: LinkedIdentity::SAML,
         issuer: assertion.issuer.clone(),
-        subject: subject(*identifier),
+        subject: format_subject(*identifier),
         ..LinkedIdentity::default()
     };
     let first = received.first().ok_or_else(|| {
         MappingError::MissingId(source.items(identity_source::ID_FROM).collect::<Vec<_>>().join(" or "))
     })?;
     let id = if source.is_on(identity_source::FEDERATION) || first.1.chars().count() > limits::TEXT {
-        BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, subject(*first))))
+        BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, format_subject(*first))))
     } else {
         first.1.to_owned()
     };
@@ -102,8 +103,8 @@ pub fn map_assertion(
     let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|class| class == assertion.context);
     Ok((
         UpstreamIdentity {
-            account: linked(first),
-            identifiers: received.iter().map(linked).collect(),
+            account: to_identity(first),
+            identifiers: received.iter().map(to_identity).collect(),
             session,
             claims,
             used_mfa,

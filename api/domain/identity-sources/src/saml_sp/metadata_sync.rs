@@ -134,13 +134,13 @@ pub fn finish(
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;
     let mut new = SyncState { answered: plan.request_number().max(old.answered), ..old.clone() };
-    let merged =
+    let merge_feed =
         |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
             Some(before) => MetadataFeed { fault: feed.fault.clone(), ..before.clone() },
             None => feed.clone(),
         };
     if !report.dry_run {
-        new.feeds = outcomes.iter().map(merged).collect();
+        new.feeds = outcomes.iter().map(merge_feed).collect();
         new.settings_revision = source.revision.0;
         new.certificate_ends_ms = if report.fault.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
     }
@@ -148,11 +148,10 @@ pub fn finish(
     if new == old && !has_written {
         return Ok(());
     }
-    let failed = |state: &SyncState| state.feeds.iter().any(|feed| !feed.fault.is_empty());
-    if has_written || failed(&old) != failed(&new) {
+    let has_failed_feed = |state: &SyncState| state.feeds.iter().any(|feed| !feed.fault.is_empty());
+    if has_written || has_failed_feed(&old) != has_failed_feed(&new) {
         let SyncReport { created, changed, removed, .. } = report;
-        let changes =
-            json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": failed(&new) });
+        let changes = json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": has_failed_feed(&new) });
         let actor = source.as_caller(caller);
         unchecked::record_event(
             tx,

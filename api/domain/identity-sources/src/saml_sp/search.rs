@@ -28,8 +28,8 @@ impl IdpSummary {
     /// Creates the summary of an IdP.
     #[must_use]
     pub fn from_idp(idp: &SamlIdp) -> Self {
-        let host = || Url::parse(&idp.sign_in_url).ok()?.host_str().map(str::to_owned);
-        let domain = idp.scopes.iter().find(|scope| !scope.starts_with('/')).cloned().or_else(host);
+        let sign_in_host = || Url::parse(&idp.sign_in_url).ok()?.host_str().map(str::to_owned);
+        let domain = idp.scopes.iter().find(|scope| !scope.starts_with('/')).cloned().or_else(sign_in_host);
         Self {
             entity_id: idp.entity_id.clone(),
             names: idp.names.clone().into_iter().collect(),

@@ -53,16 +53,16 @@ pub(super) enum AccessContext {
 
 impl AccessContext {
     pub(super) fn resolve(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
-        let no_longer_valid = || AbortError::denied(PermissionDenial::CredentialInvalid);
+        let invalid_credential = || AbortError::denied(PermissionDenial::CredentialInvalid);
         Ok(match &caller.credential {
             CallerCredential::Operator => Self::Operator,
             CallerCredential::Session(credential_realm, hash) if credential_realm == realm => {
-                let session = session::validate(read, realm, hash)?.map_err(|_| no_longer_valid())?;
+                let session = session::validate(read, realm, hash)?.map_err(|_| invalid_credential())?;
                 Self::Session(Box::new(session.user().clone()), AuthStrength::from_methods(session.amr()))
             }
             CallerCredential::Token(credential_realm, token) if credential_realm == realm => {
-                let realm = realm::get(read, realm)?.ok_or_else(no_longer_valid)?;
-                let live = token::check_active(read, &realm.key, token)?.map_err(|_| no_longer_valid())?;
+                let realm = realm::get(read, realm)?.ok_or_else(invalid_credential)?;
+                let live = token::check_active(read, &realm.key, token)?.map_err(|_| invalid_credential())?;
                 let scopes = token::effective_scopes(read, &realm, &live, token)?;
                 // Self-service permissions would expose the groups that a group-restricted token must not reveal.
                 let allows_self_service = token.group_limit().is_none();
@@ -77,15 +77,15 @@ impl AccessContext {
                 }
             }
             CallerCredential::ScimKey(credential_realm, hash) if credential_realm == realm => {
-                identity_source::find_valid_key(read, realm, caller.source_id().ok_or_else(no_longer_valid)?, hash)?
-                    .ok_or_else(no_longer_valid)?;
+                identity_source::find_valid_key(read, realm, caller.source_id().ok_or_else(invalid_credential)?, hash)?
+                    .ok_or_else(invalid_credential)?;
                 Self::IdentitySource
             }
             CallerCredential::Inviter(credential_realm) if credential_realm == realm => {
-                let user = user::get(read, realm, caller.user_id().ok_or_else(no_longer_valid)?)?
-                    .ok_or_else(no_longer_valid)?;
+                let user = user::get(read, realm, caller.user_id().ok_or_else(invalid_credential)?)?
+                    .ok_or_else(invalid_credential)?;
                 if access_blocker::find(read, &user, AccessMethod::Session)?.is_some() {
-                    return Err(no_longer_valid());
+                    return Err(invalid_credential());
                 }
                 Self::Session(Box::new(user), AuthStrength::Unchecked)
             }
@@ -103,13 +103,13 @@ impl AccessContext {
         realm: &RealmId,
         permission: Permission,
     ) -> Result<bool, AbortError> {
-        let by_scope = |granted: &ScopeList| permission.scopes().iter().any(|scope| granted.allows(scope));
+        let scopes_allow = |granted: &ScopeList| permission.scopes().iter().any(|scope| granted.allows(scope));
         let user = match self {
             Self::Operator => return Ok(true),
-            Self::ClientToken(held) => return Ok(by_scope(held)),
+            Self::ClientToken(held) => return Ok(scopes_allow(held)),
             Self::IdentitySource => return Ok(permission == Permission::ProvisionFromSource),
             Self::Unauthenticated => return Ok(false),
-            Self::UserToken { scopes, .. } if !by_scope(scopes) => {
+            Self::UserToken { scopes, .. } if !scopes_allow(scopes) => {
                 return self.has_personal_permission(read, realm, permission);
             }
             Self::Session(user, _) | Self::UserToken { user, .. } => user,
@@ -118,11 +118,11 @@ impl AccessContext {
         // in 0.2.
         let is_before_auditors = permission == Permission::ReadAudit && read.level() < ClusterLevel::RELEASE_0_3;
         let permission = if is_before_auditors { Permission::ReadRealm } else { permission };
-        let grants = |role: Role| role.grants_permission(permission, user.key.1);
+        let grants_permission = |role: Role| role.grants_permission(permission, user.key.1);
         // The cheapest checks come first: most callers are administrators or act on their own data.
-        Ok(admin_role::in_user_record(&user.row).any(grants)
+        Ok(admin_role::in_user_record(&user.row).any(grants_permission)
             || self.has_personal_permission(read, realm, permission)?
-            || admin_role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants(held.role)))
+            || admin_role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants_permission(held.role)))
     }
 
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
@@ -145,11 +145,11 @@ impl AccessContext {
                 return Ok(false);
             }
         };
-        let manages_any = || group::is_manager_of_any(read, realm, caller_id);
+        let manages_any_group = || group::is_manager_of_any(read, realm, caller_id);
         // Group managers need to search for users to add. Their tokens may not: those are held by clients, which have
         // no need for every user's name.
         let can_browse_users =
-            || -> Result<bool, AbortError> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
+            || -> Result<bool, AbortError> { Ok(matches!(self, Self::Session(..)) && manages_any_group()?) };
         let is_visible = |part: AccountPart| match self {
             Self::UserToken { scopes, .. } => part.is_visible_with(scopes),
             _ => true,
@@ -174,7 +174,7 @@ impl AccessContext {
             Permission::ManageGroup(id) | Permission::ReadGroup(id) => {
                 can_write && group::is_manager(read, realm, caller_id, id)?
             }
-            Permission::CreateSubgroups => can_write && manages_any()?,
+            Permission::CreateSubgroups => can_write && manages_any_group()?,
             Permission::DecideRegistration(Some(id)) => {
                 can_write
                     && group::is_manager(read, realm, caller_id, id)?
@@ -200,12 +200,12 @@ impl AccessContext {
 
     /// Whether the caller is known to be an administrator, or equivalent to one, without further reads.
     pub(super) fn is_known_administrator(&self) -> bool {
-        let by_scope = |scopes: &ScopeList| Role::from_token_scopes(scopes).contains(&Role::Administrator);
+        let has_admin_scope = |scopes: &ScopeList| Role::from_token_scopes(scopes).contains(&Role::Administrator);
         match self {
             Self::Operator => true,
             Self::Session(user, _) => user.row.administrator,
-            Self::UserToken { scopes, user, .. } => user.row.administrator && by_scope(scopes),
-            Self::ClientToken(scopes) => by_scope(scopes),
+            Self::UserToken { scopes, user, .. } => user.row.administrator && has_admin_scope(scopes),
+            Self::ClientToken(scopes) => has_admin_scope(scopes),
             Self::IdentitySource | Self::Unauthenticated => false,
         }
     }

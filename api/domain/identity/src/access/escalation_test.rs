@@ -107,14 +107,14 @@ fn a_user_administrator_cannot_make_their_own_account_a_service_account() {
 #[test]
 fn a_user_name_is_never_another_users_id() {
     let fixture = setup();
-    let name = |id: UserId| UserPatch { user_name: Some(id.to_string().to_uppercase()), ..UserPatch::default() };
+    let name_patch = |id: UserId| UserPatch { user_name: Some(id.to_string().to_uppercase()), ..UserPatch::default() };
     let unused = UserId([0xab; 16]);
     assert_eq!(
-        [PIA, unused].map(|id| succeeds(&fixture, ADA, &update_user_action(&fixture, BEN, name(id)))),
+        [PIA, unused].map(|id| succeeds(&fixture, ADA, &update_user_action(&fixture, BEN, name_patch(id)))),
         [false, true]
     );
     assert_eq!(
-        name(unused).validate().unwrap_err().field,
+        name_patch(unused).validate().unwrap_err().field,
         "userName",
         "an applicant may have chosen a pairwise subject"
     );
@@ -139,7 +139,7 @@ fn a_group_manager_sees_only_a_summary_of_other_users() {
         ben.row.labels.push(Label { name: "contract".into(), ..Label::default() });
         tx.put::<Users>(ben.key, ben.row).unwrap().unwrap();
     });
-    let record = |reader, permission, user| {
+    let read_user = |reader, permission, user| {
         let caller = session_caller(&fixture, reader);
         fixture
             .store
@@ -154,12 +154,12 @@ fn a_group_manager_sees_only_a_summary_of_other_users() {
         Permission::SearchUsers,
         Permission::ReadGroup(MANAGED_GROUP),
     ] {
-        let ben = record(MAX, permission, BEN);
+        let ben = read_user(MAX, permission, BEN);
         assert!(ben.addresses.is_empty() && ben.labels.is_empty(), "{permission:?}");
         assert_eq!((ben.user_name.as_str(), ben.emails.len()), ("ben", 1));
         assert_eq!((ben.attributes.len(), ben.assurance.len(), ben.locale.as_str()), (0, 0, ""), "{permission:?}");
         assert_eq!(
-            [record(MAX, permission, MAX), record(PIA, permission, BEN)].map(|user| user.attributes.len()),
+            [read_user(MAX, permission, MAX), read_user(PIA, permission, BEN)].map(|user| user.attributes.len()),
             [1, 1]
         );
     }

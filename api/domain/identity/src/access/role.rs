@@ -30,19 +30,19 @@ impl Role {
     /// Whether the role grants `holder` this permission. A group manager's permissions depend on the group: see
     /// [`group::is_manager`](crate::users::group::is_manager()).
     pub(super) fn grants_permission(self, permission: Permission, holder: UserId) -> bool {
-        let by_scope = || permission.scopes().iter().any(|scope| self.grants_scope(scope));
+        let has_scope = || permission.scopes().iter().any(|scope| self.grants_scope(scope));
         match self {
             _ if matches!(permission, Permission::Operate | Permission::ProvisionFromSource) => false,
             Self::Administrator => true,
-            Self::Reader => permission != Permission::ReadAudit && by_scope(),
+            Self::Reader => permission != Permission::ReadAudit && has_scope(),
             Self::UserAdministrator => match permission {
                 // User administrators need to look up the users they support.
                 Permission::SearchUsers | Permission::ReadAccount(_) | Permission::ReadUserGroups(_) => true,
                 // They cannot postpone the expiry of their own account or remove their own second factor.
                 Permission::SetExpiry(user) | Permission::ResetFactors(user) => user != holder,
-                _ => by_scope(),
+                _ => has_scope(),
             },
-            Self::Auditor | Self::ClientAdministrator => by_scope(),
+            Self::Auditor | Self::ClientAdministrator => has_scope(),
             Self::Manager(_) => false,
         }
     }

@@ -227,7 +227,7 @@ fn try_action(fixture: &TokenFixture, by: &Caller, description: &str, action: &T
 #[test]
 fn each_role_grants_its_permissions_and_allows_no_escalation() {
     let fixture = setup();
-    let address = |name: &str| UserPatch {
+    let email_patch = |name: &str| UserPatch {
         emails: Some(vec![Email { value: format!("{name}@elsewhere.example"), primary: true, ..Email::default() }]),
         ..UserPatch::default()
     };
@@ -238,7 +238,7 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
     };
     let realm = fixture.realm();
     let owned = OpaqueToken::from_random(&[3; 32]);
-    let ends = |user| -> TestAction<'_> {
+    let expiry_action = |user| -> TestAction<'_> {
         let end = Some(START.0 + 1_000_000);
         Box::new(move |tx, by| user::set_end_time(tx, &vo(), user, end, by).into_result().map(drop))
     };
@@ -271,10 +271,10 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
         ("+ - - - - - -   - - + -", "password of an auditor by a group", set_password_action(GRETA)),
         ("+ - - - - - -   - - + -", "password of an auditor to be", set_password_action(NOVA)),
         ("+ - - - - - -   - - + -", "password of the owner of a privileged client", set_password_action(OWEN)),
-        ("+ + - - - - -   + - + -", "email of a user", update_user_action(&fixture, uid(1), address("alice"))),
-        ("+ - - - - - -   - - + -", "email of an administrator", update_user_action(&fixture, ADA, address("ada"))),
-        ("+ + - - - - -   - - - -", "expiry of a user's account", ends(uid(1))),
-        ("+ - - - - - -   - - - -", "expiry of the user administrator's own account", ends(PIA)),
+        ("+ + - - - - -   + - + -", "email of a user", update_user_action(&fixture, uid(1), email_patch("alice"))),
+        ("+ - - - - - -   - - + -", "email of an administrator", update_user_action(&fixture, ADA, email_patch("ada"))),
+        ("+ + - - - - -   - - - -", "expiry of a user's account", expiry_action(uid(1))),
+        ("+ - - - - - -   - - - -", "expiry of the user administrator's own account", expiry_action(PIA)),
         ("+ + - - - - -   + - + -", "create a group", create_group_action(None)),
         ("+ + - - - + -   + - + -", "create a group below a manager's", create_group_action(Some(MANAGED_SUBGROUP))),
         ("+ + - - - - -   + - + -", "create a group below another", create_group_action(Some(OTHER_GROUP))),
@@ -386,12 +386,12 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     grant(&fixture, Role::UserAdministrator, RoleHolder::User(BEN), Some(soon));
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(OTHER_GROUP), None);
     fixture.join(1, 6);
-    let may_help = |by: &Caller| try_action(&fixture, by, "password", &set_password_action(uid(8)));
+    let try_set_password = |by: &Caller| try_action(&fixture, by, "password", &set_password_action(uid(8)));
     let ben = session_caller(&fixture, BEN);
     let alice = session_caller(&fixture, uid(1));
     let pia = session_caller(&fixture, PIA);
     let tokens = [2, 1, 5].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
-    let outcomes = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(may_help);
+    let outcomes = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(try_set_password);
     assert_eq!(outcomes(), ['+'; 6]);
     fixture.advance_seconds(6);
     assert_eq!(outcomes(), ['-', '+', '+', '-', '+', '+'], "Ben's role has expired");
@@ -411,13 +411,14 @@ fn losing_a_role_conflicts_with_using_it() {
     let greta = session_caller(&fixture, GRETA);
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(STAFF), None);
     let suspend = |by: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &by);
-    let take = |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
+    let revoke_role =
+        |holder| move |tx: &mut Tx<'_>| admin_role::revoke(tx, &vo(), Role::UserAdministrator, holder, &root());
     assert!(
-        fixture.has_conflict(take(RoleHolder::User(PIA)), suspend(pia.clone())),
+        fixture.has_conflict(revoke_role(RoleHolder::User(PIA)), suspend(pia.clone())),
         "revoking the caller's role conflicts"
     );
     assert!(
-        fixture.has_conflict(take(RoleHolder::Group(STAFF)), suspend(greta.clone())),
+        fixture.has_conflict(revoke_role(RoleHolder::Group(STAFF)), suspend(greta.clone())),
         "revoking the role of the caller's group conflicts"
     );
     let leave = |tx: &mut Tx<'_>| group::remove_member(tx, &vo(), GRETA, STAFF, &root());

@@ -66,14 +66,14 @@ fn changeable_settings(fixture: &TokenFixture, caller: &Caller) -> Vec<String> {
 #[test]
 fn administrators_change_user_and_branding_settings_and_operators_change_all() {
     let fixture = setup();
-    let sorted = |mut names: Vec<String>| {
+    let sort_names = |mut names: Vec<String>| {
         names.sort();
         names
     };
-    let expected = sorted(ADMINISTRATOR_SETTINGS.map(str::to_owned).to_vec());
-    assert_eq!(sorted(changeable_settings(&fixture, &session_caller(&fixture, uid(3)))), expected);
+    let expected = sort_names(ADMINISTRATOR_SETTINGS.map(str::to_owned).to_vec());
+    assert_eq!(sort_names(changeable_settings(&fixture, &session_caller(&fixture, uid(3)))), expected);
     assert_eq!(
-        sorted(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))),
+        sort_names(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))),
         expected
     );
     assert_eq!(changeable_settings(&fixture, &root()).len(), patches(&fixture).len());

@@ -45,9 +45,9 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
             .unwrap();
     }
     enrol_app(&flow.fixture, BEN, None);
-    let callers =
+    let create_callers =
         || [session_caller(&flow), token_caller(&flow, "iam:admin.write"), token_caller(&flow, "iam:admin.read")];
-    let weak = callers();
+    let weak = create_callers();
     assert!(weak.iter().all(|caller| check(&flow, caller, Permission::ReadRealm).is_ok()));
     require_mfa(&flow.fixture, "administrators", "").unwrap();
     for caller in &weak {
@@ -67,7 +67,7 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
     flow.session.set(
         *expect_signed_in(sign_in(&flow.fixture, &sign_challenge(&flow.fixture, &mut passkey)).unwrap()).session.hash(),
     );
-    assert!(callers().iter().all(|caller| check(&flow, caller, Permission::ReadRealm).is_ok()));
+    assert!(create_callers().iter().all(|caller| check(&flow, caller, Permission::ReadRealm).is_ok()));
 }
 
 #[test]

@@ -412,6 +412,6 @@ fn losing_a_permission_conflicts_with_using_it() {
     assert!(fixture.has_conflict(revoke_authority, suspend(ada)), "revoking the caller's authority conflicts");
     let disable = |tx: &mut Tx<'_>| client::set_active(tx, &vo(), &id("ops"), false, &root());
     assert!(fixture.has_conflict(disable, suspend(ops)), "a client");
-    let dismiss = |tx: &mut Tx<'_>| crate::users::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());
-    assert!(fixture.has_conflict(dismiss, join), "a manager");
+    let revoke_manager = |tx: &mut Tx<'_>| crate::users::group::remove_manager(tx, &vo(), gid(1), ALICE, &root());
+    assert!(fixture.has_conflict(revoke_manager, join), "a manager");
 }

@@ -195,24 +195,24 @@ mod tests {
         let flow = setup();
         let (hint, access) = issue_tokens(&flow);
         let realm = flow.fixture.realm();
-        let short = |text: &str| {
+        let shorten_hint = |text: &str| {
             flow.fixture.store.with_view(|view| create_short_hint(view, &realm, &flow.fixture.keys, text)).unwrap()
         };
-        let stands = short(&hint).unwrap();
-        let meant =
+        let stands = shorten_hint(&hint).unwrap();
+        let evaluate_hint =
             |hint: &str| evaluate_params(&flow, &LogoutParams { id_token_hint: Some(hint), ..LogoutParams::default() });
-        assert_eq!(meant(&stands), meant(&hint));
-        assert_eq!((meant(&stands).user, stands.len() < 200), (Some(ANNA), true));
-        assert_eq!((short(&access), short("x"), short(&stands)), (None, None, None));
+        assert_eq!(evaluate_hint(&stands), evaluate_hint(&hint));
+        assert_eq!((evaluate_hint(&stands).user, stands.len() < 200), (Some(ANNA), true));
+        assert_eq!((shorten_hint(&access), shorten_hint("x"), shorten_hint(&stands)), (None, None, None));
         flow.fixture.advance_seconds(REQUEST_LIFETIME.as_secs() + 1);
-        assert_eq!(meant(&stands), ValidatedLogout::default());
+        assert_eq!(evaluate_hint(&stands), ValidatedLogout::default());
     }
 
     #[test]
     fn only_registered_post_logout_redirect_uris_are_used() {
         let flow = setup();
         let (hint, _) = issue_tokens(&flow);
-        let redirect = |hint: Option<&str>, client: Option<&str>, uri: &str| {
+        let redirect_for = |hint: Option<&str>, client: Option<&str>, uri: &str| {
             let params = LogoutParams {
                 id_token_hint: hint,
                 client_id: client,
@@ -221,20 +221,20 @@ mod tests {
             };
             evaluate_params(&flow, &params).redirect
         };
-        assert!(redirect(Some(&hint), None, BYE).is_some());
-        assert!(redirect(Some(&hint), Some("web"), BYE).is_some());
-        assert!(redirect(None, Some("web"), BYE).is_some(), "after the user confirmed");
+        assert!(redirect_for(Some(&hint), None, BYE).is_some());
+        assert!(redirect_for(Some(&hint), Some("web"), BYE).is_some());
+        assert!(redirect_for(None, Some("web"), BYE).is_some(), "after the user confirmed");
         for uri in
             ["https://rp.example/bye", "https://rp.example/cb", "https://evil.example/", "", "//rp.example/bye?x=1"]
         {
-            assert_eq!(redirect(Some(&hint), None, uri), None, "{uri}");
+            assert_eq!(redirect_for(Some(&hint), None, uri), None, "{uri}");
         }
         for (hint, client) in [(None, None), (None, Some("other")), (Some(&*hint), Some("other")), (None, Some("a b"))]
         {
-            assert_eq!(redirect(hint, client, BYE), None, "{client:?}");
+            assert_eq!(redirect_for(hint, client, BYE), None, "{client:?}");
         }
         flow.fixture.disable_client("web");
-        assert_eq!(redirect(None, Some("web"), BYE), None);
+        assert_eq!(redirect_for(None, Some("web"), BYE), None);
     }
 
     #[test]

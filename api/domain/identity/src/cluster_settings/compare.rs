@@ -27,10 +27,13 @@ pub fn diff(old: &ClusterSettings, new: &ClusterSettings) -> Vec<SettingDifferen
     let old = flatten_fields(old);
     let new = flatten_fields(new);
     let removed = old.keys().filter(|name| !new.contains_key(*name));
-    let value = |fields: &Map<String, Value>, name: &str| fields.get(name).cloned().unwrap_or_default();
+    let field_value = |fields: &Map<String, Value>, name: &str| fields.get(name).cloned().unwrap_or_default();
     let names = new.keys().chain(removed);
-    let fields =
-        names.map(|name| SettingDifference { name: name.clone(), old: value(&old, name), new: value(&new, name) });
+    let fields = names.map(|name| SettingDifference {
+        name: name.clone(),
+        old: field_value(&old, name),
+        new: field_value(&new, name),
+    });
     fields.filter(|field| field.old != field.new).collect()
 }
 

@@ -37,10 +37,10 @@ impl SettingsFixture {
 
     /// Changes the schedule, creating one if there is none.
     pub(super) fn edit(&self, edit: impl Fn(&mut BackupSchedule)) -> Result<(), SettingsError> {
-        let edit = |settings: &mut ClusterSettings| {
+        let edit_settings = |settings: &mut ClusterSettings| {
             edit(settings.backup.get_or_insert_with(BackupSchedule::with_defaults));
         };
-        self.transact(|tx| update(tx, edit, None, &root()))
+        self.transact(|tx| update(tx, edit_settings, None, &root()))
     }
 
     fn roll_back(&self, version: u64) -> Result<(), SettingsError> {
@@ -94,17 +94,17 @@ fn update_with_a_stale_revision_is_rejected() {
     let fixture = SettingsFixture::with_schedule();
     let seen_revision = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().revision;
     fixture.edit(|backup| backup.keep = 8).unwrap();
-    let unset = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, Some(seen_revision), &root());
-    assert_eq!(fixture.transact(unset), Err(SettingsError::ConcurrentChange));
+    let unset_backup = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, Some(seen_revision), &root());
+    assert_eq!(fixture.transact(unset_backup), Err(SettingsError::ConcurrentChange));
     assert_eq!(
         fixture.transact(|tx| roll_back(tx, 1, Some(seen_revision), &root())),
         Err(SettingsError::ConcurrentChange)
     );
     assert_eq!(fixture.backup().keep, 8);
     // Before the first change, the revision is zero.
-    let first = |tx: &mut Tx<'_>| update(tx, |_| (), Some(Revision(0)), &root());
+    let update_initial = |tx: &mut Tx<'_>| update(tx, |_| (), Some(Revision(0)), &root());
     assert_eq!(
-        (SettingsFixture::new().transact(first), fixture.transact(first)),
+        (SettingsFixture::new().transact(update_initial), fixture.transact(update_initial)),
         (Ok(()), Err(SettingsError::ConcurrentChange))
     );
 }
@@ -113,8 +113,8 @@ fn update_with_a_stale_revision_is_rejected() {
 fn settings_can_be_rolled_back_to_an_earlier_version() {
     let fixture = SettingsFixture::with_schedule();
     fixture.edit(|backup| backup.keep = 8).unwrap();
-    let none = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, None, &root());
-    fixture.transact(none).unwrap();
+    let unset_backup = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, None, &root());
+    fixture.transact(unset_backup).unwrap();
     assert_eq!(fixture.0.with_view(|view| load_current(view)).unwrap().backup, None);
     fixture.roll_back(1).unwrap();
     assert_eq!((fixture.backup().keep, fixture.versions()), (7, vec![4, 3, 2, 1]));
@@ -227,24 +227,24 @@ fn unknown_fields_of_a_newer_release_are_preserved() {
     let in_schedule = b"\xa0\x06\x07";
     let part = b"\xa2\x06\x01x";
     let fixture = SettingsFixture::with_schedule();
-    let newer = |tx: &mut Tx<'_>| {
+    let write_newer_settings = |tx: &mut Tx<'_>| {
         let mut row = load_latest_version(tx)?.unwrap().row;
         let schedule = [&row.settings()?.backup.unwrap().encode_to_vec()[..], in_schedule].concat();
         row.settings = [&[0x0a, u8::try_from(schedule.len()).unwrap()], &schedule[..], part].concat();
         let _ = tx.put::<LatestSettings>((), row)?;
         Ok(raft_store_core::TxDecision::Commit(()))
     };
-    fixture.0.run(newer).unwrap();
-    let holds = |part: &[u8]| {
+    fixture.0.run(write_newer_settings).unwrap();
+    let is_stored = |part: &[u8]| {
         let bytes = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().row.settings;
         bytes.windows(part.len()).any(|window| window == part)
     };
     fixture.edit(|backup| backup.keep = 8).unwrap();
-    assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 8);
+    assert!(is_stored(in_schedule) && is_stored(part) && fixture.backup().keep == 8);
     fixture.transact(|tx| update(tx, |settings| settings.backup = None, None, &root())).unwrap();
-    assert!(!holds(in_schedule) && holds(part), "the field is removed together with the schedule");
+    assert!(!is_stored(in_schedule) && is_stored(part), "the field is removed together with the schedule");
     fixture.roll_back(1).unwrap();
-    assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 7);
+    assert!(is_stored(in_schedule) && is_stored(part) && fixture.backup().keep == 7);
 }
 
 #[test]

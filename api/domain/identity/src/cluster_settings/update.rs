@@ -75,9 +75,9 @@ pub fn find_new_backup_target(
     let now = super::load_current(read)?;
     let mut planned = now.clone();
     edit(&mut planned);
-    let target = |schedule: &BackupSchedule| (schedule.to.clone(), schedule.credentials_file.clone());
+    let backup_target = |schedule: &BackupSchedule| (schedule.to.clone(), schedule.credentials_file.clone());
     let planned = planned.backup.and_then(|mut schedule| schedule.normalise().is_ok().then_some(schedule));
-    Ok(planned.filter(|planned| now.backup.as_ref().map(target) != Some(target(planned))))
+    Ok(planned.filter(|planned| now.backup.as_ref().map(backup_target) != Some(backup_target(planned))))
 }
 
 /// Creates a new version with the content of an earlier one.
@@ -180,9 +180,9 @@ fn write_version(
     let changed = json!({ "settings": changed.collect::<Vec<_>>() });
     event::record(tx, &AuditChain::Cluster, event_name, &version.to_string(), changed, caller)?;
     let author = caller.name().to_owned();
-    let target = |settings: &ClusterSettings| settings.backup.as_ref().map(|backup| backup.to.clone());
+    let backup_target = |settings: &ClusterSettings| settings.backup.as_ref().map(|backup| backup.to.clone());
     // The result of a restore drill does not apply to another target.
-    let drill = newest.drill.take().filter(|_| target(&old) == target(&settings));
+    let drill = newest.drill.take().filter(|_| backup_target(&old) == backup_target(&settings));
     let row = SettingsVersion { version, changed_ms: tx.now().0, author, settings: encode(&settings, base)?, drill };
     // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     if newest.version > 0 {

@@ -176,9 +176,9 @@ mod tests {
     #[test]
     fn a_network_may_trigger_a_classroom_of_emails_but_no_flood() {
         let fixture = TestRealm::new();
-        let sent =
+        let count_allowed =
             |ip: &str| (0..150).filter(|number| is_allowed(&fixture, &format!("a{number}@example.org"), ip)).count();
-        assert_eq!((sent("2001:db8::1"), sent("2001:db8::2")), (100, 0));
+        assert_eq!((count_allowed("2001:db8::1"), count_allowed("2001:db8::2")), (100, 0));
         assert!((0..9).all(|_| !is_allowed(&fixture, "mira@example.org", "2001:db8::1")));
         assert!(
             is_allowed(&fixture, "mira@example.org", "192.0.2.1"),

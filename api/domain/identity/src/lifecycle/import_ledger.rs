@@ -78,8 +78,8 @@ impl ImportLedger {
     /// Returns the record's key, and the mask for its ID.
     fn locate(&self, name: &str) -> (<Imports as Table>::Key, [u8; 16]) {
         let hash = hmac::sign(&self.key, &[PURPOSE, name.as_bytes()].concat());
-        let half = |from: usize| apply_mask(hash.as_ref().get(from..).unwrap_or_default(), [0; 16]);
-        ((self.realm.clone(), half(0)), half(16))
+        let hash_half = |from: usize| apply_mask(hash.as_ref().get(from..).unwrap_or_default(), [0; 16]);
+        ((self.realm.clone(), hash_half(0)), hash_half(16))
     }
 
     /// Returns the entry for the object with this name at the source, if it was imported.

@@ -27,8 +27,9 @@ impl GroupNameIndex {
         let mut cache = BTreeMap::new();
         let by_id = groups.by_id();
         let ids = by_id.rows(0..groups.len()).map(|(id, _)| id);
-        let name = |id: ResourceId| Some((resolve_full_name(groups, id, MAX_DEPTH, &mut cache)?, groups.slot(&id)?));
-        let mut entries: Vec<(String, Slot)> = ids.filter_map(name).collect();
+        let resolve_entry =
+            |id: ResourceId| Some((resolve_full_name(groups, id, MAX_DEPTH, &mut cache)?, groups.slot(&id)?));
+        let mut entries: Vec<(String, Slot)> = ids.filter_map(resolve_entry).collect();
         entries.sort_unstable();
         let mut names = Self::default();
         for (name, slot) in entries {

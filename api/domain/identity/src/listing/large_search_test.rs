@@ -102,8 +102,8 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
     for text in TEXTS {
         for by in [SearchOrder::Name, SearchOrder::UserName, SearchOrder::Email, SearchOrder::Created] {
             for descending in [false, true] {
-                let begins = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
-                let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || begins(id);
+                let matches_id_prefix = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
+                let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || matches_id_prefix(id);
                 let expected = expected_page(users, is_match, |user| key(by, user), descending, positions.clone());
                 let results = lists.search_users(
                     &UserSearch { text, sort_by: by, descending, summary_only: false },
@@ -113,15 +113,15 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
             }
         }
         let some: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();
-        let by_name = |is_match: &dyn Fn(&ResourceId, &User) -> bool| {
+        let expected_by_name = |is_match: &dyn Fn(&ResourceId, &User) -> bool| {
             expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, positions.clone())
         };
-        let among = by_name(&|id, user| some.contains(id) && matches_text(user, text));
+        let among = expected_by_name(&|id, user| some.contains(id) && matches_text(user, text));
         prop_assert_eq!(lists.search_users_among(&some, text, positions.clone()), among);
-        let others = by_name(&|id, user| !some.contains(id) && matches_text(user, text));
+        let others = expected_by_name(&|id, user| !some.contains(id) && matches_text(user, text));
         prop_assert_eq!(lists.search_users_excluding(&some, text, positions.clone()), others);
     }
-    let by_name = |is_match: &dyn Fn(&User) -> bool| {
+    let expected_users = |is_match: &dyn Fn(&User) -> bool| {
         expected_page(
             users,
             |_, user| is_match(user),
@@ -131,12 +131,18 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
         )
     };
     for value in [None, Some("CNAF"), Some("nowhere")] {
-        let has = |user: &User| {
+        let has_label = |user: &User| {
             user.labels.iter().any(|label| label.name == "site4" && value.is_none_or(|value| label.value == value))
         };
-        prop_assert_eq!(lists.users_with_label("x.example", "site4", value, positions.clone()), by_name(&has));
+        prop_assert_eq!(
+            lists.users_with_label("x.example", "site4", value, positions.clone()),
+            expected_users(&has_label)
+        );
     }
-    prop_assert_eq!(lists.users_with_authority(Authority::Reader, positions.clone()), by_name(&|user| user.reader));
+    prop_assert_eq!(
+        lists.users_with_authority(Authority::Reader, positions.clone()),
+        expected_users(&|user| user.reader)
+    );
     Ok(())
 }
 

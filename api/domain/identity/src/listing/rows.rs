@@ -21,9 +21,9 @@ struct RowChunk {
 
 impl RowChunk {
     fn row(&self, at: usize) -> Option<RowFields<'_>> {
-        let end = |at: usize| self.ends.get(at).map(|end| *end as usize);
-        let start = at.checked_sub(1).map_or(Some(0), end)?;
-        self.bytes.get(start..end(at)?).filter(|row| !row.is_empty()).map(RowFields)
+        let end_offset = |at: usize| self.ends.get(at).map(|end| *end as usize);
+        let start = at.checked_sub(1).map_or(Some(0), end_offset)?;
+        self.bytes.get(start..end_offset(at)?).filter(|row| !row.is_empty()).map(RowFields)
     }
 
     fn push(&mut self, id: ResourceId, row: &[u8]) {

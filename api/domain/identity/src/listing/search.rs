@@ -128,12 +128,12 @@ impl TextMatcher {
 
     /// Adds every resource whose ID begins with the text.
     fn add_id_prefix_matches(&self, list: &ResourceList, selection: &mut RowSelection) {
-        let completed = |padding: &str| {
+        let pad_id = |padding: &str| {
             let rest = padding.get(self.folded.len()..)?;
             UserId::parse(&format!("{}{rest}", self.folded)).ok()
         };
-        let first = completed("00000000-0000-0000-0000-000000000000");
-        let last = completed("ffffffff-ffff-ffff-ffff-ffffffffffff");
+        let first = pad_id("00000000-0000-0000-0000-000000000000");
+        let last = pad_id("ffffffff-ffff-ffff-ffff-ffffffffffff");
         if let (Some(first), Some(last)) = (first, last) {
             let order = list.by_id();
             for slot in order.slots(order.count_before(None, first.0, false)..order.count_before(None, last.0, true)) {

@@ -125,13 +125,13 @@ fn users_are_paged_in_the_requested_order() {
 #[test]
 fn users_are_found_by_label_authority_or_within_a_group() {
     let lists = three_users();
-    let labelled = |prefix, name, value| id_bytes(&lists.users_with_label(prefix, name, value, ALL));
-    assert_eq!(labelled("x.example", "site", None), [0x1a, 0x2b]);
-    assert_eq!(labelled("x.example", "site", Some("CNAF")), [0x1a]);
-    assert_eq!(labelled("x.example", "site", Some("")), NO_MATCHES);
-    assert_eq!(labelled("x.example", "Site", None), NO_MATCHES);
-    assert_eq!(labelled("", "expert", None), [0x1a]);
-    assert_eq!(labelled("", "expert", Some("")), [0x1a]);
+    let ids_with_label = |prefix, name, value| id_bytes(&lists.users_with_label(prefix, name, value, ALL));
+    assert_eq!(ids_with_label("x.example", "site", None), [0x1a, 0x2b]);
+    assert_eq!(ids_with_label("x.example", "site", Some("CNAF")), [0x1a]);
+    assert_eq!(ids_with_label("x.example", "site", Some("")), NO_MATCHES);
+    assert_eq!(ids_with_label("x.example", "Site", None), NO_MATCHES);
+    assert_eq!(ids_with_label("", "expert", None), [0x1a]);
+    assert_eq!(ids_with_label("", "expert", Some("")), [0x1a]);
 
     assert_eq!(id_bytes(&lists.users_with_authority(Authority::Administrator, ALL)), [0x3c, 0x1a]);
     assert_eq!(id_bytes(&lists.users_with_authority(Authority::Reader, ALL)), [0x3c]);
@@ -164,13 +164,13 @@ fn collect_pages(users: &ResourceList, mut query: users::UserListQuery) -> (Vec<
 
 #[test]
 fn count_covers_all_pages_for_any_filter() {
-    let ends = |user: User, end_time_ms| User { end_time_ms, ..user };
+    let with_end_time = |user: User, end_time_ms| User { end_time_ms, ..user };
     let out = User { status: UserStatus::Suspended.to_stored(), ..new_user("Ben", "Zoe", "ben") };
     let (_, lists) = lists(
         &[
-            (1, ends(new_user("Mira", "Vogt", "mira"), 50)),
-            (2, ends(new_user("Anna", "Vogt", "anna"), 40)),
-            (3, ends(new_user("Kai", "Lund", "kai"), u64::MAX)),
+            (1, with_end_time(new_user("Mira", "Vogt", "mira"), 50)),
+            (2, with_end_time(new_user("Anna", "Vogt", "anna"), 40)),
+            (3, with_end_time(new_user("Kai", "Lund", "kai"), u64::MAX)),
             (4, out),
         ],
         &[],

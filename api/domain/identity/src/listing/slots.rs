@@ -88,8 +88,8 @@ impl RowSelection {
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> {
-        let slots =
+        let chunk_slots =
             |(chunk, set): (usize, &ChunkBitSet)| set.iter().map(move |at| chunk * CHUNK_SIZE + at).collect::<Vec<_>>();
-        self.chunks.iter().enumerate().flat_map(slots).filter_map(|slot| Slot::try_from(slot).ok())
+        self.chunks.iter().enumerate().flat_map(chunk_slots).filter_map(|slot| Slot::try_from(slot).ok())
     }
 }

@@ -29,9 +29,9 @@ struct SortValues<'a> {
 
 impl<'a> SortValues<'a> {
     fn from_row(by: SortFields, row: RowFields<'a>) -> Self {
-        let value = |at: usize| by.get(at).and_then(|by| row.first(*by));
-        let first = value(0);
-        let second = value(1);
+        let sort_value = |at: usize| by.get(at).and_then(|by| row.first(*by));
+        let first = sort_value(0);
+        let second = sort_value(1);
         let is_none = first.or(second).is_none();
         Self { is_none, first: first.unwrap_or_default(), second: second.unwrap_or_default() }
     }
@@ -109,8 +109,10 @@ impl SortIndex {
 
     /// Builds the index by sorting all rows, which `by_id` supplies in order of ID.
     pub(super) fn build(by: SortFields, rows: &RowStore, by_id: &Self) -> Self {
-        let prefix = |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(by, row).prefix(from));
-        let mut entries: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (prefix(slot, 0), slot)).collect();
+        let sort_prefix =
+            |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(by, row).prefix(from));
+        let mut entries: Vec<(u64, Slot)> =
+            by_id.slots(0..rows.len()).map(|slot| (sort_prefix(slot, 0), slot)).collect();
         // Sort by the first bytes of the values, then sort each run of ties by the following bytes. Many values share a
         // prefix, and comparing pairs of rows would spend most of the time fetching them from memory.
         let mut equal = vec![(0..entries.len(), 0)];
@@ -118,7 +120,7 @@ impl SortIndex {
             let Some(part) = entries.get_mut(range.clone()) else { continue };
             if from > 0 {
                 for (bytes, slot) in part.iter_mut() {
-                    *bytes = prefix(*slot, from);
+                    *bytes = sort_prefix(*slot, from);
                 }
             }
             // The sort is stable, so equal values stay in order of ID.
@@ -198,13 +200,13 @@ impl SortIndex {
     /// Iterates over the slots at these positions.
     pub(super) fn slots(&self, positions: Range<usize>) -> impl DoubleEndedIterator<Item = Slot> {
         let mut start = 0;
-        let part = |chunk: &IndexChunk| {
-            let within = |position: usize| position.saturating_sub(start).min(chunk.slots.len());
-            let range = within(positions.start)..within(positions.end);
+        let range_in_chunk = |chunk: &IndexChunk| {
+            let clamp_to_chunk = |position: usize| position.saturating_sub(start).min(chunk.slots.len());
+            let range = clamp_to_chunk(positions.start)..clamp_to_chunk(positions.end);
             start += chunk.slots.len();
             range
         };
-        let ranges: Vec<_> = self.chunks.iter().map(part).collect();
+        let ranges: Vec<_> = self.chunks.iter().map(range_in_chunk).collect();
         let parts = self.chunks.iter().zip(ranges).filter_map(|(chunk, range)| chunk.slots.get(range));
         parts.flatten().copied()
     }
@@ -212,8 +214,8 @@ impl SortIndex {
     /// Returns whether a resource changes position when its row changes from `old` to `new`. `None` means that it has
     /// no row.
     pub(super) fn changes_position(&self, old: Option<RowFields<'_>>, new: Option<RowFields<'_>>) -> bool {
-        let values = |row| SortValues::from_row(self.fields, row);
-        old.map(values) != new.map(values)
+        let sort_values = |row| SortValues::from_row(self.fields, row);
+        old.map(sort_values) != new.map(sort_values)
     }
 
     /// Removes a slot. `rows` must still hold its old row.

@@ -65,10 +65,10 @@ fn sync_until_complete(store: &MemoryStore, lists: &mut ListCache, step: usize) 
 type DecodedRow = (ResourceId, Vec<(ListField, Vec<u8>)>);
 
 fn rows(list: &ResourceList) -> Vec<DecodedRow> {
-    let row = |(id, fields): (ResourceId, RowFields<'_>)| {
+    let to_owned_row = |(id, fields): (ResourceId, RowFields<'_>)| {
         (id, fields.entries().map(|(field, value)| (field, value.to_vec())).collect())
     };
-    list.by_id().rows(0..list.len()).map(row).collect()
+    list.by_id().rows(0..list.len()).map(to_owned_row).collect()
 }
 
 /// Checks that the user lists are consistent, and equal to lists rebuilt from the state.
@@ -76,11 +76,11 @@ fn check(store: &MemoryStore, synced: &ListCache) {
     let mut fresh = ListCache::default();
     sync_until_complete(store, &mut fresh, 1000);
     for realm in [vo(), other_realm()] {
-        let lists = |list_cache: &ListCache| {
+        let user_list = |list_cache: &ListCache| {
             store.with_view(|view| Ok(list_cache.for_realm(ReadAccess::new(view, &realm)))).unwrap().users
         };
-        let list = lists(synced);
-        let fresh = lists(&fresh);
+        let list = user_list(synced);
+        let fresh = user_list(&fresh);
         let rows = rows(&list);
         assert_eq!(rows, self::rows(&fresh));
         assert_eq!(list.len(), rows.len());
@@ -90,8 +90,8 @@ fn check(store: &MemoryStore, synced: &ListCache) {
         for position in (0..ids.len()).step_by(37) {
             let id = &ids[position];
             let end = (position + 5).min(ids.len());
-            let before = |inclusive| list.by_id().count_before(None, *id, inclusive);
-            assert_eq!((before(false), before(true)), (position, position + 1));
+            let count_before = |inclusive| list.by_id().count_before(None, *id, inclusive);
+            assert_eq!((count_before(false), count_before(true)), (position, position + 1));
             assert_eq!(list.by_id().ids(position..end), ids[position..end]);
         }
         for by in RANGE_FILTER_FIELDS {
@@ -102,15 +102,15 @@ fn check(store: &MemoryStore, synced: &ListCache) {
 
 fn check_order(list: &ResourceList, by: ListField, ids: &[ResourceId]) {
     let order = list.sorted_by(by).unwrap();
-    let value = |id: &ResourceId| list.get(id).unwrap().first(by);
+    let sort_value = |id: &ResourceId| list.get(id).unwrap().first(by);
     let mut sorted = ids.to_vec();
-    sorted.sort_by_key(|id| (value(id).is_none(), value(id), *id));
+    sorted.sort_by_key(|id| (sort_value(id).is_none(), sort_value(id), *id));
     assert_eq!(order.ids(0..ids.len()), sorted, "{by:?}");
     for position in (0..ids.len()).step_by(37) {
         let id = &sorted[position];
         let end = (position + 5).min(ids.len());
-        let before = |inclusive| order.count_before(value(id), *id, inclusive);
-        assert_eq!((before(false), before(true)), (position, position + 1), "{by:?}");
+        let count_before = |inclusive| order.count_before(sort_value(id), *id, inclusive);
+        assert_eq!((count_before(false), count_before(true)), (position, position + 1), "{by:?}");
         assert_eq!(order.ids(position..end), sorted[position..end], "{by:?}");
     }
 }

@@ -67,12 +67,13 @@ impl RealmLists {
             in_subtrees.insert(names.lower_bound(name.as_bytes()));
             in_subtrees.extend(names.descendants(name.as_bytes()));
         }
-        let matching = |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
-        let matching = (!text.is_empty()).then(|| matching(text));
-        let id = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
+        let find_matches =
+            |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
+        let matching = (!text.is_empty()).then(|| find_matches(text));
+        let id_at = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
         let group_ids = in_subtrees
             .into_iter()
-            .filter_map(id)
+            .filter_map(id_at)
             .filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));
         let group_ids: Vec<ResourceId> = group_ids.collect();
         SearchResults {

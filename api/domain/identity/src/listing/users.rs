@@ -98,17 +98,16 @@ impl UserListQuery {
             ListField::Email,
             ListField::CertificateSubject,
         ];
-        let searched_values = |field: &ListField| match field {
+        let value_limit = |field: &ListField| match field {
             ListField::CertificateSubject if self.summary_only || !self.search_certificates => 0,
             ListField::Email if self.summary_only => 1,
             _ => usize::MAX,
         };
-        let matched = |term: &String| {
-            let mut values =
-                SEARCHED_FIELDS.iter().flat_map(|field| fields.values(*field).take(searched_values(field)));
+        let matches_term = |term: &String| {
+            let mut values = SEARCHED_FIELDS.iter().flat_map(|field| fields.values(*field).take(value_limit(field)));
             values.any(|value| String::from_utf8_lossy(value).contains(term.as_str()))
         };
-        let ends = |within: &Range<u64>| {
+        let ends_within = |within: &Range<u64>| {
             let range = encode_timestamp(within.start)..encode_timestamp(within.end);
             fields.first(ListField::EndTime).is_some_and(|end| *end >= range.start[..] && *end < range.end[..])
         };
@@ -116,8 +115,8 @@ impl UserListQuery {
             && self
                 .authority
                 .is_none_or(|required| fields.values(ListField::Authority).any(|held| held == [required as u8]))
-            && self.end_time_range.as_ref().is_none_or(ends)
-            && self.terms.iter().all(matched)
+            && self.end_time_range.as_ref().is_none_or(ends_within)
+            && self.terms.iter().all(matches_term)
     }
 
     /// Returns the page that follows the query's cursor.
@@ -146,15 +145,18 @@ impl UserListQuery {
 
     /// Returns the range of positions in a sort order that can hold rows of this page and the following ones.
     fn position_range(&self, order: &SortedView<'_>) -> Range<usize> {
-        let at = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], false);
+        let time_position = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], false);
         let range = match &self.end_time_range {
-            Some(within) if self.sort_by == ListField::EndTime => at(within.start)..at(within.end),
+            Some(within) if self.sort_by == ListField::EndTime => {
+                time_position(within.start)..time_position(within.end)
+            }
             _ => 0..order.len(),
         };
-        let cursor = |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, !self.is_reverse);
+        let cursor_position =
+            |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, !self.is_reverse);
         match (&self.after, self.is_reverse) {
-            (Some(after), false) => cursor(after).max(range.start)..range.end,
-            (Some(after), true) => range.start..cursor(after).min(range.end),
+            (Some(after), false) => cursor_position(after).max(range.start)..range.end,
+            (Some(after), true) => range.start..cursor_position(after).min(range.end),
             (None, _) => range,
         }
     }

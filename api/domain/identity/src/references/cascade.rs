@@ -37,14 +37,14 @@ fn remove_reference(
 ) -> Result<(), AbortError> {
     let name = &reference.name;
     let allowed = WriteAccess::from_verified_secret(realm, caller);
-    let number = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
+    let parse_id = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
     // No write here adds a key to a unique index, so none fails with `DuplicateKeyError`.
     match (reference.kind, &reference.target) {
         (ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy, _) => {
-            scope_policy::delete(tx, realm, PolicyId(number()?), None, caller).map(drop)
+            scope_policy::delete(tx, realm, PolicyId(parse_id()?), None, caller).map(drop)
         }
         (ReferrerKind::ExchangePolicy, _) => {
-            exchange::policy::delete(tx, realm, ExchangePolicyId(number()?), caller).map(drop)
+            exchange::policy::delete(tx, realm, ExchangePolicyId(parse_id()?), caller).map(drop)
         }
         (ReferrerKind::Subscription, ReferenceTarget::Client(_)) => {
             tx.delete::<Subscriptions>(&(realm.clone(), name.clone()))?;

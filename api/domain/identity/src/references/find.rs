@@ -27,7 +27,7 @@ use crate::users::{group, identity_source, organisation, user};
 type ReferencesResult = Result<Vec<Reference>, AbortError>;
 
 fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
-    let target = |entry: &str| {
+    let resolve_target = |entry: &str| {
         let id = GroupId::parse(entry).ok().map(|id| group::get(read.unguarded(), realm, id)).transpose()?.flatten();
         Ok::<_, AbortError>(
             id.map_or_else(
@@ -39,14 +39,14 @@ fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     if let Some(mut stored) = realm::get(read, realm)? {
         visit_realm(&mut stored.row, |setting, entry| {
-            references.push(Reference::new(ReferrerKind::RealmSetting, &setting, "", target(entry)?));
+            references.push(Reference::new(ReferrerKind::RealmSetting, &setting, "", resolve_target(entry)?));
             Ok(None)
         })?;
     }
     for mut source in identity_source::list(read, realm)? {
         let reference = |setting, target| Reference::new(ReferrerKind::IdentitySource, &source.key.1, setting, target);
         visit_source(&mut source.row.settings, |setting, entry| {
-            references.push(reference(setting, target(entry)?));
+            references.push(reference(setting, resolve_target(entry)?));
             Ok(None)
         })?;
         let origin = source.row.settings.remove(MOVE_FROM.name).filter(|id| SourceId::parse(id).is_ok());
@@ -119,12 +119,12 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
         let client = &version.key.1;
         let files = cedar_policies::load_bindings(read.unguarded(), &version)?;
         for (file, bindings) in files.iter().filter(|(file, _)| file.ends_with(POLICY_EXTENSION)) {
-            let group = |name: &String| {
+            let resolve_group = |name: &String| {
                 bindings.group(name).map_or_else(|| ReferenceTarget::GroupName(name.clone()), ReferenceTarget::Group)
             };
             let roles =
                 bindings.roles.iter().map(|role| ReferenceTarget::Role(RoleName::from_stored(client.as_str(), role)));
-            let targets = bindings.groups.keys().map(group).chain(roles);
+            let targets = bindings.groups.keys().map(resolve_group).chain(roles);
             references.extend(targets.map(|target| Reference::new(ReferrerKind::CedarPolicies, client, file, target)));
         }
     }

@@ -37,24 +37,27 @@ pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
 /// Binds all names in the record that holds a reference.
 pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> Result<(), AbortError> {
     tx.marker::<GroupNameMarker>(realm)?;
-    let missing = || AbortError::corrupt("referrer");
+    let missing_referrer = || AbortError::corrupt("referrer");
     // No write here changes a unique index, so none fails with `DuplicateKeyError`.
     match reference.kind {
         ReferrerKind::RealmSetting => {
-            let mut stored = realm::get(tx, realm)?.ok_or_else(missing)?;
+            let mut stored = realm::get(tx, realm)?.ok_or_else(missing_referrer)?;
             bind_realm(tx.unguarded(), realm, &mut stored.row)?;
             tx.put::<Realms>(stored.key, stored.row).map(drop)
         }
         ReferrerKind::IdentitySource => {
-            let id = SourceId::parse(&reference.name).map_err(|_| missing())?;
-            let mut stored = identity_source::get(tx, realm, &id)?.ok_or_else(missing)?;
+            let id = SourceId::parse(&reference.name).map_err(|_| missing_referrer())?;
+            let mut stored = identity_source::get(tx, realm, &id)?.ok_or_else(missing_referrer)?;
             bind_source(tx, realm, &mut stored.row.settings)?;
             tx.put::<IdentitySources>(stored.key, stored.row).map(drop)
         }
         ReferrerKind::CedarPolicies => {
-            let client = ClientId::parse(&reference.name).map_err(|_| missing())?;
-            let set = tx.get::<PolicySets>(&(realm.clone(), client.clone()))?.ok_or_else(missing)?;
-            bind_version(tx, tx.get::<PolicyVersions>(&(realm.clone(), client, set.row.version))?.ok_or_else(missing)?)
+            let client = ClientId::parse(&reference.name).map_err(|_| missing_referrer())?;
+            let set = tx.get::<PolicySets>(&(realm.clone(), client.clone()))?.ok_or_else(missing_referrer)?;
+            bind_version(
+                tx,
+                tx.get::<PolicyVersions>(&(realm.clone(), client, set.row.version))?.ok_or_else(missing_referrer)?,
+            )
         }
         _ => Ok(()),
     }

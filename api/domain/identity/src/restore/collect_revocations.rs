@@ -172,8 +172,9 @@ impl<'a> RevocationCollector<'a> {
                 revocation.end_ms = if is_regrant && end == 0 { u64::MAX } else { end };
             }
             let is_relevant = self.is_relevant(&mut revocation, exists.as_ref(), &body)?;
-            let side_effects = |realm| self.side_effects.revocations(realm, &revocation, event.revision, is_relevant);
-            let side_effects = exists.as_ref().map(side_effects).transpose()?.unwrap_or_default();
+            let find_side_effects =
+                |realm| self.side_effects.revocations(realm, &revocation, event.revision, is_relevant);
+            let side_effects = exists.as_ref().map(find_side_effects).transpose()?.unwrap_or_default();
             self.revocations.extend(is_relevant.then_some(revocation).into_iter().chain(side_effects));
         }
         Ok(())

@@ -71,13 +71,13 @@ fn keys_added_after_the_restore_point_keep_signing() {
     last.commit(|tx| crate::tokens::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
     let token = last.issue_token("robot");
     let new = begin_restore(&past, 1);
-    let take = || {
-        let taken = |last: &raft_store_core::View<'_>| {
+    let copy_keys = || {
+        let copy_from = |last: &raft_store_core::View<'_>| {
             Ok(new.store.run(|tx| copy_signing_keys(tx, last, &vo()).map(TxDecision::Commit)).unwrap())
         };
-        last.store.with_view(taken).unwrap()
+        last.store.with_view(copy_from).unwrap()
     };
-    assert_eq!((take(), take()), (true, false));
+    assert_eq!((copy_keys(), copy_keys()), (true, false));
     assert!(!new.is_active(&token), "the token was issued after the restore point");
     let signer = new.store.with_view(|view| new.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     assert_eq!(signer.kid().as_str(), "es3");
@@ -104,13 +104,13 @@ fn client_authenticates_with_its_latest_credentials() {
 fn restore_does_not_make_a_client_public() {
     let last = setup();
     let past = fork_restore_point(&last);
-    let change = |patch: ClientPatch| {
+    let update_client = |patch: ClientPatch| {
         let realm = last.realm();
         last.transact(|tx| client::update(tx, &realm, &id("robot"), &patch, &root())).unwrap();
     };
-    change(ClientPatch { scope: Some("openid profile".into()), ..ClientPatch::default() });
+    update_client(ClientPatch { scope: Some("openid profile".into()), ..ClientPatch::default() });
     assert!(find_revocations(&past, &last).is_empty(), "a change of scopes is not a revocation");
-    change(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
+    update_client(ClientPatch { token_endpoint_auth_method: Some("none".into()), ..ClientPatch::default() });
     let new = begin_restore(&past, 1);
     assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
     assert!(new.login("robot").is_err() && new.authenticate_client("robot", None, AuthMethod::None).is_err());
@@ -132,8 +132,8 @@ fn latest_refresh_token_keeps_working() {
             let mut families = UsedFamilyScanner::new(past, last);
             let mut taken = 0;
             while let Some(step) = families.next_step()? {
-                let take = |tx: &mut Tx<'_>| copy_refresh_families(tx, last, &step).map(TxDecision::Commit);
-                taken += flow.fixture.store.run(take).unwrap();
+                let copy_families = |tx: &mut Tx<'_>| copy_refresh_families(tx, last, &step).map(TxDecision::Commit);
+                taken += flow.fixture.store.run(copy_families).unwrap();
             }
             Ok(taken)
         });

@@ -53,13 +53,13 @@ fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
 fn restore_and_hold(past: &TestRealm, days: u64) -> TestRealm {
     let new = begin_restore(past, 1);
     new.advance_seconds(days * DAY);
-    let hold =
+    let hold_dates =
         |step: Vec<FutureEndDate>| new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
     let moved = past.store.with_view(|past| {
         let mut dates = EndDateScanner::new(past);
         let mut moved = 0;
         while let Some(step) = dates.next_step()? {
-            moved += hold(step);
+            moved += hold_dates(step);
         }
         Ok(moved)
     });
@@ -123,10 +123,10 @@ fn longer_audit_retention_is_kept() {
         [(Some(30), Some(90), Some(90)), (Some(30), None, None), (Some(30), Some(10), Some(30)), (None, Some(10), None)]
     {
         let last = TestRealm::new();
-        let keep = |days| last.store.run(|tx| audit::set_retention(tx, &chain, days, &root())).unwrap();
-        keep(at_restore_point);
+        let set_retention_days = |days| last.store.run(|tx| audit::set_retention(tx, &chain, days, &root())).unwrap();
+        set_retention_days(at_restore_point);
         let past = fork_restore_point(&last);
-        keep(later);
+        set_retention_days(later);
         let new = begin_restore(&past, 1);
         let changed = last.store.with_view(|last| {
             Ok(new.store.run(|tx| keep_longer_retention(tx, last, &chain).map(TxDecision::Commit)).unwrap())
@@ -282,14 +282,14 @@ fn a_membership_that_a_move_creates_gets_the_held_date_too() {
 #[test]
 fn held_date_is_applied_with_the_maximum_number_of_subgroups() {
     let last = setup();
-    let subgroup = |number: usize| GroupId((number as u128).to_be_bytes());
+    let subgroup_id = |number: usize| GroupId((number as u128).to_be_bytes());
     for number in 1..group::MAX_MEMBERSHIPS {
-        join_new_subgroup(&last, subgroup(number), ATLAS, day_ms(6));
+        join_new_subgroup(&last, subgroup_id(number), ATLAS, day_ms(6));
     }
     let new = restore_and_hold_in_steps(&fork_restore_point(&last));
     assert_eq!(apply(&new, ATLAS), Ok(true));
     assert!(new.store.last_entry_size().mutations <= 1024, "{}", new.store.last_entry_size().mutations);
-    assert_eq!((apply(&new, subgroup(1)), membership_end(&new, subgroup(1))), (Ok(true), Some(day_ms(6))));
+    assert_eq!((apply(&new, subgroup_id(1)), membership_end(&new, subgroup_id(1))), (Ok(true), Some(day_ms(6))));
 }
 
 #[test]

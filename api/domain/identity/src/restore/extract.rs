@@ -109,7 +109,7 @@ fn describe_revocation(
         RevocationKind::Manager => "removed as manager of",
         _ => return Ok(Vec::new()),
     };
-    let entry = |user: UserId, group: Option<GroupId>, change: &str| LaterRestriction {
+    let build_restriction = |user: UserId, group: Option<GroupId>, change: &str| LaterRestriction {
         realm: realm.to_string(),
         user: user.to_string(),
         group: group.map(|group| group.to_string()),
@@ -117,15 +117,17 @@ fn describe_revocation(
         repeated,
     };
     let (user, groups) = match &revocation.target {
-        RevocationTarget::User(user) => return Ok(vec![entry(*user, None, change)]),
+        RevocationTarget::User(user) => return Ok(vec![build_restriction(*user, None, change)]),
         RevocationTarget::Member(target) => (target.0, target.1.clone()),
         RevocationTarget::Manager(target) => (target.1, vec![target.0]),
         _ => return Ok(Vec::new()),
     };
     let mut entries = Vec::new();
     for id in groups {
-        entries
-            .extend(group::full_name(past, &realm, id)?.map(|name| entry(user, Some(id), &format!("{change} {name}"))));
+        entries.extend(
+            group::full_name(past, &realm, id)?
+                .map(|name| build_restriction(user, Some(id), &format!("{change} {name}"))),
+        );
     }
     Ok(entries)
 }

@@ -144,14 +144,14 @@ fn restore_adds_one_read_to_token_validation() {
     let token = old.issue_token("robot");
     let new = begin_restore(&fork_restore_point(&old), 1);
     let fresh = new.issue_token("robot");
-    let reads = |fixture: &TestRealm, token: &str| {
+    let count_reads = |fixture: &TestRealm, token: &str| {
         assert!(fixture.is_active(token));
         let before = fixture.store.read_counts();
         assert!(fixture.is_active(token));
         fixture.store.read_counts().keys - before.keys
     };
-    let usual = reads(&old, &token);
-    assert_eq!((reads(&new, &fresh), reads(&new, &token)), (usual + 1, usual + 1));
+    let usual = count_reads(&old, &token);
+    assert_eq!((count_reads(&new, &fresh), count_reads(&new, &token)), (usual + 1, usual + 1));
 }
 
 #[test]
@@ -159,18 +159,19 @@ fn sessions_end_unless_kept_and_refresh_tokens_stay_valid() {
     let mut flow = FlowFixture::new();
     let refresh = flow.issue_refresh_token("web");
     let at_restore_point = fork_restore_point(&flow.fixture);
-    let session = |fixture: &TestRealm| {
+    let validate_session = |fixture: &TestRealm| {
         fixture.store.with_view(|view| session::validate(view, &vo(), &flow.session.get())).unwrap()
     };
-    let listed = |fixture: &TestRealm| fixture.store.with_view(|view| session::list(view, &vo(), ANNA)).unwrap().len();
+    let count_sessions =
+        |fixture: &TestRealm| fixture.store.with_view(|view| session::list(view, &vo(), ANNA)).unwrap().len();
 
     let new = begin_restore(&at_restore_point, 1);
-    assert_eq!((session(&new).unwrap_err(), listed(&new)), (InvalidSessionError::ClusterRestored, 0));
+    assert_eq!((validate_session(&new).unwrap_err(), count_sessions(&new)), (InvalidSessionError::ClusterRestored, 0));
     let with_sessions = begin_restore_with(
         &at_restore_point,
         &RestoreInfo { keeps_sessions: true, ..restore_params(&at_restore_point, 1) },
     );
-    assert!(session(&with_sessions).is_ok() && listed(&with_sessions) == 1);
+    assert!(validate_session(&with_sessions).is_ok() && count_sessions(&with_sessions) == 1);
 
     flow.fixture = new;
     assert!(flow.refresh("web", &refresh).is_ok());

@@ -38,15 +38,15 @@ fn all_records_are_counted_and_consistent() {
 #[test]
 fn signing_key_that_differs_from_the_published_key_is_reported() {
     let fixture = setup();
-    let errors = || fixture.store.with_view(check_signing).unwrap();
-    assert_eq!(errors(), Vec::<String>::new());
+    let signing_errors = || fixture.store.with_view(check_signing).unwrap();
+    assert_eq!(signing_errors(), Vec::<String>::new());
     let key = fixture.store.with_view(|view| keys::list(view, &vo())).unwrap().remove(0);
     let other = keys::generate(key.row.alg().unwrap(), key.key.1.clone()).unwrap();
     fixture.commit(|tx| {
         let row = keys::SigningKey { public_jwk: other.public_jwk.clone(), ..key.row.clone() };
         let _ = tx.put::<SigningKeys>(key.key.clone(), row).unwrap();
     });
-    assert!(matches!(&errors()[..], [error] if error.starts_with("realm vo: ")), "{:?}", errors());
+    assert!(matches!(&signing_errors()[..], [error] if error.starts_with("realm vo: ")), "{:?}", signing_errors());
 }
 
 #[test]

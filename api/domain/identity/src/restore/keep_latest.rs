@@ -27,7 +27,7 @@ fn realm_ids(past: &View<'_>) -> Result<BTreeSet<RealmId>, AbortError> {
 
 /// Returns the steps that write these records.
 pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreStep<'static>> {
-    let step = |records: &[(T::Key, T::Row)]| -> RestoreStep<'static> {
+    let build_step = |records: &[(T::Key, T::Row)]| -> RestoreStep<'static> {
         let records = records.to_vec();
         Box::new(move |tx| {
             for (key, row) in &records {
@@ -36,7 +36,7 @@ pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreSt
             Ok(())
         })
     };
-    records.chunks(BATCH_SIZE).map(step).collect()
+    records.chunks(BATCH_SIZE).map(build_step).collect()
 }
 
 /// Copies the records that were written after the restore point, in the realms that exist at that point.
@@ -76,21 +76,22 @@ pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> Ste
 
 /// Returns a [`copy_signing_keys`] step for each realm.
 pub(crate) fn plan_signing_keys<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_signing_keys(tx, last, &realm).map(drop)) };
-    Ok(realm_ids(past)?.into_iter().map(step).collect())
+    let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_signing_keys(tx, last, &realm).map(drop)) };
+    Ok(realm_ids(past)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`copy_vo_signers`] step for each realm.
 pub(crate) fn plan_vo_signers<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_vo_signers(tx, last, &realm)) };
-    Ok(realm_ids(past)?.into_iter().map(step).collect())
+    let build_step = |realm| -> RestoreStep<'a> { Box::new(move |tx| copy_vo_signers(tx, last, &realm)) };
+    Ok(realm_ids(past)?.into_iter().map(build_step).collect())
 }
 
 /// Returns a [`keep_longer_retention`] step for the cluster's audit chain and for each realm's.
 pub(crate) fn plan_retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
-    let step = |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_longer_retention(tx, last, &chain).map(drop)) };
+    let build_step =
+        |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_longer_retention(tx, last, &chain).map(drop)) };
     let realms = realm_ids(past)?.into_iter().map(|realm| AuditChain::Realm(realm.to_string()));
-    Ok([AuditChain::Cluster].into_iter().chain(realms).map(step).collect())
+    Ok([AuditChain::Cluster].into_iter().chain(realms).map(build_step).collect())
 }
 
 /// Returns the [`copy_refresh_families`] steps for the families that were used after the restore point.

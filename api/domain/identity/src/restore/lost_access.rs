@@ -63,20 +63,20 @@ fn add_client_losses(
 ) -> Result<(), AbortError> {
     let point = Some(past.revision());
     for_each_record::<Clients>(past, realm, |StoredRecord { key, row: before, .. }| {
-        let lost = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
+        let client_loss = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
         let Some(now) = last.get::<Clients>(&key)? else {
-            losses.push(lost(RevocationKind::ClientDeletion));
+            losses.push(client_loss(RevocationKind::ClientDeletion));
             return Ok(());
         };
         if before.active && !now.row.active {
-            losses.push(lost(RevocationKind::ClientSuspension));
+            losses.push(client_loss(RevocationKind::ClientSuspension));
         }
         if credentials(&before) != credentials(&now.row) {
-            losses.push(lost(RevocationKind::ClientSecret));
+            losses.push(client_loss(RevocationKind::ClientSecret));
         }
         let was_resumed = now.row.active && now.row.status_changed_revision > before.status_changed_revision;
         if (before.active && was_resumed) || last.marker::<ClientNotBefore>(&key)? > point {
-            losses.push(lost(RevocationKind::ClientTokens));
+            losses.push(client_loss(RevocationKind::ClientTokens));
         }
         Ok(())
     })
@@ -90,27 +90,27 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
         losses.push(lost_access(RevocationKind::RealmTokens, RevocationTarget::Realm));
     }
     for_each_record::<Users>(past, realm, |StoredRecord { key, row: before, .. }| {
-        let lost = |kind| lost_access(kind, RevocationTarget::User(key.1));
+        let user_loss = |kind| lost_access(kind, RevocationTarget::User(key.1));
         let Some(now) = last.get::<Users>(&key)? else {
             // An erased user is not restored at all.
             if !erasure::is_erased(last, realm, key.1)? {
-                losses.push(lost(RevocationKind::Deletion));
+                losses.push(user_loss(RevocationKind::Deletion));
             }
             return Ok(());
         };
-        user_loss_kinds(&before, &now.row)?.into_iter().for_each(|kind| losses.push(lost(kind)));
+        user_loss_kinds(&before, &now.row)?.into_iter().for_each(|kind| losses.push(user_loss(kind)));
         if now.row.end_time_ms > 0 && (before.end_time_ms == 0 || now.row.end_time_ms < before.end_time_ms) {
-            losses.push(LostAccess { end_ms: now.row.end_time_ms, ..lost(RevocationKind::EndTime) });
+            losses.push(LostAccess { end_ms: now.row.end_time_ms, ..user_loss(RevocationKind::EndTime) });
         }
         let password = past.get::<Passwords>(&key)?.map(|stored| stored.row);
         if password.is_some() && password != last.get::<Passwords>(&key)?.map(|stored| stored.row) {
-            losses.push(lost(RevocationKind::Password));
+            losses.push(user_loss(RevocationKind::Password));
         }
         if !factor::get(past, realm, key.1)?.has_same_credentials(&factor::get(last, realm, key.1)?) {
-            losses.push(lost(RevocationKind::Factors));
+            losses.push(user_loss(RevocationKind::Factors));
         }
         if last.marker::<UserNotBefore>(&key)? > point {
-            losses.push(lost(RevocationKind::UserTokens));
+            losses.push(user_loss(RevocationKind::UserTokens));
         }
         Ok(())
     })?;

@@ -65,20 +65,22 @@ fn keys_that_partners_hold_come_from_the_last_state() {
     let last = setup();
     let past = fork_restore_point(&last);
     let later = RealmId::parse("later").unwrap();
-    let keep = |tx: &mut Tx<'_>, realm: &RealmId| {
+    let store_keys = |tx: &mut Tx<'_>, realm: &RealmId| {
         let _ = saml_idp::store_key_if_absent(tx, realm, "key").unwrap();
         let _ = openid_federation::store_key_if_absent(tx, realm, b"key").unwrap();
     };
-    last.commit(|tx| [vo(), later.clone()].iter().for_each(|realm| keep(tx, realm)));
+    last.commit(|tx| [vo(), later.clone()].iter().for_each(|realm| store_keys(tx, realm)));
     let new = restore(&past, &last, find_revocations(&past, &last));
-    let keys = |fixture: &TestRealm, realm| {
+    let read_keys = |fixture: &TestRealm, realm| {
         (get::<saml_idp::SamlKeys>(fixture, realm), get::<openid_federation::FederationKeys>(fixture, realm))
     };
     let realm = vo();
     assert!(
-        keys(&new, &realm) == keys(&last, &realm) && keys(&new, &realm).0.is_some() && keys(&new, &realm).1.is_some()
+        read_keys(&new, &realm) == read_keys(&last, &realm)
+            && read_keys(&new, &realm).0.is_some()
+            && read_keys(&new, &realm).1.is_some()
     );
-    assert!(keys(&new, &later) == (None, None), "the realm does not exist at the restore point");
+    assert!(read_keys(&new, &later) == (None, None), "the realm does not exist at the restore point");
 }
 
 #[test]
@@ -189,7 +191,7 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_excluded()
 
 #[test]
 fn tokens_stay_revoked_whatever_revoked_them() {
-    let by_a_later_role = |last: &TestRealm| {
+    let revoke_by_later_role = |last: &TestRealm| {
         for granted in [true, false] {
             last.transact(|tx| {
                 user::set_authority(tx, &vo(), ANNA, user::Authority::Reader, granted, &sync_operator())
@@ -197,8 +199,10 @@ fn tokens_stay_revoked_whatever_revoked_them() {
             .unwrap();
         }
     };
-    let without_an_event = |last: &TestRealm| last.commit(|tx| tx.touch::<user::UserNotBefore>(&(vo(), ANNA)));
-    for (revoke, author) in [(by_a_later_role as fn(&TestRealm), "operator Sync"), (without_an_event, "unknown")] {
+    let revoke_without_event = |last: &TestRealm| last.commit(|tx| tx.touch::<user::UserNotBefore>(&(vo(), ANNA)));
+    for (revoke, author) in
+        [(revoke_by_later_role as fn(&TestRealm), "operator Sync"), (revoke_without_event, "unknown")]
+    {
         let last = setup_with_anna();
         let past = fork_restore_point(&last);
         revoke(&last);
@@ -339,9 +343,9 @@ fn a_rejected_role_proposal_or_group_request_is_listed() {
     };
     let key = (vo(), RequestId([1; 16]));
     let pending = request(GroupRequestState::Pending);
-    let listed = |state| restrictions_for_change::<GroupRequests>(&key, &pending, Some(&request(state)));
-    assert!(listed(GroupRequestState::Rejected)[0].ends_with("was rejected"));
-    assert_eq!(listed(GroupRequestState::Approved), [""; 0]);
+    let list_restrictions = |state| restrictions_for_change::<GroupRequests>(&key, &pending, Some(&request(state)));
+    assert!(list_restrictions(GroupRequestState::Rejected)[0].ends_with("was rejected"));
+    assert_eq!(list_restrictions(GroupRequestState::Approved), [""; 0]);
 }
 
 #[test]
@@ -372,16 +376,16 @@ fn another_primary_email_address_is_listed() {
 #[test]
 fn reverted_backup_target_is_listed() {
     let last = setup();
-    let set = |to: &str| {
+    let set_backup_target = |to: &str| {
         let schedule = BackupSchedule { to: to.into(), ..BackupSchedule::with_defaults() };
         last.transact(|tx| {
             cluster_settings::update(tx, |settings| settings.backup = Some(schedule.clone()), None, &root())
         })
         .unwrap();
     };
-    set("/srv/old");
+    set_backup_target("/srv/old");
     let past = fork_restore_point(&last);
-    set("/srv/new");
+    set_backup_target("/srv/new");
     assert_eq!(listed_restrictions(&past, &last), ["backup.to was changed"]);
 }
 

@@ -376,8 +376,8 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
     create_user(&last, BEN, "ben", None);
     let token = last.issue_token("robot");
     let past = fork_restore_point(&last);
-    let events = || last.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
-    let first = events() + 1;
+    let count_events = || last.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    let first = count_events() + 1;
     last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
     last.revoke("robot", &token);
     last.transact(|tx| password::set(tx, &vo(), BEN, &hash_password("new"), &sync_operator())).unwrap();

@@ -56,14 +56,14 @@ pub enum RevocationTarget {
 impl RevocationTarget {
     /// Parses the object of an audit event of this kind.
     pub(super) fn parse(kind: RevocationKind, object: &str, changes: &Value) -> Option<Self> {
-        let user = || UserId::parse(object).ok();
-        let changed_user = || UserId::parse(changes.get("user")?.as_str()?).ok();
+        let parse_user = || UserId::parse(object).ok();
+        let parse_changed_user = || UserId::parse(changes.get("user")?.as_str()?).ok();
         Some(match kind {
             RevocationKind::AccessToken => Self::Token(object.to_owned()),
             RevocationKind::Grant => Self::Grant(GrantId(BASE64_URL_SAFE_NO_PAD.decode(object).ok()?.try_into().ok()?)),
             RevocationKind::Consent => {
                 let client = changes.get("client").and_then(Value::as_str)?;
-                Self::Consent(Box::new((user()?, ClientId::parse(client).ok()?)))
+                Self::Consent(Box::new((parse_user()?, ClientId::parse(client).ok()?)))
             }
             RevocationKind::Suspension
             | RevocationKind::Deletion
@@ -73,7 +73,7 @@ impl RevocationTarget {
             | RevocationKind::Password
             | RevocationKind::Factors
             | RevocationKind::Identity
-            | RevocationKind::UserTokens => Self::User(user()?),
+            | RevocationKind::UserTokens => Self::User(parse_user()?),
             RevocationKind::ClientSuspension
             | RevocationKind::ClientDeletion
             | RevocationKind::ClientSecret
@@ -81,7 +81,7 @@ impl RevocationTarget {
             RevocationKind::Role | RevocationKind::GroupRole => {
                 let role = Role::from_audit_text(changes.get("role").and_then(Value::as_str)?)?;
                 let holder = match kind {
-                    RevocationKind::Role => RoleHolder::User(user()?),
+                    RevocationKind::Role => RoleHolder::User(parse_user()?),
                     _ => RoleHolder::Group(GroupId::parse(object).ok()?),
                 };
                 Self::Role(Box::new((holder, role)))
@@ -89,17 +89,17 @@ impl RevocationTarget {
             RevocationKind::AppRole | RevocationKind::GroupAppRole => {
                 let role = RoleName::parse(changes.get("role").and_then(Value::as_str)?).ok()?;
                 let holder = match kind {
-                    RevocationKind::AppRole => RoleHolder::User(user()?),
+                    RevocationKind::AppRole => RoleHolder::User(parse_user()?),
                     _ => RoleHolder::Group(GroupId::parse(object).ok()?),
                 };
                 Self::AppRole(Box::new((holder, role)))
             }
             RevocationKind::Member => {
-                let group = |id: &Value| GroupId::parse(id.as_str()?).ok();
-                let left = changes.get("left")?.as_array()?.iter().map(group).collect::<Option<_>>()?;
-                Self::Member(Box::new((changed_user()?, left)))
+                let parse_group = |id: &Value| GroupId::parse(id.as_str()?).ok();
+                let left = changes.get("left")?.as_array()?.iter().map(parse_group).collect::<Option<_>>()?;
+                Self::Member(Box::new((parse_changed_user()?, left)))
             }
-            RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, changed_user()?))),
+            RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, parse_changed_user()?))),
             RevocationKind::AppRoleDeletion | RevocationKind::AppRoleIncludes => {
                 Self::RoleDefinition(Box::new(RoleName::parse(object).ok()?))
             }
@@ -326,19 +326,19 @@ impl Revocations {
 }
 
 fn find_author(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, AuthorLookupError> {
-    let folded = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
-    let folded_name = folded(name);
-    let matches_name = |author: &str| folded(author) == folded_name;
-    let by_full_name = || authors.iter().filter(|author| matches_name(author));
-    let by_short_name =
+    let fold_name = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
+    let folded_name = fold_name(name);
+    let matches_name = |author: &str| fold_name(author) == folded_name;
+    let full_name_matches = || authors.iter().filter(|author| matches_name(author));
+    let short_name_matches =
         || authors.iter().filter(|author| author.split_once(' ').is_some_and(|(_, id)| matches_name(id)));
     let exact = authors.iter().find(|author| author.trim() == name.trim());
     let mut candidates: Vec<Arc<str>> = exact.into_iter().map(|author| Arc::clone(author)).collect();
     if candidates.is_empty() {
-        candidates = by_full_name().map(|author| Arc::clone(author)).collect();
+        candidates = full_name_matches().map(|author| Arc::clone(author)).collect();
     }
     if candidates.is_empty() {
-        candidates = by_short_name().map(|author| Arc::clone(author)).collect();
+        candidates = short_name_matches().map(|author| Arc::clone(author)).collect();
     }
     let name = name.trim().to_owned();
     match candidates.as_slice() {

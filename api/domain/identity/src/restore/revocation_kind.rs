@@ -103,10 +103,10 @@ impl RevocationKind {
 
     /// Returns whether an event's changes make it a revocation of this kind.
     fn applies(self, changes: &Value) -> bool {
-        let authority = |name: &str| changes.get("authority").is_some_and(|item| item == name);
+        let is_authority = |name: &str| changes.get("authority").is_some_and(|item| item == name);
         match self {
-            Self::Administrator => authority("ROLE_ADMIN"),
-            Self::Reader => authority("ROLE_READER"),
+            Self::Administrator => is_authority("ROLE_ADMIN"),
+            Self::Reader => is_authority("ROLE_READER"),
             Self::ClientTokens => changes.get("tokens_ended") == Some(&Value::Bool(true)),
             // A new secret, or an update of the client's credentials.
             Self::ClientSecret => {
@@ -347,11 +347,11 @@ pub(super) fn classify_event<'a>(
 ) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
     let effect =
         EVENTS.iter().find(|(known_name, _)| *known_name == event_name).map_or(Harmless, |(_, effect)| *effect);
-    let repeated = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
+    let repeated_kind = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
     let (kinds, repeated, reinstates) = match effect {
         Revokes(kinds) => (kinds, None, false),
         Reinstates(kinds) => (kinds, None, true),
-        Repeats => (&[][..], repeated(), false),
+        Repeats => (&[][..], repeated_kind(), false),
         Listed | Harmless => (&[][..], None, false),
     };
     (kinds.iter().copied().filter(|kind| kind.applies(changes)).chain(repeated), reinstates)

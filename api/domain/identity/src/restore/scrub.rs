@@ -120,7 +120,7 @@ fn rewrite_matching_steps<T: Table>(
     is_selected: impl Fn(&StoredRecord<T>) -> bool,
     rewriter: Rewriter<T>,
 ) -> Result<(Vec<RestoreStep<'static>>, u64), AbortError> {
-    let step = |records: Vec<(T::Key, u64)>| -> RestoreStep<'static> {
+    let build_step = |records: Vec<(T::Key, u64)>| -> RestoreStep<'static> {
         Box::new(move |tx| {
             for (key, number) in &records {
                 if let Some(record) = tx.get::<T>(key)? {
@@ -144,7 +144,7 @@ fn rewrite_matching_steps<T: Table>(
             let cost = mutation_cost(&record);
             let record_realm = realm_of(&record.key.to_bytes());
             if mutations + cost > MAX_MUTATIONS && !records.is_empty() {
-                steps.push(step(std::mem::take(&mut records)));
+                steps.push(build_step(std::mem::take(&mut records)));
                 mutations = 0;
             }
             number = if record_realm == realm { number + 1 } else { 1 };
@@ -154,6 +154,6 @@ fn rewrite_matching_steps<T: Table>(
             records.push((record.key, number));
         }
     }
-    steps.extend((!records.is_empty()).then(|| step(records)));
+    steps.extend((!records.is_empty()).then(|| build_step(records)));
     Ok((steps, count))
 }

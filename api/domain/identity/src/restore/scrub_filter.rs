@@ -27,11 +27,11 @@ pub struct ScrubFilter {
 
 impl Default for ScrubFilter {
     fn default() -> Self {
-        let copied = || LIFECYCLES.iter().filter(|table| table.on_scrub().is_copied());
+        let copied_tables = || LIFECYCLES.iter().filter(|table| table.on_scrub().is_copied());
         Self {
-            tables: copied().map(|table| table.id().0).collect(),
-            indexes: copied().flat_map(|table| table.indexes()).map(|index| index.0).collect(),
-            sets: copied().flat_map(|table| table.sets()).map(|set| set.0).collect(),
+            tables: copied_tables().map(|table| table.id().0).collect(),
+            indexes: copied_tables().flat_map(|table| table.indexes()).map(|index| index.0).collect(),
+            sets: copied_tables().flat_map(|table| table.sets()).map(|set| set.0).collect(),
             emails: HashSet::new(),
         }
     }

@@ -28,10 +28,10 @@ const PLACEHOLDER: &str = "scrubbed";
 
 /// Replaces the paths in scopes that belong to one user, because they often name a home directory.
 fn scrub_scope_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
-    let without_path = |scope: &str| {
+    let scrub_path = |scope: &str| {
         scope.split_once(":/").map_or_else(|| scope.to_owned(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
     };
-    scopes.map(without_path).collect::<BTreeSet<_>>().into_iter().collect()
+    scopes.map(scrub_path).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, number: u64) -> Result<User, AbortError> {
@@ -52,7 +52,7 @@ pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, num
         return Ok(scrubbed);
     }
     let login = format!("{SCRUBBED_USER_NAME_PREFIX}{number}");
-    let email = |old: &Email| Email {
+    let scrub_email = |old: &Email| Email {
         value: format!("{login}@{EMAIL_DOMAIN}"),
         primary: true,
         verified: old.verified,
@@ -60,7 +60,7 @@ pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, num
         ..Email::default()
     };
     Ok(User {
-        emails: old.primary_email().map(email).into_iter().collect(),
+        emails: old.primary_email().map(scrub_email).into_iter().collect(),
         name: Some(NameParts { given: "Person".to_owned(), family: number.to_string(), ..NameParts::default() }),
         user_name: login,
         ..scrubbed
@@ -69,11 +69,11 @@ pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, num
 
 pub(crate) fn scrub_group(StoredRecord { row: old, .. }: StoredRecord<Groups>, _: u64) -> Result<Group, AbortError> {
     // The names of a group's labels determine what tokens carry, but their values may be personal data.
-    let label = |old: Label| Label { value: String::new(), ..old };
+    let scrub_label = |old: Label| Label { value: String::new(), ..old };
     Ok(Group {
         name: old.name,
         parent: old.parent,
-        labels: old.labels.into_iter().map(label).collect(),
+        labels: old.labels.into_iter().map(scrub_label).collect(),
         created_ms: old.created_ms,
         modified_ms: old.modified_ms,
         ..Group::default()
@@ -87,7 +87,7 @@ pub(crate) fn scrub_client(
     // The URIs and scope paths of a self-registered client often identify its owner.
     let is_self_registered = old.dynamically_registered;
     let scrub_uris = |uris: Vec<String>| if is_self_registered { Vec::new() } else { uris };
-    let scopes =
+    let scrub_scopes =
         |scope: String| if is_self_registered { scrub_scope_paths(scope.split_whitespace()).join(" ") } else { scope };
     Ok(Client {
         client_name: format!("Client {number}"),
@@ -96,8 +96,8 @@ pub(crate) fn scrub_client(
         grant_types: old.grant_types,
         response_types: old.response_types,
         token_endpoint_auth_method: old.token_endpoint_auth_method,
-        scope: scopes(old.scope),
-        owner_scope: scopes(old.owner_scope),
+        scope: scrub_scopes(old.scope),
+        owner_scope: scrub_scopes(old.owner_scope),
         locked_fields: old.locked_fields,
         role_audiences: old.role_audiences,
         has_role_audiences: old.has_role_audiences,

@@ -35,20 +35,20 @@ pub fn generate_realm_secrets(
     view: &View<'_>,
     fill: &dyn Fn(&mut [u8]),
 ) -> Result<Result<Vec<GeneratedRealmSecrets>, KeyError>, AbortError> {
-    let generate_for = |realm: StoredRecord<Realms>| {
+    let generate_secrets = |realm: StoredRecord<Realms>| {
         let eddsa = realm.row.id_token_algs.contains(&IdTokenAlg::EdDsa.stored()).then_some(SigningAlg::EdDsa);
-        let key = |alg: SigningAlg| {
+        let generate_key = |alg: SigningAlg| {
             let mut random = [0; 8];
             fill(&mut random);
             let kid = format!("{}-{:016x}", alg.name().to_lowercase(), u64::from_be_bytes(random));
             generate(alg, Kid::parse(&kid).map_err(|_| KeyError)?)
         };
-        let keys = SigningAlg::REQUIRED.into_iter().chain(eddsa).map(key).collect::<Result<_, _>>()?;
+        let keys = SigningAlg::REQUIRED.into_iter().chain(eddsa).map(generate_key).collect::<Result<_, _>>()?;
         let mut client_secret_key = [0; CLIENT_SECRET_KEY_LEN];
         fill(&mut client_secret_key);
         Ok(GeneratedRealmSecrets { realm: realm.key, keys, client_secret_key })
     };
-    Ok(realm::list(view)?.into_iter().map(generate_for).collect())
+    Ok(realm::list(view)?.into_iter().map(generate_secrets).collect())
 }
 
 /// Stores a realm's new keys and secret.

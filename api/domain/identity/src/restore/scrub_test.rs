@@ -197,15 +197,15 @@ fn copy_has_every_table_that_its_summary_does_not_list_as_missing() {
     let mut filter = ScrubFilter::default();
     let copied: Vec<_> =
         dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
-    let has = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: KeyKind, id: u16| {
+    let has_key = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: KeyKind, id: u16| {
         keys.iter().any(|(_, key, _)| KeyKind::from_key(key) == Some(kind) && layout::parse_id(key) == Some(id))
     };
     let state_entries: Vec<_> = dump.iter().filter(|(space, ..)| *space == Keyspace::State).collect();
-    for table in tables::LIFECYCLES.iter().filter(|table| has(&state_entries, KeyKind::Row, table.id().0)) {
+    for table in tables::LIFECYCLES.iter().filter(|table| has_key(&state_entries, KeyKind::Row, table.id().0)) {
         let is_named = summary.omitted.iter().chain(&summary.renewed).any(|name| *name == table.name());
-        assert_eq!(has(&copied, KeyKind::Row, table.id().0), !is_named, "{}", table.name());
-        for index in table.indexes().iter().filter(|index| has(&state_entries, KeyKind::Index, index.0)) {
-            assert_eq!(has(&copied, KeyKind::Index, index.0), !is_named, "{index:?}");
+        assert_eq!(has_key(&copied, KeyKind::Row, table.id().0), !is_named, "{}", table.name());
+        for index in table.indexes().iter().filter(|index| has_key(&state_entries, KeyKind::Index, index.0)) {
+            assert_eq!(has_key(&copied, KeyKind::Index, index.0), !is_named, "{index:?}");
         }
     }
     let newer = [
@@ -215,7 +215,7 @@ fn copy_has_every_table_that_its_summary_does_not_list_as_missing() {
         tables::REALM_SCOPES,
         tables::EXCHANGE_POLICIES,
     ];
-    assert!(newer.iter().all(|table| has(&copied, KeyKind::Row, table.0)));
+    assert!(newer.iter().all(|table| has_key(&copied, KeyKind::Row, table.0)));
     assert!(summary.omitted.contains(&"files of policy sets"), "{summary:?}");
 }
 
@@ -255,20 +255,24 @@ fn copied_records_contain_no_personal_data() {
     let mut filter = ScrubFilter::default();
     let left: Vec<_> =
         dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
-    let holds = |bytes: &[u8], needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
-    let rows = |table: TableId| {
+    let contains_bytes = |bytes: &[u8], needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
+    let count_rows = |table: TableId| {
         left.iter()
             .filter(|(_, key, _)| {
                 KeyKind::from_key(key) == Some(KeyKind::Row) && layout::parse_id(key) == Some(table.0)
             })
             .count()
     };
-    assert_eq!((rows(tables::VOS), rows(tables::VO_SIGNERS)), (1, 0), "the VO is kept, but not its signers");
+    assert_eq!(
+        (count_rows(tables::VOS), count_rows(tables::VO_SIGNERS)),
+        (1, 0),
+        "the VO is kept, but not its signers"
+    );
     for needle in [SECRET_MARKER.as_bytes(), address.as_ref(), b"argon2"] {
-        let telling = left.iter().find(|(_, key, value)| holds(key, needle) || holds(value, needle));
+        let telling = left.iter().find(|(_, key, value)| contains_bytes(key, needle) || contains_bytes(value, needle));
         assert!(telling.is_none(), "{telling:?}");
     }
-    assert!(left.iter().any(|(_, _, value)| holds(value, b"physics")));
+    assert!(left.iter().any(|(_, _, value)| contains_bytes(value, b"physics")));
 }
 
 #[test]
@@ -280,8 +284,8 @@ fn counts_and_groups_are_kept_and_user_names_are_numbered() {
         .with_view(|view| {
             let users = [1, 2, 3].map(|number| view.get::<Users>(&user_key(number)).unwrap().unwrap().row);
             let member = view.get::<Memberships>(&(vo(), user_key(1).1, PHYSICS))?.is_some();
-            let client = |name| view.get::<Clients>(&(vo(), id(name))).unwrap().unwrap().row;
-            Ok((users, member, client("own"), client("robot")))
+            let get_client = |name| view.get::<Clients>(&(vo(), id(name))).unwrap().unwrap().row;
+            Ok((users, member, get_client("own"), get_client("robot")))
         })
         .unwrap();
     let logins = users.each_ref().map(|user| (user.user_name.as_str(), user.administrator));

@@ -18,7 +18,7 @@ use crate::users::user::Provenance;
 #[test]
 fn only_an_earlier_account_end_date_is_repeated() {
     const DAY: u64 = 24 * 3_600_000;
-    let at = |days: u64| crate::testing::START.0 + days * DAY;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY;
     for (at_restore_point, later, expected) in [
         (Some(30), &[Some(10)][..], Some(10)),
         (Some(30), &[Some(40)], Some(30)),
@@ -29,14 +29,14 @@ fn only_an_earlier_account_end_date_is_repeated() {
     ] {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
-        set_account_end(&last, ANNA, at_restore_point.map(at), &root());
+        set_account_end(&last, ANNA, at_restore_point.map(day_to_ms), &root());
         let past = fork_restore_point(&last);
         for days in later {
-            set_account_end(&last, ANNA, days.map(at), &root());
+            set_account_end(&last, ANNA, days.map(day_to_ms), &root());
         }
         let new = begin_restore(&past, 1);
         repeat_all(&new, &last, &find_revocations(&past, &last));
-        assert_eq!(load_user(&new, ANNA).end_time_ms, expected.map_or(0, at), "{at_restore_point:?} {later:?}");
+        assert_eq!(load_user(&new, ANNA).end_time_ms, expected.map_or(0, day_to_ms), "{at_restore_point:?} {later:?}");
     }
 }
 
@@ -51,21 +51,21 @@ enum RoleTerm {
 #[test]
 fn shortened_role_stays_shortened() {
     use RoleTerm::{Permanent, Until};
-    let at = |days: u64| crate::testing::START.0 + days * 24 * 3_600_000;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * 24 * 3_600_000;
     let anna = RoleHolder::User(ANNA);
-    let set = |fixture: &TestRealm, term: RoleTerm| {
-        let ends_ms = if let Until(days) = term { Some(at(days)) } else { None };
+    let set_role_term = |fixture: &TestRealm, term: RoleTerm| {
+        let ends_ms = if let Until(days) = term { Some(day_to_ms(days)) } else { None };
         let result = fixture.transact(|tx| match term {
             RoleTerm::None => admin_role::revoke(tx, &vo(), Role::Auditor, anna, &root()),
             _ => admin_role::grant(tx, &vo(), Role::Auditor, anna, ends_ms, &root()),
         });
         result.unwrap();
     };
-    let ends = |fixture: &TestRealm| -> Vec<u64> {
+    let role_expiries = |fixture: &TestRealm| -> Vec<u64> {
         let grants = fixture.store.with_view(|view| admin_role::effective_grants(view, &vo(), ANNA)).unwrap();
         grants.iter().map(|grant| grant.ends_ms).collect()
     };
-    let count = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    let count_events = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     for (at_restore_point, later, expected) in [
         (Permanent, &[Until(10)][..], Until(10)),
         (Until(30), &[Until(10)], Until(10)),
@@ -76,30 +76,30 @@ fn shortened_role_stays_shortened() {
     ] {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
-        set(&last, at_restore_point);
+        set_role_term(&last, at_restore_point);
         let past = fork_restore_point(&last);
-        let before = count(&last);
+        let before = count_events(&last);
         for term in later {
-            set(&last, *term);
+            set_role_term(&last, *term);
         }
         let expected = match expected {
             RoleTerm::None => Vec::new(),
-            Until(days) => vec![at(days)],
+            Until(days) => vec![day_to_ms(days)],
             Permanent => vec![0],
         };
         let new = begin_restore(&past, 1);
         repeat_all(&new, &last, &find_revocations(&past, &last));
-        assert_eq!(ends(&new), expected, "{at_restore_point:?} {later:?}");
+        assert_eq!(role_expiries(&new), expected, "{at_restore_point:?} {later:?}");
         // A later restore of the same state also finds the revocations that this one repeated.
         let second = begin_restore(&past, 2);
         repeat_all(&second, &new, &find_revocations(&past, &new));
-        assert_eq!(ends(&second), expected, "{at_restore_point:?} {later:?}, restored twice");
-        for number in before + 1..=count(&last) {
+        assert_eq!(role_expiries(&second), expected, "{at_restore_point:?} {later:?}, restored twice");
+        for number in before + 1..=count_events(&last) {
             last.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
         }
         let compared = begin_restore(&past, 1);
         repeat_all(&compared, &last, &find_revocations(&past, &last));
-        assert_eq!(ends(&compared), expected, "{at_restore_point:?} {later:?}, by comparison");
+        assert_eq!(role_expiries(&compared), expected, "{at_restore_point:?} {later:?}, by comparison");
     }
 }
 
@@ -109,7 +109,8 @@ fn revoked_application_role_stays_revoked() {
 
     use crate::users::app_role::{RoleAssignment, RoleAssignments, RoleName};
     let at = (vo(), RoleHolder::User(ANNA), RoleName::from_stored("", "staff"));
-    let has = |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
+    let has_assignment =
+        |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
     let last = setup();
     create_user(&last, ANNA, "anna", None);
     let result =
@@ -129,9 +130,9 @@ fn revoked_application_role_stays_revoked() {
     });
     assert!(revoked.unwrap());
     let new = begin_restore(&past, 1);
-    assert!(has(&new));
+    assert!(has_assignment(&new));
     repeat_all(&new, &last, &find_revocations(&past, &last));
-    assert!(!has(&new));
+    assert!(!has_assignment(&new));
 }
 
 /// A user who is removed from a group loses the group's role. All other memberships are ordinary data and are rolled
@@ -139,8 +140,8 @@ fn revoked_application_role_stays_revoked() {
 #[test]
 fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
     const DESK: GroupId = GroupId([7; 16]);
-    let chain = || AuditChain::Realm("vo".to_owned());
-    let count = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    let audit_chain = || AuditChain::Realm("vo".to_owned());
+    let count_events = |fixture: &TestRealm| fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     for (has_role, returns) in [(true, false), (true, true), (false, false)] {
         let last = setup();
         create_user(&last, ANNA, "anna", None);
@@ -157,7 +158,7 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
             last.transact(|tx| admin_role::grant(tx, &vo(), Role::UserAdministrator, desk, None, &root())).unwrap();
         }
         let past = fork_restore_point(&last);
-        let before = count(&last);
+        let before = count_events(&last);
         last.transact(|tx| group::remove_member(tx, &vo(), ANNA, DESK, &root())).unwrap();
         last.transact(|tx| group::remove_manager(tx, &vo(), DESK, ANNA, &root())).unwrap();
         if returns {
@@ -180,8 +181,8 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
             expected,
             "a later restore finds the same revocations"
         );
-        for number in before + 1..=count(&last) {
-            last.store.run(|tx| audit::erase_event(tx, &chain(), number, &root())).unwrap();
+        for number in before + 1..=count_events(&last) {
+            last.store.run(|tx| audit::erase_event(tx, &audit_chain(), number, &root())).unwrap();
         }
         assert_eq!(count_by_kind(&find_revocations(&past, &last)), expected, "a comparison finds the same revocations");
     }
@@ -191,19 +192,19 @@ fn removed_manager_or_member_of_a_group_with_a_role_stays_removed() {
 #[test]
 fn repeated_end_date_applies_whether_dates_are_held_before_or_after() {
     const DAY: u64 = 24 * 3_600;
-    let at = |days: u64| crate::testing::START.0 + days * DAY * 1000;
+    let day_to_ms = |days: u64| crate::testing::START.0 + days * DAY * 1000;
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    set_account_end(&last, ANNA, Some(at(30)), &root());
+    set_account_end(&last, ANNA, Some(day_to_ms(30)), &root());
     let past = fork_restore_point(&last);
-    set_account_end(&last, ANNA, Some(at(10)), &root());
+    set_account_end(&last, ANNA, Some(day_to_ms(10)), &root());
     let step = past.store.with_view(|past| EndDateScanner::new(past).next_step()).unwrap().unwrap();
     for holds_first in [true, false] {
         let new = begin_restore(&past, 1);
-        let hold = || new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
-        let held_count = if holds_first { hold() } else { 0 };
+        let hold_dates = || new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
+        let held_count = if holds_first { hold_dates() } else { 0 };
         assert_eq!(repeat_all(&new, &last, &find_revocations(&past, &last)), 1);
-        let held_count = if holds_first { held_count } else { hold() };
-        assert_eq!((held_count, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), at(10)));
+        let held_count = if holds_first { held_count } else { hold_dates() };
+        assert_eq!((held_count, load_user(&new, ANNA).end_time_ms), (usize::from(holds_first), day_to_ms(10)));
     }
 }

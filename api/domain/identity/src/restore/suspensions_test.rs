@@ -52,10 +52,12 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
 }
 
 fn find_revocations_without_events(past: &TestRealm, last: &TestRealm) -> Revocations {
-    let pruned =
+    let pruned_event =
         |view: &View<'_>| RawAuditEvent { chain: "vo", body: &[], revision: view.revision(), timestamp: view.now() };
     past.store
-        .with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned(last)])).unwrap()))
+        .with_view(|past| {
+            Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned_event(last)])).unwrap())
+        })
         .unwrap()
 }
 

@@ -154,7 +154,7 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
     }
 
     fn on_restore(&self) -> Vec<RestoreAction> {
-        let erased = |action: &OnRestore<T>| match action {
+        let to_restore_action = |action: &OnRestore<T>| match action {
             OnRestore::RollBack | OnRestore::Repeat | OnRestore::List(_) => RestoreAction::RollBack,
             OnRestore::KeepLatest => RestoreAction::KeepLatest(keep_latest::copy_records::<T>),
             OnRestore::KeepLatestBy(planner) => RestoreAction::KeepLatest(*planner),
@@ -162,7 +162,7 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
             OnRestore::HoldOnRead(text) => RestoreAction::HoldOnRead(text),
             OnRestore::End => RestoreAction::End,
         };
-        self.restore.iter().map(erased).collect()
+        self.restore.iter().map(to_restore_action).collect()
     }
 
     fn on_scrub(&self) -> ScrubAction {

@@ -102,15 +102,15 @@ const MAX_MUTATIONS: usize = 16;
 
 /// Repeats revocations in a new incarnation, and returns how many of them changed anything.
 pub(crate) fn repeat_all(new: &TestRealm, last: &TestRealm, revocations: &[Revocation]) -> usize {
-    let changes = |revocation: &&Revocation| {
-        let decide = |changed| if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) };
-        let result = last
-            .store
-            .with_view(|last| Ok(new.store.run(|tx| repeat_revocation(tx, last, revocation).map(decide)).unwrap()));
+    let repeat_changes_state = |revocation: &&Revocation| {
+        let to_decision = |changed| if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) };
+        let result = last.store.with_view(|last| {
+            Ok(new.store.run(|tx| repeat_revocation(tx, last, revocation).map(to_decision)).unwrap())
+        });
         assert!(new.store.last_entry_size().mutations <= MAX_MUTATIONS, "{revocation:?}");
         result.unwrap()
     };
-    revocations.iter().filter(changes).count()
+    revocations.iter().filter(repeat_changes_state).count()
 }
 
 /// Returns the operator identity of a synchronisation script.

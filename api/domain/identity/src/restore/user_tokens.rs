@@ -73,7 +73,7 @@ impl<'a> SideEffectCollector<'a> {
             }
             _ => return Ok(Vec::new()),
         };
-        let revocation = |author| Revocation {
+        let build_revocation = |author| Revocation {
             kind: RevocationKind::UserTokens,
             target: RevocationTarget::User(user),
             author,
@@ -81,7 +81,7 @@ impl<'a> SideEffectCollector<'a> {
             reinstates: false,
             ..event.clone()
         };
-        Ok(authors.into_iter().map(revocation).collect())
+        Ok(authors.into_iter().map(build_revocation).collect())
     }
 
     /// Returns the authors of the end date at which the account expired, if the event extends an expired account. An

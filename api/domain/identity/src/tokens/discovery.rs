@@ -62,14 +62,14 @@ pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownS
 
 /// Builds the document without the optional endpoints, which [`build_document`] adds.
 fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownScope]) -> Value {
-    let url = |path| endpoint_url(&realm.issuer, path);
-    let names = |methods: &[AuthMethod]| methods.iter().map(|method| method.name()).collect::<Vec<_>>();
+    let build_url = |path| endpoint_url(&realm.issuer, path);
+    let method_names = |methods: &[AuthMethod]| methods.iter().map(|method| method.name()).collect::<Vec<_>>();
     let accepts_certificates = !realm.certificate_host.is_empty();
     let certificate_methods = if accepts_certificates { &CERTIFICATE_AUTH_METHODS[..] } else { &[] };
     let accepts_assertions = UsedAssertions::SINCE <= level;
     let methods = AUTH_METHODS.iter().chain(certificate_methods);
     let methods: Vec<_> = methods.filter(|method| accepts_assertions || !method.uses_assertion()).copied().collect();
-    let methods = names(&methods);
+    let methods = method_names(&methods);
     // Public clients may not introspect.
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
     let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| accepts_assertions).map(|alg| alg.name()).collect();
@@ -85,13 +85,13 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     let userinfo_algs: &[_] = if level < SIGNED_USERINFO_SINCE { &[] } else { &id_token_algs };
     let mut document = json!({
         "issuer": realm.issuer,
-        "authorization_endpoint": url(AUTHORIZATION_PATH),
-        "token_endpoint": url(TOKEN_PATH),
-        "userinfo_endpoint": url(USERINFO_PATH),
-        "jwks_uri": url(JWKS_PATH),
-        "introspection_endpoint": url(INTROSPECTION_PATH),
-        "revocation_endpoint": url(REVOCATION_PATH),
-        "end_session_endpoint": url(END_SESSION_PATH),
+        "authorization_endpoint": build_url(AUTHORIZATION_PATH),
+        "token_endpoint": build_url(TOKEN_PATH),
+        "userinfo_endpoint": build_url(USERINFO_PATH),
+        "jwks_uri": build_url(JWKS_PATH),
+        "introspection_endpoint": build_url(INTROSPECTION_PATH),
+        "revocation_endpoint": build_url(REVOCATION_PATH),
+        "end_session_endpoint": build_url(END_SESSION_PATH),
         "response_types_supported": [ResponseType::Code.name()],
         "response_modes_supported": ["query"],
         "grant_types_supported": grants.map(|served| served.grant_type().name()).collect::<Vec<_>>(),
@@ -123,7 +123,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
         members.insert("backchannel_logout_session_supported".to_owned(), true.into());
         let asymmetric_algs = AssertionAlg::ALL.iter().filter(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
         let asymmetric_algs: Value = asymmetric_algs.map(|alg| alg.name()).collect();
-        members.insert("pushed_authorization_request_endpoint".to_owned(), url(PAR_PATH).into());
+        members.insert("pushed_authorization_request_endpoint".to_owned(), build_url(PAR_PATH).into());
         members.insert("subject_types_supported".to_owned(), json!(["public", "pairwise"]));
         members.insert("request_parameter_supported".to_owned(), true.into());
         members.insert("response_modes_supported".to_owned(), json!(["query", "form_post"]));
@@ -132,20 +132,20 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
         members.insert("tls_client_certificate_bound_access_tokens".to_owned(), accepts_certificates.into());
     }
     if let (true, Some(members)) = (accepts_certificates, document.as_object_mut()) {
-        let url = |path| endpoint_url(&format!("https://{}", realm.certificate_host), path);
+        let build_url = |path| endpoint_url(&format!("https://{}", realm.certificate_host), path);
         let mut aliases = json!({
-            "token_endpoint": url(TOKEN_PATH),
-            "introspection_endpoint": url(INTROSPECTION_PATH),
-            "revocation_endpoint": url(REVOCATION_PATH),
+            "token_endpoint": build_url(TOKEN_PATH),
+            "introspection_endpoint": build_url(INTROSPECTION_PATH),
+            "revocation_endpoint": build_url(REVOCATION_PATH),
         });
         if let (true, Some(aliases)) =
             (SupportedGrant::DeviceCode.min_cluster_level() <= level, aliases.as_object_mut())
         {
-            aliases.insert("device_authorization_endpoint".to_owned(), url(DEVICE_AUTHORIZATION_PATH).into());
+            aliases.insert("device_authorization_endpoint".to_owned(), build_url(DEVICE_AUTHORIZATION_PATH).into());
         }
         if let (true, Some(aliases)) = (level >= ClusterLevel::RELEASE_0_3, aliases.as_object_mut()) {
-            aliases.insert("userinfo_endpoint".to_owned(), url(USERINFO_PATH).into());
-            aliases.insert("pushed_authorization_request_endpoint".to_owned(), url(PAR_PATH).into());
+            aliases.insert("userinfo_endpoint".to_owned(), build_url(USERINFO_PATH).into());
+            aliases.insert("pushed_authorization_request_endpoint".to_owned(), build_url(PAR_PATH).into());
         }
         // RFC 8705 §5.
         members.insert("mtls_endpoint_aliases".to_owned(), aliases);

@@ -50,7 +50,7 @@ pub(crate) fn list_field(slot: &AttributeSlot, sub: Option<&Attribute>) -> Optio
 impl Prefilter {
     /// Derives the condition from a filter. Returns `None` if the in-memory fields cannot narrow the search.
     pub(crate) fn from_filter(filter: &Filter) -> Option<Self> {
-        let exact = |condition| Some(Self { condition, is_exact: true });
+        let exact_prefilter = |condition| Some(Self { condition, is_exact: true });
         match filter {
             Filter::And(operands) => {
                 let prefilters: Vec<Self> = operands.iter().filter_map(Self::from_filter).collect();
@@ -69,17 +69,17 @@ impl Prefilter {
             }
             Filter::Not(negated) => {
                 let prefilter = Self::from_filter(negated).filter(|prefilter| prefilter.is_exact)?;
-                exact(Condition::Not(Box::new(prefilter.condition)))
+                exact_prefilter(Condition::Not(Box::new(prefilter.condition)))
             }
             Filter::Compare(FilterTerm { slot: Some(slot), sub_attribute: sub }, op, operand) => {
-                exact(build_comparison(list_field(slot, *sub)?, *op, operand)?)
+                exact_prefilter(build_comparison(list_field(slot, *sub)?, *op, operand)?)
             }
             // An email entry without a value does not count as present.
             Filter::Present(FilterTerm { slot: Some(slot), sub_attribute: None }) if slot.is_core("emails") => {
-                exact(Condition::Present(ListField::Email))
+                exact_prefilter(Condition::Present(ListField::Email))
             }
             Filter::Present(FilterTerm { slot: Some(slot), sub_attribute: sub }) => {
-                exact(Condition::Present(list_field(slot, *sub)?))
+                exact_prefilter(Condition::Present(list_field(slot, *sub)?))
             }
             Filter::ValuePath(slot, inner) => {
                 // If one value passes a comparison, so does the attribute. The converse is not exact, because a
@@ -87,7 +87,7 @@ impl Prefilter {
                 let condition = value_condition(slot, inner)?;
                 Some(Self { condition, is_exact: false })
             }
-            Filter::Never => exact(Condition::Any(Vec::new())),
+            Filter::Never => exact_prefilter(Condition::Any(Vec::new())),
             Filter::Compare(..) | Filter::Present(_) => None,
         }
     }
@@ -107,16 +107,16 @@ impl Prefilter {
     /// are sorted by and the matching values are contiguous.
     pub(crate) fn key_range(&self) -> Option<KeyRange> {
         let Condition::Compare(field, op, value) = &self.condition else { return None };
-        let before = || KeyBound::before(value);
-        let after = || KeyBound { value: Some(value.clone()), is_after: true };
+        let bound_before = || KeyBound::before(value);
+        let bound_after = || KeyBound { value: Some(value.clone()), is_after: true };
         let (start, end) = match op {
-            CompareOp::Eq => (before(), after()),
+            CompareOp::Eq => (bound_before(), bound_after()),
             // UTF-8 never contains the byte 0xff, so this bound is after every string that starts with `value`.
-            CompareOp::Sw => (before(), KeyBound::before(&[value.as_slice(), &[0xff]].concat())),
-            CompareOp::Gt => (after(), KeyBound::END),
-            CompareOp::Ge => (before(), KeyBound::END),
-            CompareOp::Lt => (KeyBound::before(&[]), before()),
-            CompareOp::Le => (KeyBound::before(&[]), after()),
+            CompareOp::Sw => (bound_before(), KeyBound::before(&[value.as_slice(), &[0xff]].concat())),
+            CompareOp::Gt => (bound_after(), KeyBound::END),
+            CompareOp::Ge => (bound_before(), KeyBound::END),
+            CompareOp::Lt => (KeyBound::before(&[]), bound_before()),
+            CompareOp::Le => (KeyBound::before(&[]), bound_after()),
             CompareOp::Ne | CompareOp::Co | CompareOp::Ew => return None,
         };
         (self.is_exact && RANGE_FILTER_FIELDS.contains(field)).then_some(KeyRange { field: *field, start, end })

@@ -205,11 +205,11 @@ fn resolve_comparison(mut term: FilterTerm, op: CompareOp, value: &Literal) -> R
         }
         // Some clients send booleans as strings: `roles[primary eq "True"]`.
         (AttributeType::Boolean, Literal::String(text)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => {
-            let equals = |word: &str| text.eq_ignore_ascii_case(word);
-            if !equals("true") && !equals("false") {
+            let is_keyword = |word: &str| text.eq_ignore_ascii_case(word);
+            if !is_keyword("true") && !is_keyword("false") {
                 return wrong_type;
             }
-            Comparand::Boolean(equals("true"))
+            Comparand::Boolean(is_keyword("true"))
         }
         (AttributeType::DateTime, Literal::String(text))
             if !matches!(op, CompareOp::Co | CompareOp::Sw | CompareOp::Ew) =>

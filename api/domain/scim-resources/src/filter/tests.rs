@@ -77,9 +77,9 @@ fn operators_follow_the_rfc() {
 
 #[test]
 fn invalid_filters_are_rejected() {
-    let unknown = |name: &str| FilterError::UnknownAttribute(name.to_owned());
-    let many = |n: usize| vec!["active eq true"; n].join(" and ");
-    let nested = |n: usize| format!("{}active eq true{}", "(".repeat(n), ")".repeat(n));
+    let unknown_attribute = |name: &str| FilterError::UnknownAttribute(name.to_owned());
+    let filter_with_terms = |n: usize| vec!["active eq true"; n].join(" and ");
+    let nested_filter = |n: usize| format!("{}active eq true{}", "(".repeat(n), ")".repeat(n));
     let long_name = format!("{} pr", "a".repeat(1024));
     let long = format!(r#"userName eq "{}""#, "x".repeat(8 * 1024));
     for (filter, error) in [
@@ -93,7 +93,7 @@ fn invalid_filters_are_rejected() {
         ("userName eq \"a\" userName", FilterError::Syntax(16)),
         (r#"userName eq "\u0000""#, FilterError::Syntax(12)),
         (r#"userName eq "\ud800""#, FilterError::Syntax(12)),
-        ("pr pr", unknown("pr")),
+        ("pr pr", unknown_attribute("pr")),
         ("pr pr pr", FilterError::Syntax(6)),
         ("(userName pr", FilterError::Syntax(12)),
         ("userName pr)", FilterError::Syntax(11)),
@@ -103,12 +103,12 @@ fn invalid_filters_are_rejected() {
         ("emails[type eq \"work\"", FilterError::Syntax(21)),
         ("emails[]", FilterError::Syntax(7)),
         ("emails[type eq \"work\"].value eq \"a\"", FilterError::Syntax(22)),
-        ("emails[emails.type pr]", unknown("emails.type")),
-        ("emails[emails[type pr]]", unknown("emails")),
-        ("name.x pr", unknown("name.x")),
-        ("members pr", unknown("members")),
-        ("urn:x:y pr", unknown("urn:x:y")),
-        (&long_name, unknown(&format!("{}…", "a".repeat(128)))),
+        ("emails[emails.type pr]", unknown_attribute("emails.type")),
+        ("emails[emails[type pr]]", unknown_attribute("emails")),
+        ("name.x pr", unknown_attribute("name.x")),
+        ("members pr", unknown_attribute("members")),
+        ("urn:x:y pr", unknown_attribute("urn:x:y")),
+        (&long_name, unknown_attribute(&format!("{}…", "a".repeat(128)))),
         ("userName[value eq \"a\"]", FilterError::WrongType("userName")),
         ("userName eq 7", FilterError::WrongType("userName")),
         ("userName eq true", FilterError::WrongType("userName")),
@@ -121,8 +121,8 @@ fn invalid_filters_are_rejected() {
         ("password sw \"a\"", FilterError::Sensitive),
         ("PASSWORD pr", FilterError::Sensitive),
         ("urn:ietf:params:scim:schemas:core:2.0:User:password pr", FilterError::Sensitive),
-        (&nested(33), FilterError::TooDeep),
-        (&many(65), FilterError::TooManyTerms),
+        (&nested_filter(33), FilterError::TooDeep),
+        (&filter_with_terms(65), FilterError::TooManyTerms),
         (&long, FilterError::TooLong),
         (&"(".repeat(100_000), FilterError::TooLong),
         (&"(".repeat(8000), FilterError::TooDeep),
@@ -130,8 +130,8 @@ fn invalid_filters_are_rejected() {
     ] {
         assert_eq!(evaluate(filter), Err(error), "{filter:.60}");
     }
-    assert_eq!(evaluate(&nested(32)), Ok(true));
-    assert_eq!(evaluate(&many(64)), Ok(true));
+    assert_eq!(evaluate(&nested_filter(32)), Ok(true));
+    assert_eq!(evaluate(&filter_with_terms(64)), Ok(true));
 }
 
 #[test]
@@ -144,12 +144,15 @@ fn the_deepest_filter_needs_little_stack() {
 
 #[test]
 fn index_is_used_where_one_applies() {
-    let lookups = |filter: &str| index_lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
-    let name = || IndexLookup::UserName("alice".into());
+    let lookups_for_filter = |filter: &str| index_lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
+    let name_lookup = || IndexLookup::UserName("alice".into());
     for (filter, expected) in [
-        (r#"userName eq "Alice""#, Some(vec![name()])),
-        (r#"active eq true and userName eq "alice""#, Some(vec![name()])),
-        (r#"externalId eq "X1" or userName eq "alice""#, Some(vec![IndexLookup::ExternalId("X1".into()), name()])),
+        (r#"userName eq "Alice""#, Some(vec![name_lookup()])),
+        (r#"active eq true and userName eq "alice""#, Some(vec![name_lookup()])),
+        (
+            r#"externalId eq "X1" or userName eq "alice""#,
+            Some(vec![IndexLookup::ExternalId("X1".into()), name_lookup()]),
+        ),
         (r#"externalId eq "X1" or active eq true"#, None),
         (r#"emails eq "A@b.example""#, Some(vec![IndexLookup::Email("a@b.example".into())])),
         (r#"emails[type eq "work" and value eq "a@b.example"]"#, Some(vec![IndexLookup::Email("a@b.example".into())])),
@@ -158,7 +161,7 @@ fn index_is_used_where_one_applies() {
         (r#"not (userName eq "alice")"#, None),
         (r#"userName co "alice""#, None),
     ] {
-        assert_eq!(lookups(filter), expected, "{filter}");
+        assert_eq!(lookups_for_filter(filter), expected, "{filter}");
     }
     let members = Filter::resolve(&parse(r#"members[value eq "u"]"#).unwrap(), &GROUPS).unwrap();
     assert_eq!(index_lookups(&members), Some(vec![IndexLookup::WithMember("u".into())]));
@@ -173,17 +176,17 @@ fn search_over_all_types_treats_unknown_attributes_as_absent() {
 
 #[test]
 fn patch_paths_are_parsed() {
-    let path =
+    let parse_path =
         |text: &str| parse_value_path(text).map(|(name, filter, sub)| (name, filter.map(|f| f.to_string()), sub));
-    let plain = |name: &str| Ok((name.to_owned(), None, None));
-    assert_eq!(path("name.givenName"), plain("name.givenName"));
+    let unfiltered_path = |name: &str| Ok((name.to_owned(), None, None));
+    assert_eq!(parse_path("name.givenName"), unfiltered_path("name.givenName"));
     let filter = Some("type eq \"work\"".to_owned());
-    assert_eq!(path("emails[type eq \"work\"]"), Ok(("emails".into(), filter.clone(), None)));
-    assert_eq!(path("emails[type eq \"work\"].value"), Ok(("emails".into(), filter, Some("value".into()))));
+    assert_eq!(parse_path("emails[type eq \"work\"]"), Ok(("emails".into(), filter.clone(), None)));
+    assert_eq!(parse_path("emails[type eq \"work\"].value"), Ok(("emails".into(), filter, Some("value".into()))));
     for bad in
         ["", "[", "emails[type eq", "emails[]", "emails[type pr]value", "emails[type pr].a.b", "a b", "a[b pr][c pr]"]
     {
-        assert!(path(bad).is_err(), "{bad}");
+        assert!(parse_path(bad).is_err(), "{bad}");
     }
 }
 

@@ -129,11 +129,11 @@ pub struct QueryCost {
 pub fn estimate_cost(kinds: &[&'static ResourceType], query: &ListQuery, lists_complete: bool) -> QueryCost {
     // Looking up a group's members is not cheap, because there may be many.
     let is_cheap = |lookups: Vec<IndexLookup>| !lookups.iter().any(|item| matches!(item, IndexLookup::InGroup(_)));
-    let by_index = |part: &ResolvedQuery| part.filter.as_ref().and_then(index_lookups).is_some_and(is_cheap);
+    let uses_index = |part: &ResolvedQuery| part.filter.as_ref().and_then(index_lookups).is_some_and(is_cheap);
     match resolve_query(kinds, query) {
         Err(_) => QueryCost { uses_lists: false, is_expensive: false },
         Ok(_) if query.is_forward_scan() => QueryCost { uses_lists: false, is_expensive: false },
-        Ok(parts) if parts.iter().all(by_index) => QueryCost { uses_lists: false, is_expensive: false },
+        Ok(parts) if parts.iter().all(uses_index) => QueryCost { uses_lists: false, is_expensive: false },
         Ok(parts) => {
             let is_cheap = ListPlan::from_queries(&parts).is_some_and(|plan| plan.is_cheap());
             QueryCost { uses_lists: true, is_expensive: !(is_cheap && lists_complete) }
@@ -145,11 +145,12 @@ pub fn estimate_cost(kinds: &[&'static ResourceType], query: &ListQuery, lists_c
 /// have.
 fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<Vec<ResolvedQuery>, ListError> {
     let mut parts = Vec::new();
-    let any = |predicate: &dyn Fn(&'static ResourceType) -> bool| kinds.iter().any(|kind| predicate(kind));
+    let holds_for_any_type =
+        |predicate: &dyn Fn(&'static ResourceType) -> bool| kinds.iter().any(|kind| predicate(kind));
     for kind in kinds {
         let filter = match &query.filter {
             None => None,
-            Some(syntax) if any(&|kind| Filter::resolve(syntax, kind).is_ok()) => {
+            Some(syntax) if holds_for_any_type(&|kind| Filter::resolve(syntax, kind).is_ok()) => {
                 Some(Filter::resolve_lenient(syntax, kind)?)
             }
             Some(syntax) => Some(Filter::resolve(syntax, kind)?),
@@ -164,7 +165,11 @@ fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<V
             }
             None => None,
             Some(text) => match SortBy::resolve(kind, text, query.descending) {
-                Err(SortError::UnknownAttribute) if any(&|kind| SortBy::resolve(kind, text, false).is_ok()) => None,
+                Err(SortError::UnknownAttribute)
+                    if holds_for_any_type(&|kind| SortBy::resolve(kind, text, false).is_ok()) =>
+                {
+                    None
+                }
                 sort => Some(sort?),
             },
         };

@@ -113,10 +113,10 @@ impl ListPlan {
         {
             return page_forward(lists, &plans, from.as_ref().map(ListEntry::from).as_ref(), *count);
         }
-        let matched = |(list, (prefilter, _)): (&&ResourceList, &TypePlan)| {
+        let select_matches = |(list, (prefilter, _)): (&&ResourceList, &TypePlan)| {
             prefilter.as_ref().map(|prefilter| select_rows(list, prefilter))
         };
-        let matched: Vec<Option<RowSelection>> = lists.iter().zip(&plans).map(matched).collect();
+        let matched: Vec<Option<RowSelection>> = lists.iter().zip(&plans).map(select_matches).collect();
         if !is_ordered {
             let orders = lists.iter().zip(&matched).map(|(list, matched)| restrict_to(list.by_id(), matched.as_ref()));
             return page_by_id(&orders.collect::<Vec<_>>(), page);
@@ -146,8 +146,8 @@ fn page_by_id(orders: &[SortedView<'_>], page: &Pagination) -> ListPage {
     let mut entries = Vec::with_capacity(positions.len());
     let mut first = 0;
     for (kind, order) in orders.iter().enumerate() {
-        let within = |position: usize| position.saturating_sub(first).min(order.len());
-        let ids = order.ids(within(positions.start)..within(positions.end));
+        let to_local_position = |position: usize| position.saturating_sub(first).min(order.len());
+        let ids = order.ids(to_local_position(positions.start)..to_local_position(positions.end));
         entries.extend(ids.into_iter().map(|id| ListEntry { sort_key: None, type_index: kind, id }));
         first += order.len();
     }
@@ -183,11 +183,11 @@ fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListE
 }
 
 fn page_in_range(order: &SortedView<'_>, range: &KeyRange, page: &Pagination, descending: bool) -> ListPage {
-    let position = |bound: &KeyBound| {
+    let bound_position = |bound: &KeyBound| {
         let id = if bound.is_after { [0xff; 16] } else { [0; 16] };
         order.count_before(bound.value.as_deref(), id, bound.is_after)
     };
-    page_by_field(order, position(&range.start)..position(&range.end), range.field, page, descending)
+    page_by_field(order, bound_position(&range.start)..bound_position(&range.end), range.field, page, descending)
 }
 
 /// Builds a page from the resources at the positions `matched`, sorted by a field.
@@ -200,18 +200,18 @@ fn page_by_field(
 ) -> ListPage {
     let total = matched.len();
     // In descending order, the entries before a position are the greater ones.
-    let reversed = |position: usize| if descending { total - position } else { position };
+    let apply_direction = |position: usize| if descending { total - position } else { position };
     let positions = page_range(total, page, |position, inclusive| {
         let value = position.sort_key.as_deref().map(|text| to_row_key(Some(field), text));
         let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
-        reversed(before.clamp(matched.start, matched.end) - matched.start)
+        apply_direction(before.clamp(matched.start, matched.end) - matched.start)
     });
-    let first_bound = reversed(positions.start);
-    let second_bound = reversed(positions.end);
+    let first_bound = apply_direction(positions.start);
+    let second_bound = apply_direction(positions.end);
     let rows = order.rows(matched.start + first_bound.min(second_bound)..matched.start + first_bound.max(second_bound));
-    let text = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
+    let cursor_key = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
     let mut entries: Vec<ListEntry> =
-        rows.map(|(id, row)| ListEntry { sort_key: text(row), type_index: 0, id }).collect();
+        rows.map(|(id, row)| ListEntry { sort_key: cursor_key(row), type_index: 0, id }).collect();
     if descending {
         entries.reverse();
     }

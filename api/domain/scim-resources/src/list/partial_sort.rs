@@ -53,20 +53,23 @@ impl PartialSort<'_> {
             let is_before = |order: Ordering| order.is_lt() || (inclusive && order.is_eq());
             items.iter().filter(|item| is_before(item.compare(&position, self.descending))).count()
         });
-        let order = |left: &SortItem<'_>, other: &SortItem<'_>| left.compare(other, self.descending);
+        let compare_items = |left: &SortItem<'_>, other: &SortItem<'_>| left.compare(other, self.descending);
         if range.start > 0 && range.start < total {
-            items.select_nth_unstable_by(range.start, order);
+            items.select_nth_unstable_by(range.start, compare_items);
         }
         let rest = items.get_mut(range.start..).unwrap_or_default();
         if range.len() < rest.len() {
-            rest.select_nth_unstable_by(range.len(), order);
+            rest.select_nth_unstable_by(range.len(), compare_items);
         }
         let page_items = rest.get_mut(..range.len()).unwrap_or_default();
-        page_items.sort_unstable_by(order);
-        let text = |items: &SortItem<'_>| items.sort_key.map(|key| to_cursor_key(field, key));
-        let entry =
-            |items: &SortItem<'_>| ListEntry { sort_key: text(items), type_index: items.type_index, id: items.id };
-        ListPage::starting_at(range.start, page_items.iter().map(entry).collect(), total, page)
+        page_items.sort_unstable_by(compare_items);
+        let cursor_key = |items: &SortItem<'_>| items.sort_key.map(|key| to_cursor_key(field, key));
+        let to_entry = |items: &SortItem<'_>| ListEntry {
+            sort_key: cursor_key(items),
+            type_index: items.type_index,
+            id: items.id,
+        };
+        ListPage::starting_at(range.start, page_items.iter().map(to_entry).collect(), total, page)
     }
 }
 

@@ -79,13 +79,14 @@ impl ListQuery {
         get: impl Fn(&str) -> Option<&'a str>,
         cursor: Option<&str>,
     ) -> Result<Self, QueryError> {
-        let number = |name| get(name).map(|text| parse_integer(text).ok_or_else(|| invalid_value(name))).transpose();
+        let integer_param =
+            |name| get(name).map(|text| parse_integer(text).ok_or_else(|| invalid_value(name))).transpose();
         Self::new(RawQuery {
             filter: get("filter").map(str::to_owned),
             sort_by: get("sortBy").map(str::to_owned),
             sort_order: get("sortOrder").map(str::to_owned),
-            start_index: number("startIndex")?,
-            count: number("count")?,
+            start_index: integer_param("startIndex")?,
+            count: integer_param("count")?,
             cursor: cursor.map(str::to_owned),
             projection: ProjectionParams::from_query(get("attributes"), get("excludedAttributes")),
         })

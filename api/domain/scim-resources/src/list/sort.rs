@@ -75,8 +75,8 @@ impl SortBy {
         };
         let value = match fields.get(self.slot.attribute.name)? {
             Value::Array(values) => {
-                let primary = |value: &&Value| value.get("primary") == Some(&Value::Bool(true));
-                values.iter().find(primary).or_else(|| values.first())?
+                let is_primary = |value: &&Value| value.get("primary") == Some(&Value::Bool(true));
+                values.iter().find(is_primary).or_else(|| values.first())?
             }
             left => left,
         };

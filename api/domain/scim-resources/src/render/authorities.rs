@@ -7,7 +7,7 @@ use woad_identity::users::admin_role::{EffectiveRole, Role};
 
 /// Renders a user's roles, using INDIGO IAM's authority names and others in the same style.
 pub(super) fn render_authorities(roles: &[EffectiveRole]) -> Vec<Value> {
-    let name = |role: Role| match role {
+    let authority_name = |role: Role| match role {
         Role::Administrator => "ROLE_ADMIN".to_owned(),
         Role::Reader => "ROLE_READER".to_owned(),
         Role::Auditor => "ROLE_AUDITOR".to_owned(),
@@ -17,5 +17,5 @@ pub(super) fn render_authorities(roles: &[EffectiveRole]) -> Vec<Value> {
     };
     // The same role may be granted through several groups.
     let roles: BTreeSet<Role> = roles.iter().map(|grant| grant.role).collect();
-    std::iter::once("ROLE_USER".to_owned()).chain(roles.into_iter().map(name)).map(Value::from).collect()
+    std::iter::once("ROLE_USER".to_owned()).chain(roles.into_iter().map(authority_name)).map(Value::from).collect()
 }

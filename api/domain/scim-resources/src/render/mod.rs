@@ -67,8 +67,8 @@ impl<'a> Renderer<'a> {
 
     /// Creates a renderer for a filter or sort order that reads these attributes of many resources.
     pub(crate) fn for_scan(access: ReadAccess<'a, View<'a>>, base: &'a str, slots: &[AttributeSlot]) -> Self {
-        let name = |slot: &AttributeSlot| slot.extension.unwrap_or(slot.attribute.name);
-        let only = Some(slots.iter().map(name).collect());
+        let top_level_name = |slot: &AttributeSlot| slot.extension.unwrap_or(slot.attribute.name);
+        let only = Some(slots.iter().map(top_level_name).collect());
         let budget = Cell::new(MAX_MEMBERSHIPS_SCANNED);
         Self { selected_attributes: only, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
     }

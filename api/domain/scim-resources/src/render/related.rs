@@ -58,13 +58,13 @@ fn extension_slot(schema: &'static Schema, name: &str) -> Option<AttributeSlot> 
 impl RelatedData {
     /// Returns the related data that is needed to read these attributes.
     pub(crate) fn from_slots(slots: &[AttributeSlot]) -> Self {
-        let uses = |name: &str| slots.iter().any(|slot| slot.attribute.name == name);
+        let uses_attribute = |name: &str| slots.iter().any(|slot| slot.attribute.name == name);
         Self {
-            groups: uses("groups"),
-            roles: uses("authorities"),
-            members: if uses("members") { MemberSelection::All } else { MemberSelection::Omit },
-            member_names: uses("members"),
-            full_names: uses("fullName") || uses("parentGroup"),
+            groups: uses_attribute("groups"),
+            roles: uses_attribute("authorities"),
+            members: if uses_attribute("members") { MemberSelection::All } else { MemberSelection::Omit },
+            member_names: uses_attribute("members"),
+            full_names: uses_attribute("fullName") || uses_attribute("parentGroup"),
         }
     }
 
@@ -76,26 +76,26 @@ impl RelatedData {
     /// Returns the related data that is needed to render the attributes of a projection.
     #[must_use]
     pub fn from_projection(projection: &Projection) -> Self {
-        let includes = |slot: Option<AttributeSlot>| slot.is_some_and(|slot| projection.includes(&slot));
+        let includes_slot = |slot: Option<AttributeSlot>| slot.is_some_and(|slot| projection.includes(&slot));
         let includes_sub = |slot: Option<AttributeSlot>, sub: &str| {
-            let sub = |slot: &AttributeSlot| {
+            let check_sub_attribute = |slot: &AttributeSlot| {
                 slot.attribute
                     .sub_attribute(sub)
                     .map(|sub: &'static Attribute| projection.includes_sub_attribute(slot, sub))
             };
-            slot.filter(|slot| projection.includes(slot)).as_ref().and_then(sub).unwrap_or_default()
+            slot.filter(|slot| projection.includes(slot)).as_ref().and_then(check_sub_attribute).unwrap_or_default()
         };
         let members = core_slot(&GROUPS, "members");
         Self {
-            groups: includes(core_slot(&USERS, "groups")),
-            roles: includes(extension_slot(&INDIGO_USER, "authorities")),
+            groups: includes_slot(core_slot(&USERS, "groups")),
+            roles: includes_slot(extension_slot(&INDIGO_USER, "authorities")),
             members: match members {
                 Some(slot) if projection.is_explicitly_requested(&slot) => MemberSelection::All,
-                slot if includes(slot) => MemberSelection::IfFew,
+                slot if includes_slot(slot) => MemberSelection::IfFew,
                 _ => MemberSelection::Omit,
             },
             member_names: includes_sub(members, "display"),
-            full_names: includes(extension_slot(&INDIGO_GROUP, "fullName"))
+            full_names: includes_slot(extension_slot(&INDIGO_GROUP, "fullName"))
                 || includes_sub(extension_slot(&INDIGO_GROUP, "parentGroup"), "display"),
         }
     }

@@ -39,11 +39,11 @@ impl Renderer<'_> {
             if let Err(error) = self.spend_budget(groups.len()) {
                 return Ok(Err(error));
             }
-            let group = |group: EffectiveGroup| {
+            let render_group = |group: EffectiveGroup| {
                 let id = group.id.to_string();
                 json!({ "value": id, "$ref": self.location(&GROUPS, &id), "display": group.full_name, "type": "direct" })
             };
-            insert_list(&mut body, "groups", groups.into_iter().map(group).collect());
+            insert_list(&mut body, "groups", groups.into_iter().map(render_group).collect());
         }
         for (id, extension) in extensions {
             body.extend(extension.map(|extension| (id.to_owned(), extension)));
@@ -189,13 +189,13 @@ fn render_indigo(row: &User) -> Map<String, Value> {
     if let Some(signed_ms) = aup::signed_ms(row) {
         out.insert("aupSignatureTime".into(), format_timestamp(signed_ms).into());
     }
-    let linked = |render: fn(&LinkedIdentity) -> Option<Value>| row.linked.iter().filter_map(render).collect();
-    insert_list(&mut out, "oidcIds", linked(render_oidc_id));
-    insert_list(&mut out, "samlIds", linked(render_saml_id));
+    let render_linked = |render: fn(&LinkedIdentity) -> Option<Value>| row.linked.iter().filter_map(render).collect();
+    insert_list(&mut out, "oidcIds", render_linked(render_oidc_id));
+    insert_list(&mut out, "samlIds", render_linked(render_saml_id));
     insert_list(&mut out, "sshKeys", row.ssh_keys.iter().map(render_ssh_key).collect());
     insert_list(&mut out, "certificates", row.certificates.iter().map(render_certificate).collect());
-    let attribute = |name: &str, value: &str| json!({ "name": name, "value": value });
-    let attributes = row.attributes.iter().map(|value| attribute(&value.name, &value.value)).collect();
+    let render_attribute = |name: &str, value: &str| json!({ "name": name, "value": value });
+    let attributes = row.attributes.iter().map(|value| render_attribute(&value.name, &value.value)).collect();
     insert_list(&mut out, "attributes", attributes);
     insert_list(&mut out, "labels", row.labels.iter().map(super::group::render_label).collect());
     // `authorities` is returned only when requested by name, and this placeholder is then replaced with all of the

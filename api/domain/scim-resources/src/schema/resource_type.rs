@@ -82,7 +82,7 @@ impl ResourceType {
     /// Renders the resource type as it is served at `/ResourceTypes`.
     #[must_use]
     pub fn to_json(&self, base: &str) -> Value {
-        let extension = |extension: &&Schema| json!({ "schema": extension.id, "required": false });
+        let render_extension = |extension: &&Schema| json!({ "schema": extension.id, "required": false });
         json!({
             "schemas": [RESOURCE_TYPE.id],
             "id": self.name,
@@ -90,7 +90,7 @@ impl ResourceType {
             "endpoint": self.endpoint,
             "description": self.description,
             "schema": self.core.id,
-            "schemaExtensions": self.extensions.iter().map(extension).collect::<Vec<_>>(),
+            "schemaExtensions": self.extensions.iter().map(render_extension).collect::<Vec<_>>(),
             "meta": {
                 "resourceType": "ResourceType",
                 "location": format!("{base}/ResourceTypes/{}", self.name),

@@ -54,9 +54,9 @@ fn parse_cursor(text: &str) -> Option<RevertedKey> {
 /// Handles `GET /v1/cluster/reverted-restrictions`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestrictionsResponse>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let cursor =
+    let parse_after =
         |text| parse_cursor(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"));
-    let after = call.query_param("after").map(cursor).transpose()?;
+    let after = call.query_param("after").map(parse_after).transpose()?;
     let records = call.read(|view| Ok(restore::list_reverted(view, after.as_ref(), count, &call.caller)?)).await?;
     let last = records.last().filter(|_| records.len() == count).map(|(stored, _)| &stored.key);
     let next = last.map(|(realm, incarnation, number)| format!("{realm}/{incarnation}/{number}"));

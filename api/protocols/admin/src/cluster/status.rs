@@ -143,7 +143,7 @@ fn find_unreachable_certificate_logins(
     view: &View<'_>,
 ) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
     let Some(certificates) = &call.node.services.certificates else { return Ok(Vec::new()) };
-    let finding = |realm: &StoredRecord<Realms>| {
+    let check_realm = |realm: &StoredRecord<Realms>| {
         let port = certificates.unreachable_port(&realm.row)?;
         let id = &realm.key;
         let hosts: String = realm.row.hosts.iter().flat_map(|host| ["--host ", host, " "]).collect();
@@ -151,7 +151,7 @@ fn find_unreachable_certificate_logins(
         let remedy = format!("woadctl realm update {id} {hosts}--host {}", first.as_str());
         Some(UnreachableCertificateLoginView { realm: id.to_string(), port, remedy })
     };
-    Ok(realm::list(view)?.iter().filter_map(finding).collect())
+    Ok(realm::list(view)?.iter().filter_map(check_realm).collect())
 }
 
 /// Handles `GET /v1/cluster`.

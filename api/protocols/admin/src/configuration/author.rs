@@ -85,7 +85,7 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
     if is_complete {
         return Ok(true);
     }
-    let step = |view: &View<'_>| {
+    let search_page = |view: &View<'_>| {
         let access = access::authorize_read(view, &context.realm, &context.caller, Permission::ReadAudit)?;
         let page = access.audit_events(&AuditFilter { before, limit: EVENTS_PER_STEP, ..AuditFilter::default() })?;
         for event in &page.events {
@@ -105,6 +105,7 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
             before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && scanned < MAX_EVENTS)
     };
-    run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, step).await?;
+    run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, search_page)
+        .await?;
     Ok(is_complete)
 }

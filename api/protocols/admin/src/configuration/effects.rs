@@ -92,13 +92,13 @@ fn describe_scope_policy(
 ) -> ConfigResult<Option<String>> {
     let is_added = change.from.is_null();
     let policy = if is_added { &change.to } else { &change.from };
-    let field = |name| policy.get(name).and_then(Value::as_str);
-    let verb = match (field("rule") == Some("DENY"), is_added) {
+    let policy_field = |name| policy.get(name).and_then(Value::as_str);
+    let verb = match (policy_field("rule") == Some("DENY"), is_added) {
         (true, true) | (false, false) => "may lose",
         (true, false) => "may regain",
         (false, true) => return Ok(None),
     };
-    let users = match (field("group"), field("user")) {
+    let users = match (policy_field("group"), policy_field("user")) {
         (Some(group), _) => describe_members(view, context, group)?,
         (None, user) => user.unwrap_or("all users").to_owned(),
     };
@@ -116,10 +116,10 @@ fn describe_change(
     let mut removed = split_entries(from);
     let remaining = split_entries(to);
     removed.retain(|entry| !remaining.contains(entry));
-    let rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|item| item == rule);
+    let has_rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|item| item == rule);
     Ok(Some(match (section, field.as_str()) {
         (ConfigSection::ScopePolicies, _) => return describe_scope_policy(view, context, change),
-        (ConfigSection::ExchangePolicies, _) if rule(from, "PERMIT") || rule(to, "DENY") => {
+        (ConfigSection::ExchangePolicies, _) if has_rule(from, "PERMIT") || has_rule(to, "DENY") => {
             "token exchanges that are permitted now may be denied".to_owned()
         }
         (ConfigSection::ApplicationPolicies, _) => {

@@ -72,13 +72,13 @@ fn diff_fields(section: ConfigSection, old: Option<&ItemFields>, new: Option<&It
         return differences.map(|(from, to)| FieldDifference { field: LIST.to_owned(), from, to }).collect();
     }
     let names: BTreeSet<&String> = old.into_iter().chain(new).flat_map(ItemFields::keys).collect();
-    let value = |fields: Option<&ItemFields>, name: &str| {
+    let field_value = |fields: Option<&ItemFields>, name: &str| {
         fields.and_then(|fields| fields.get(name)).cloned().unwrap_or_default()
     };
     let differences = names.into_iter().map(|name| FieldDifference {
         field: name.clone(),
-        from: value(old, name),
-        to: value(new, name),
+        from: field_value(old, name),
+        to: field_value(new, name),
     });
     differences.filter(|difference| difference.from != difference.to).collect()
 }
@@ -86,9 +86,9 @@ fn diff_fields(section: ConfigSection, old: Option<&ItemFields>, new: Option<&It
 /// Returns whether a step would revert a change made after the last apply.
 pub(super) fn reverts_manual_change(step: &PlanStep, stored: Option<&StoredItem>, applied: &AppliedItem) -> bool {
     let Some(stored) = stored else { return true };
-    let differs =
+    let has_drifted =
         |field: &String| stored.fields.get(field).map(compute_digest).as_ref() != applied.field_digests.get(field);
-    step.changes.iter().any(|difference| differs(&difference.field))
+    step.changes.iter().any(|difference| has_drifted(&difference.field))
         || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_set_at_ms)
 }
 
@@ -103,12 +103,12 @@ pub(super) fn simulate_step(
     let DesiredItem { section, name, .. } = desired;
     let applied = applied_config::get(tx, &context.realm, section.name(), name, &context.caller)?;
     let mut old = None;
-    let mut attempt = || {
+    let mut try_write = || {
         old = section::read_existing(tx, context, desired)?;
         let written = section::write(tx, context, desired, old.as_ref(), prepared.map_err(Problem::clone)?)?;
         Ok((section::read(tx, context, *section, name)?.map(|new| new.fields), written))
     };
-    let (new, written, rejection) = match attempt() {
+    let (new, written, rejection) = match try_write() {
         Ok((new, written)) => (new, written, None),
         Err(HandlerError::Response(problem)) => {
             let secrets = desired.secrets.keys().cloned().collect();
@@ -208,14 +208,14 @@ pub(super) async fn attribute_authors(
 pub(super) async fn plan(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ConfigPlan, Problem> {
     validate_item_count(items)?;
     let store = &context.services.store;
-    let unchanged = |view: &View<'_>| -> ConfigResult<_> {
+    let check_items = |view: &View<'_>| -> ConfigResult<_> {
         context.authorize(view, Permission::Administer)?;
         let unchanged = items.items.iter().map(|desired| Ok(find_unchanged(view, context, desired)?.is_some()));
         let warnings = items.items.iter().map(|desired| section::list_warnings(view, context, desired));
         Ok((unchanged.collect::<ConfigResult<Vec<bool>>>()?, warnings.collect::<ConfigResult<Vec<_>>>()?.concat()))
     };
     let (unchanged, warnings) = store
-        .view(&context.request, Freshness::Linearizable, |view| transaction_step::split_abort(unchanged(view)))
+        .view(&context.request, Freshness::Linearizable, |view| transaction_step::split_abort(check_items(view)))
         .await?
         .value?;
     let mut steps = Vec::new();

@@ -42,7 +42,7 @@ impl SimulatedItem<'_> {
 
     fn reject(&mut self, detail: String) {
         let DesiredItem { section, name, .. } = self.desired;
-        let unchanged = || PlanStep {
+        let unchanged_step = || PlanStep {
             section: *section,
             name: name.clone(),
             action: PlanAction::Update,
@@ -57,7 +57,7 @@ impl SimulatedItem<'_> {
             refusal: None,
             seen: compute_fingerprint(self.item_after_step.as_ref()),
         };
-        self.step.get_or_insert_with(|| (unchanged(), name.clone())).0.refusal =
+        self.step.get_or_insert_with(|| (unchanged_step(), name.clone())).0.refusal =
             Some(PlanRejection { detail, may_pass: false });
     }
 

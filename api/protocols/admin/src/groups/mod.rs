@@ -144,7 +144,7 @@ impl GroupDetailsView {
         let mut subgroups: Vec<String> = access.subgroups(Some(id))?.into_iter().map(|group| group.row.name).collect();
         subgroups.sort();
         let memberships = access.members(id, None, MAX_COUNTED_MEMBERS)?;
-        let names = |ids: &[UserId]| -> Result<Vec<String>, AbortError> {
+        let user_names = |ids: &[UserId]| -> Result<Vec<String>, AbortError> {
             let mut names = Vec::with_capacity(ids.len());
             for id in ids {
                 names.extend(access.user(*id)?.map(|user| user.row.user_name));
@@ -156,9 +156,9 @@ impl GroupDetailsView {
         Ok(Self {
             group: GroupView::from_stored(access, stored)?,
             subgroups,
-            managers: names(&managers)?,
+            managers: user_names(&managers)?,
             member_count: memberships.len(),
-            members: names(&sample)?,
+            members: user_names(&sample)?,
         })
     }
 }
@@ -220,9 +220,9 @@ fn to_labels(labels: &[JsonObject<wire::Label>]) -> Vec<Label> {
 pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<CreatedResponse<GroupView>, Problem> {
     let realm = call.realm_id()?;
     let body = &call.body;
-    let bad_id = |_| bad_request("id must be a UUID").with_kind("invalid-group");
+    let invalid_id = |_| bad_request("id must be a UUID").with_kind("invalid-group");
     let id = match &body.id {
-        Some(text) => GroupId::parse(text).map_err(bad_id)?,
+        Some(text) => GroupId::parse(text).map_err(invalid_id)?,
         None => GroupId::from_random(call.random_bytes()?),
     };
     let name = strip_leading_slash(&body.full_name);

@@ -139,9 +139,9 @@ impl Importer<'_, '_, '_> {
     /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an
     /// account that merely has the same ID or name.
     fn load_imported(&self, key: &str) -> Result<LedgerEntry, ImportError> {
-        let missing =
+        let missing_record =
             || ImportError::Skipped(ImportOutcome { state: ImportStatus::Lacks, notes: vec![key.to_owned()] });
-        self.ledger.get(self.tx, key)?.ok_or_else(missing)
+        self.ledger.get(self.tx, key)?.ok_or_else(missing_record)
     }
 
     fn resolve_user(&self, key: &str) -> Result<UserId, ImportError> {
@@ -279,8 +279,9 @@ pub(crate) async fn import_records(
     let import_all = |tx: &mut Tx<'_>| -> Result<Vec<ImportOutcome>, HandlerError<Problem>> {
         let realm = call.load_realm(tx)?;
         let too_early = "Imports are available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
-        let too_early = || Problem::new(http::StatusCode::CONFLICT, too_early).with_kind("upgrade-not-finalised");
-        let ledger = import::load_ledger(tx, &realm.key, &call.caller)?.ok_or_else(too_early)?;
+        let upgrade_not_finalised =
+            || Problem::new(http::StatusCode::CONFLICT, too_early).with_kind("upgrade-not-finalised");
+        let ledger = import::load_ledger(tx, &realm.key, &call.caller)?.ok_or_else(upgrade_not_finalised)?;
         let mut importer = Importer { tx, call: &call, caller: &call.caller, realm, ledger, random: [0; 32] };
         let mut outcomes = Vec::with_capacity(records.len());
         for (record, (password, random)) in records.iter().zip(&prepared) {

@@ -97,15 +97,17 @@ fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatc
 /// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
 /// have PEM text and no issuer.
 fn parse_certificate(input: &Certificate) -> Result<user::NewCertificate, Problem> {
-    let by_names = || linked_identities::parse_certificate(&Certificate { pem: String::new(), ..input.clone() });
-    let by_pem = || {
+    let parse_from_names =
+        || linked_identities::parse_certificate(&Certificate { pem: String::new(), ..input.clone() });
+    let parse_from_pem = || {
         linked_identities::parse_certificate(&Certificate {
             subject: String::new(),
             issuer: String::new(),
             ..input.clone()
         })
     };
-    linked_identities::parse_certificate(input).or_else(|_| if input.issuer.is_empty() { by_pem() } else { by_names() })
+    linked_identities::parse_certificate(input)
+        .or_else(|_| if input.issuer.is_empty() { parse_from_pem() } else { parse_from_names() })
 }
 
 fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {
@@ -290,7 +292,7 @@ impl Importer<'_, '_, '_> {
     /// Returns whether a user still has an item that was imported for them. Other kinds of record are not looked up.
     pub(super) fn is_still_present(&self, kind: &ImportRecordKind) -> Result<bool, ImportError> {
         let access = self.call.authorize_read(self.tx, &self.realm.key)?;
-        let row = |user: &str| {
+        let load_user = |user: &str| {
             Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default())
         };
         Ok(match kind {
@@ -300,7 +302,7 @@ impl Importer<'_, '_, '_> {
             )?,
             ImportRecordKind::SshKey { person: user, ssh_key } => {
                 let key = linked_identities::parse_ssh_key(ssh_key)?.key;
-                row(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
+                load_user(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
             }
             ImportRecordKind::LinkedAccount { person: user, account } => self.has_identity(
                 self.resolve_user(user)?,
@@ -312,8 +314,8 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::Manager { person: user, group } => {
                 access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?)
             }
-            ImportRecordKind::Administrator { person: user } => row(user)?.administrator,
-            ImportRecordKind::Reader { person: user } => row(user)?.reader,
+            ImportRecordKind::Administrator { person: user } => load_user(user)?.administrator,
+            ImportRecordKind::Reader { person: user } => load_user(user)?.reader,
             ImportRecordKind::Owner { person: user, client } => {
                 access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?)
             }

@@ -7,14 +7,14 @@ use super::setup_restore_point;
 use crate::testing::TestNode;
 
 fn later_restrictions(past: &TestNode, last: &TestNode, excluded_author: Option<&str>) -> Vec<LaterRestriction> {
-    let list = |past: &View<'_>, last: &View<'_>| {
+    let list_restrictions = |past: &View<'_>, last: &View<'_>| {
         let mut revocations = restore::revocations_since(past, last)?;
         if let Some(author) = excluded_author {
             revocations.without_author(author).unwrap();
         }
         restore::later_restrictions(past, &RestorePlan::new(past, last, revocations)?)
     };
-    past.store.with_view(|past| Ok(last.store.with_view(|last| list(past, last)))).unwrap().unwrap()
+    past.store.with_view(|past| Ok(last.store.with_view(|last| list_restrictions(past, last)))).unwrap().unwrap()
 }
 
 /// Returns the restrictions that are not repeated, as `group: change`. Each must concern a membership.

@@ -149,19 +149,19 @@ struct RestrictionCase {
 }
 
 fn parse_cases() -> Vec<RestrictionCase> {
-    let change = |line: &'static str| {
+    let parse_case = |line: &'static str| {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
         RestrictionCase { event: cells[0], request: cells[1], probe: cells[2], expected_reverted_text: cells[3] }
     };
-    CHANGES.trim().lines().map(change).collect()
+    CHANGES.trim().lines().map(parse_case).collect()
 }
 
 impl TestNode {
     async fn has_access(&self, change: &RestrictionCase) -> bool {
         let (path, text) = change.probe.split_once(' ').unwrap();
         let response = self.request(&format!("GET {path}")).await;
-        let shows = |text| response.status.is_success() && response.text.contains(text);
-        text.strip_prefix('!').map_or_else(|| shows(text), |text| !shows(text))
+        let response_contains = |text| response.status.is_success() && response.text.contains(text);
+        text.strip_prefix('!').map_or_else(|| response_contains(text), |text| !response_contains(text))
     }
 
     /// Restores this state, with or without the audit events that lead to the `last` one.
@@ -275,8 +275,8 @@ async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_ac
     last.run("DELETE /groups/name:a/members/name:ann\nDELETE /groups/name:b").await;
     let new = past.restore(&last, true).await;
 
-    let counted = async || new.get("/v1/cluster").await.json()["reverted_restrictions"].clone();
-    assert_eq!(counted().await, 2);
+    let count_reverted = async || new.get("/v1/cluster").await.json()["reverted_restrictions"].clone();
+    assert_eq!(count_reverted().await, 2);
     let next = new.get(&format!("{LIST}?count=1")).await.json()["next"].as_str().unwrap().to_owned();
     let second = &new.get(&format!("{LIST}?after={next}")).await.json()["restrictions"][0];
     assert_eq!([&second["realm"], &second["user_name"], &second["change"]], ["vo", "ann", "removed from a"]);
@@ -286,14 +286,14 @@ async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_ac
     for acknowledged in [2, 0] {
         assert_eq!(new.post(&format!("{LIST}/acknowledge"), "").await.json()["acknowledged"], acknowledged);
     }
-    assert_eq!(counted().await, 0);
+    assert_eq!(count_reverted().await, 0);
     assert!(new.request("GET /audit").await.text.contains("\"realm.restore\""));
 }
 
 #[tokio::test]
 async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earlier_end() {
     const END: u64 = 1_800_000_001_000;
-    let grants = |end: u64| {
+    let grant_requests = |end: u64| {
         format!(
             "POST /roles {{\"role\":\"auditor\",\"user\":\"ann\",\"ends_ms\":{end}}}\n\
              POST /application-roles/assignments {{\"role\":\"staff\",\"group\":\"a\",\"ends_ms\":{end}}}"
@@ -304,19 +304,19 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
         "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPUT /application-roles?role=staff {}",
     )
     .await;
-    past.run(&format!("PUT /groups/name:a/members/name:ann\n{}", grants(END))).await;
+    past.run(&format!("PUT /groups/name:a/members/name:ann\n{}", grant_requests(END))).await;
     past.run(&format!("POST /roles {{\"role\":\"reader\",\"user\":\"ann\",\"ends_ms\":{END}}}")).await;
     let last = past.fork(None).await;
-    last.run(&grants(END + 9_000)).await;
+    last.run(&grant_requests(END + 9_000)).await;
 
     for (decision, keeps_roles) in [("apply", false), ("drop", true)] {
         let new = past.restore(&last, true).await;
         new.store.set_now(raft_store_core::Timestamp(END + 1));
-        let access = async || {
+        let held_roles = async || {
             let text = new.request("GET /reports/access?user=ann").await.text;
             ["auditor", "staff", "reader"].map(|role| text.contains(&format!("\"{role}\"")))
         };
-        assert_eq!(access().await, [true, true, false], "only extended grants outlast their original end date");
+        assert_eq!(held_roles().await, [true, true, false], "only extended grants outlast their original end date");
         let first = new.request("GET /held-end-dates?count=1").await.json();
         let second =
             new.request(&format!("GET /held-end-dates?after={}", first["next"].as_str().unwrap())).await.json();
@@ -330,7 +330,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
         assert_eq!(new.request("GET /held-end-dates?after=role-zz").await.status, 400);
 
         new.run(&format!("POST /held-end-dates/{decision}")).await;
-        assert_eq!(access().await, [keeps_roles, keeps_roles, false], "{decision}");
+        assert_eq!(held_roles().await, [keeps_roles, keeps_roles, false], "{decision}");
         assert_eq!(new.get("/v1/cluster").await.json()["held_end_dates"], 0);
     }
 }
@@ -339,7 +339,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
 async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     const END: u64 = 1_800_000_001_000;
     const LATER: u64 = END + 9_000;
-    let dates = |user: &str, end: u64| {
+    let expiry_requests = |user: &str, end: u64| {
         format!(
             "PUT /groups/name:desk/members/name:{user} {{\"ends_ms\":{end}}}\n\
              PUT /users/name:{user}/end-time {{\"end_time_ms\":{end}}}"
@@ -348,19 +348,22 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     let past = TestNode::with_realm().await;
     past.run("POST /groups {\"full_name\":\"desk\"}\nPOST /roles {\"role\":\"auditor\",\"group\":\"desk\"}").await;
     for user in ["ann", "bob"] {
-        past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", dates(user, END))).await;
+        past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", expiry_requests(user, END))).await;
     }
     let last = past.fork(None).await;
-    last.run(&dates("bob", LATER)).await;
+    last.run(&expiry_requests("bob", LATER)).await;
 
     let new = past.restore(&last, true).await;
-    let ends = async |user: &str| {
+    let role_and_end_time = async |user: &str| {
         let roles = new.request(&format!("GET /reports/access?user={user}")).await.text;
         let account = new.request(&format!("GET /users/name:{user}")).await.json();
         (roles.contains("\"auditor\""), account["end_time_ms"].as_u64())
     };
     new.store.set_now(raft_store_core::Timestamp(END + 1));
-    assert_eq!([ends("ann").await, ends("bob").await], [(false, Some(END)), (true, Some(LATER))]);
+    assert_eq!(
+        [role_and_end_time("ann").await, role_and_end_time("bob").await],
+        [(false, Some(END)), (true, Some(LATER))]
+    );
     let held_dates = new.request("GET /held-end-dates").await.json();
     let held_dates: Vec<_> = held_dates["held"]
         .as_array()
@@ -370,7 +373,7 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
         .collect();
     assert_eq!(held_dates, [json!(["bob", LATER]), json!(["bob", LATER])]);
     new.run("POST /held-end-dates/apply").await;
-    assert_eq!(ends("bob").await, (false, Some(END)));
+    assert_eq!(role_and_end_time("bob").await, (false, Some(END)));
 }
 
 #[tokio::test]
@@ -458,14 +461,14 @@ async fn restriction_undone_by_an_excluded_author_is_listed() {
         last.uid = 7;
         last.run(SETUP.lines().find(|line| line.starts_with(undo)).unwrap()).await;
         for (author, is_listed) in [("local:7", true), ("local:0", false)] {
-            let plan = |past: &View<'_>, last: &View<'_>| {
+            let build_plan = |past: &View<'_>, last: &View<'_>| {
                 let mut revocations = restore::revocations_since(past, last)?;
                 revocations.without_author(author).unwrap();
                 RestorePlan::new(past, last, revocations)
             };
             let reverted = past
                 .store
-                .with_view(|past| Ok(last.store.with_view(|last| plan(past, last))))
+                .with_view(|past| Ok(last.store.with_view(|last| build_plan(past, last))))
                 .unwrap()
                 .unwrap()
                 .reverted;

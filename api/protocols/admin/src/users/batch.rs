@@ -28,12 +28,12 @@ fn encode_outcomes(outcomes: &[&'static str]) -> String {
 }
 
 fn decode_outcomes(encoded: &str) -> Vec<&'static str> {
-    let outcome = |code| match code {
+    let decode_outcome = |code| match code {
         'c' => "created",
         'e' => "exists",
         _ => "refused",
     };
-    encoded.chars().map(outcome).collect()
+    encoded.chars().map(decode_outcome).collect()
 }
 
 /// Handles `POST /v1/realms/{realm}/users/batch`.

@@ -59,12 +59,12 @@ pub(crate) async fn list_members(call: AdminCall<EmptyBody, VoPath>) -> Result<J
         Ok(page.map_err(|_| not_found("group or role in this VO", "no-such-group"))?)
     });
     let page = page.await?;
-    let view = |item: voms::VoMemberEntry| VoMemberView {
+    let to_view = |item: voms::VoMemberEntry| VoMemberView {
         user: item.user.to_string(),
         user_name: item.user_name,
         subjects: item.subjects,
     };
-    let members = page.members.into_iter().map(view).collect();
+    let members = page.members.into_iter().map(to_view).collect();
     Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
 }
 
@@ -185,12 +185,12 @@ pub(crate) struct MoveIssuerResponse {
 pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Json<MoveIssuerResponse>, Problem> {
     let after = parse_cursor(&call)?;
     let count = call.page_size(MAX_MOVED)?;
-    let name = |field: &str, text: &str| {
+    let parse_name = |field: &str, text: &str| {
         DistinguishedName::parse_lenient(text)
             .map_err(|error| bad_request(format!("{field}: {error}")).with_kind("invalid-name"))
     };
-    let from = name("from", &call.body.from)?;
-    let to = name("to", &call.body.to)?;
+    let from = parse_name("from", &call.body.from)?;
+    let to = parse_name("to", &call.body.to)?;
     let users = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let users = call.authorize_read(view, &realm)?.users(after, count)?;

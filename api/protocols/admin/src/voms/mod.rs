@@ -130,14 +130,14 @@ pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<J
     let body = &call.body;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        let change = |settings: &mut VoSettings| {
+        let apply_changes = |settings: &mut VoSettings| {
             if let Some(host) = &body.host {
                 settings.host.clone_from(host);
             }
             settings.port = body.port.unwrap_or(settings.port);
             apply_settings(settings, &body.settings.clone().unwrap_or_default().0);
         };
-        Ok(voms::update(tx, &realm, &name, change, if_revision, &call.caller).into_result()?)
+        Ok(voms::update(tx, &realm, &name, apply_changes, if_revision, &call.caller).into_result()?)
     });
     load_view(&call, &name, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }

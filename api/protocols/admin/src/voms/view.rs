@@ -89,7 +89,7 @@ impl VoView {
             Some(_) => {}
         }
         let mut vomses = None;
-        let mut signer = |slot| {
+        let mut describe_signer = |slot| {
             let Some(stored) = voms::get_signer(read, vo, slot)? else { return Ok(None) };
             let Some(names) = stored.row.certificate_info()? else { return Ok(None) };
             if slot == SignerSlot::Current {
@@ -118,8 +118,8 @@ impl VoView {
                 replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
             }))
         };
-        let current = signer(SignerSlot::Current)?;
-        let other_signer = signer(SignerSlot::Next)?;
+        let current = describe_signer(SignerSlot::Current)?;
+        let other_signer = describe_signer(SignerSlot::Next)?;
         if current.is_none() {
             warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
         }

@@ -93,22 +93,32 @@ async fn imported_certificate_of_a_previous_server_keeps_signing() {
 #[tokio::test]
 async fn invalid_requests_are_rejected_with_a_reason() {
     let node = setup_migrated_vo().await;
-    let new = |name: &str, port: u16| json!({"name": name, "host": HOST, "port": port});
-    let with = |mut vo: Value, more: Value| {
+    let vo_body = |name: &str, port: u16| json!({"name": name, "host": HOST, "port": port});
+    let merge_fields = |mut vo: Value, more: Value| {
         vo.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         vo
     };
     for (body, status, kind, message) in [
-        (new("test.vo", 1), 409, "exists", "with this name"),
-        (new("other", 15000), 409, "port-taken", "each needs its own"),
-        (new("Other", 1), 400, "invalid-vo", "lower-case"),
-        (with(new("other", 1), json!({"host": "a b"})), 400, "invalid-vo", "host"),
-        (with(new("other", 1), json!({"settings": {"max_lifetime_seconds": 1}})), 400, "invalid-vo", "10 minutes"),
-        (with(new("other", 1), json!({"subject": "x"})), 400, "invalid-vo", "subject"),
-        (with(new("other", 1), json!({"certificate": CERTIFICATE})), 400, "unusable-signer", "none of the VO's keys"),
-        (with(new("other", 1), json!({"key": KEY})), 400, "unusable-signer", "No PEM certificate found"),
+        (vo_body("test.vo", 1), 409, "exists", "with this name"),
+        (vo_body("other", 15000), 409, "port-taken", "each needs its own"),
+        (vo_body("Other", 1), 400, "invalid-vo", "lower-case"),
+        (merge_fields(vo_body("other", 1), json!({"host": "a b"})), 400, "invalid-vo", "host"),
         (
-            with(new("other", 1), json!({"certificate": CERTIFICATE, "key": KEY, "host": "x.example"})),
+            merge_fields(vo_body("other", 1), json!({"settings": {"max_lifetime_seconds": 1}})),
+            400,
+            "invalid-vo",
+            "10 minutes",
+        ),
+        (merge_fields(vo_body("other", 1), json!({"subject": "x"})), 400, "invalid-vo", "subject"),
+        (
+            merge_fields(vo_body("other", 1), json!({"certificate": CERTIFICATE})),
+            400,
+            "unusable-signer",
+            "none of the VO's keys",
+        ),
+        (merge_fields(vo_body("other", 1), json!({"key": KEY})), 400, "unusable-signer", "No PEM certificate found"),
+        (
+            merge_fields(vo_body("other", 1), json!({"certificate": CERTIFICATE, "key": KEY, "host": "x.example"})),
             400,
             "unusable-signer",
             "order one that includes x.example",
@@ -129,10 +139,10 @@ async fn invalid_requests_are_rejected_with_a_reason() {
 #[tokio::test]
 async fn members_and_their_attributes_are_reported() {
     let node = setup_migrated_vo().await;
-    let explained = || async { node.get("/v1/realms/vo/users/name:alice/voms").await.json()["vos"][0].clone() };
-    assert!(explained().await["why"].as_str().unwrap().starts_with("User unknown to this VO: 'CN=Alice,C=IT'"));
+    let get_explanation = || async { node.get("/v1/realms/vo/users/name:alice/voms").await.json()["vos"][0].clone() };
+    assert!(get_explanation().await["why"].as_str().unwrap().starts_with("User unknown to this VO: 'CN=Alice,C=IT'"));
     add_alice_to_group(&node, "test.vo/analysis").await;
-    let response = explained().await;
+    let response = get_explanation().await;
     assert_eq!(
         (&response["verdict"], &response["fqans"]),
         (&json!("issued"), &json!(["/test.vo/Role=NULL/Capability=NULL"]))
@@ -140,12 +150,12 @@ async fn members_and_their_attributes_are_reported() {
     assert_eq!(response["groups"][1]["fqan"], "/test.vo/analysis");
     assert_eq!(response["groups"][1]["scope"], "wlcg.groups:/test.vo/analysis");
 
-    let members = |query: &str| format!("{VOS}/test.vo/members{query}");
-    let listed = node.get(&members("?fqan=/test.vo/analysis")).await.json();
+    let members_path = |query: &str| format!("{VOS}/test.vo/members{query}");
+    let listed = node.get(&members_path("?fqan=/test.vo/analysis")).await.json();
     assert_eq!(listed["members"][0]["subjects"], json!(["/C=IT/CN=Alice"]));
-    assert_eq!(node.get(&members("?count=1")).await.json()["next"], listed["members"][0]["user"]);
-    assert_eq!(node.get(&members("?fqan=/test.vo/x")).await.problem(), (404, "no-such-group".to_owned()));
-    assert_eq!(node.get(&members("?fqan=x")).await.problem(), (400, "invalid-fqan".to_owned()));
+    assert_eq!(node.get(&members_path("?count=1")).await.json()["next"], listed["members"][0]["user"]);
+    assert_eq!(node.get(&members_path("?fqan=/test.vo/x")).await.problem(), (404, "no-such-group".to_owned()));
+    assert_eq!(node.get(&members_path("?fqan=x")).await.problem(), (400, "invalid-fqan".to_owned()));
 }
 
 #[tokio::test]

@@ -22,11 +22,11 @@ const MAX_AUTHORITY_CHARS: usize = 128;
 const PATH: &str = "/iam/account/{id}/authorities";
 
 pub(super) fn add_operations(table: OperationTable) -> OperationTable {
-    let requested = |operation: Operation| operation.query(&["authority"]);
+    let add_authority_param = |operation: Operation| operation.query(&["authority"]);
     table
         .with(&Operation::get(PATH, "List an account's authorities"), list)
-        .with(&requested(Operation::post(PATH, "Grant an authority to an account")), add)
-        .with(&requested(Operation::delete(PATH, "Revoke an authority from an account")), remove)
+        .with(&add_authority_param(Operation::post(PATH, "Grant an authority to an account")), add)
+        .with(&add_authority_param(Operation::delete(PATH, "Revoke an authority from an account")), remove)
 }
 
 /// The authorities of a user.
@@ -56,19 +56,19 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<AuthoritiesView>, IamErr
 /// Returns the role in the request and its original text. The role is `None` for `ROLE_USER`, which every user has.
 fn parse_role(call: &AuthenticatedCall) -> Result<(Option<Role>, &str), IamError> {
     let text = call.param("authority").unwrap_or_default();
-    let unknown = || IamError::bad_request(format!("Invalid authority: '{text}'"));
+    let invalid_authority = || IamError::bad_request(format!("Invalid authority: '{text}'"));
     if text.trim().is_empty() {
         return Err(IamError::bad_request("Authority cannot be an empty string"));
     }
     if text.chars().count() > MAX_AUTHORITY_CHARS {
         return Err(IamError::bad_request("Invalid authority size"));
     }
-    let managed = || text.strip_prefix("ROLE_GM:").and_then(|id| GroupId::parse(id).ok());
+    let parse_managed_group = || text.strip_prefix("ROLE_GM:").and_then(|id| GroupId::parse(id).ok());
     let role = match text {
         "ROLE_USER" => None,
         "ROLE_ADMIN" => Some(Role::Administrator),
         "ROLE_READER" => Some(Role::Reader),
-        _ => Some(Role::Manager(managed().ok_or_else(unknown)?)),
+        _ => Some(Role::Manager(parse_managed_group().ok_or_else(invalid_authority)?)),
     };
     Ok((role, text))
 }

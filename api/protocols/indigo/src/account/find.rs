@@ -131,9 +131,9 @@ fn load_member_ids(
     access: ReadAccess<'_, View<'_>>,
 ) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
     let text = path.group.as_str();
-    let unknown = || IamError::bad_request(format!("Group does not exist: {text}"));
-    let group = GroupId::parse(text).map_err(|_| unknown())?;
-    access.group(group)?.ok_or_else(unknown)?;
+    let group_not_found = || IamError::bad_request(format!("Group does not exist: {text}"));
+    let group = GroupId::parse(text).map_err(|_| group_not_found())?;
+    access.group(group)?.ok_or_else(group_not_found)?;
     Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.key.1.0).collect())
 }
 

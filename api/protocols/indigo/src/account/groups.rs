@@ -59,14 +59,14 @@ fn load_membership<R: Read>(
     name: String,
 ) -> Result<Option<MembershipView>, AbortError> {
     let (Some(group), Some(member)) = (access.group(id)?, access.membership(user, id)?) else { return Ok(None) };
-    let parent = |parent: GroupId| -> Result<Option<ParentGroupView>, AbortError> {
+    let parent_view = |parent: GroupId| -> Result<Option<ParentGroupView>, AbortError> {
         Ok(access.full_name(parent)?.map(|name| ParentGroupView { uuid: parent.to_string(), name }))
     };
     Ok(Some(MembershipView {
         uuid: id.to_string(),
         name,
         description: Some(group.row.description.clone()).filter(|text| !text.is_empty()),
-        parent_group: group.row.parent().map(parent).transpose()?.flatten(),
+        parent_group: group.row.parent().map(parent_view).transpose()?.flatten(),
         labels: group.row.labels.iter().map(LabelObject::from).collect(),
         joining_date: format_timestamp(member.row.created_ms),
     }))

@@ -57,12 +57,12 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError
             lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), summarize(name)))
         });
         let (managed, others): (Vec<_>, Vec<_>) = summaries.partition(|(is_managed, _)| *is_managed);
-        let groups = |summaries: Vec<(bool, GroupSummary)>| summaries.into_iter().map(|(_, group)| group).collect();
+        let to_groups = |summaries: Vec<(bool, GroupSummary)>| summaries.into_iter().map(|(_, group)| group).collect();
         Ok(ManagedGroups {
             id: id.to_string(),
             username: user.row.user_name.clone(),
-            managed_groups: groups(managed),
-            unmanaged_groups: groups(others),
+            managed_groups: to_groups(managed),
+            unmanaged_groups: to_groups(others),
         })
     });
     result.await.map(Json)
@@ -76,8 +76,8 @@ async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: b
         let user_id =
             access.user(user)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{user}'")))?;
         let text = path.group.as_str();
-        let no_group = || IamError::bad_request(format!("Group '{text}' not found"));
-        let group = GroupId::parse(text).map_err(|_| no_group())?;
+        let group_not_found = || IamError::bad_request(format!("Group '{text}' not found"));
+        let group = GroupId::parse(text).map_err(|_| group_not_found())?;
         let change = if grant { admin_role::grant_permanently } else { admin_role::revoke_if_held };
         let changed = change(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
@@ -85,7 +85,7 @@ async fn set_manager(call: &AuthenticatedCall, path: &AccountGroupPath, grant: b
                 let name = &user_id.row.user_name;
                 IamError::bad_request(format!("Authority 'ROLE_GM:{group}' is already bound to user '{name}' ({user})"))
             }
-            RoleError::GroupNotFound => no_group(),
+            RoleError::GroupNotFound => group_not_found(),
             other => DomainError::from(other).into(),
         })?)
     });

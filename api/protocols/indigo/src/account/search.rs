@@ -17,14 +17,14 @@ pub(super) fn add_operations(table: OperationTable) -> OperationTable {
 
 async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError> {
     let page = PageRange::parse_for_search(&call)?;
-    let parameter = |name: &str| call.param(name).unwrap_or_default().to_ascii_lowercase();
-    let by = match parameter("sortBy").as_str() {
+    let lowercase_param = |name: &str| call.param(name).unwrap_or_default().to_ascii_lowercase();
+    let by = match lowercase_param("sortBy").as_str() {
         "email" => SearchOrder::Email,
         "creation" => SearchOrder::Created,
         _ => SearchOrder::Name,
     };
     let text = call.param("filter").unwrap_or_default();
-    let descending = parameter("sortDirection") == "desc";
+    let descending = lowercase_param("sortDirection") == "desc";
     let response = call.find_page(
         Permission::SearchUsers,
         page,

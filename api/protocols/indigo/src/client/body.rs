@@ -170,7 +170,7 @@ impl SaveClientRequest {
         let defaults = TokenLifetimes::from_realm(realm);
         // A client without its own lifetime is shown with the realm's default, which must not become its own when it is
         // sent back.
-        let lifetime =
+        let resolve_lifetime =
             |new: LifetimeSeconds, old: u32, defaults| Some(if old == 0 && new.0 == defaults { 0 } else { new.0 });
         let has_offline_scope =
             |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE_SCOPE_AND_GRANT.0);
@@ -197,22 +197,22 @@ impl SaveClientRequest {
             response_types: self.response_types.map(|types| types.0),
             token_endpoint_auth_method: self.token_endpoint_auth_method.filter(|method| !method.is_empty()),
             scope: Some(self.scope),
-            access_token_validity_seconds: lifetime(
+            access_token_validity_seconds: resolve_lifetime(
                 self.access_token_validity_seconds,
                 old.access_token_validity_seconds,
                 defaults.access_token,
             ),
-            refresh_token_validity_seconds: lifetime(
+            refresh_token_validity_seconds: resolve_lifetime(
                 self.refresh_token_validity_seconds,
                 old.refresh_token_validity_seconds,
                 defaults.refresh_token,
             ),
-            id_token_validity_seconds: lifetime(
+            id_token_validity_seconds: resolve_lifetime(
                 self.id_token_validity_seconds,
                 old.id_token_validity_seconds,
                 defaults.id_token,
             ),
-            device_code_validity_seconds: lifetime(
+            device_code_validity_seconds: resolve_lifetime(
                 self.device_code_validity_seconds,
                 old.device_code_validity_seconds,
                 defaults.device_code,

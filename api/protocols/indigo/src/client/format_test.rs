@@ -168,7 +168,7 @@ async fn new_client_may_specify_its_id_and_secret() {
 async fn client_tokens_and_secrets_are_revoked() {
     let fixture = Fixture::new();
     let reads = "iam:admin.read";
-    let works = |token: String| {
+    let is_accepted = |token: String| {
         let fixture = &fixture;
         async move {
             let bearer = format!("Bearer {token}");
@@ -182,11 +182,11 @@ async fn client_tokens_and_secrets_are_revoked() {
     let as_admin = TestCaller::Session(ADMIN);
     for (end, undo) in [("revoke-access-tokens", ""), ("revoke-refresh-tokens", ""), ("disable", "enable")] {
         let token = fixture.issue_robot_token(None, reads, &[]);
-        assert!(works(token.clone()).await, "{end}");
+        assert!(is_accepted(token.clone()).await, "{end}");
         for call in [end, undo].into_iter().filter(|call| !call.is_empty()) {
             let response = fixture.send(as_admin, "PATCH", &format!("/iam/api/clients/robot/{call}"), &[], "").await;
             assert_eq!((response.status, response.text.as_str()), (200, ""), "{call}");
-            assert!(!works(token.clone()).await, "{call}");
+            assert!(!is_accepted(token.clone()).await, "{call}");
         }
     }
     // Revoking access tokens keeps users' refresh tokens, but revoking refresh tokens also revokes access tokens.
@@ -201,7 +201,7 @@ async fn client_tokens_and_secrets_are_revoked() {
     let token = fixture.issue_robot_token(None, reads, &[]);
     fixture.set_client_active("robot", false);
     let secret = fixture.send(as_admin, "PATCH", "/iam/api/clients/robot/reset-client", &[], "").await.json();
-    assert!(fixture.is_valid_secret("robot", as_text(&secret)) && !works(token).await);
+    assert!(fixture.is_valid_secret("robot", as_text(&secret)) && !is_accepted(token).await);
 }
 
 #[tokio::test]
@@ -211,7 +211,7 @@ async fn clients_can_be_searched() {
         fixture.create_other_client(id);
     }
     let program = fixture.register_public_client("oidc-agent:laptop");
-    let ids = |page: &Value| -> Vec<String> {
+    let client_ids = |page: &Value| -> Vec<String> {
         page["Resources"].as_array().unwrap().iter().map(|item| as_text(&item["client_id"]).to_owned()).collect()
     };
     for (query, expected_ids) in [
@@ -223,11 +223,15 @@ async fn clients_can_be_searched() {
         ("search=rp.example&searchType=redirectUri", vec!["robot"]),
         ("search=&drOnly=true", vec![program.as_str()]),
     ] {
-        assert_eq!(ids(&fixture.get(&format!("/iam/api/search/clients?{query}")).await), expected_ids, "{query}");
+        assert_eq!(
+            client_ids(&fixture.get(&format!("/iam/api/search/clients?{query}")).await),
+            expected_ids,
+            "{query}"
+        );
     }
-    assert_eq!(ids(&fixture.get("/iam/api/clients?drOnly=true").await), [program.as_str()]);
+    assert_eq!(client_ids(&fixture.get("/iam/api/clients?drOnly=true").await), [program.as_str()]);
     let by_name = fixture.get("/iam/api/search/clients?sortProperties=clientName&search=o").await;
-    assert_eq!(ids(&by_name).last().map(String::as_str), Some(program.as_str()));
+    assert_eq!(client_ids(&by_name).last().map(String::as_str), Some(program.as_str()));
     let error = fixture.send_change("GET", "/iam/api/search/clients?count=-1", json!(null)).await;
     assert_eq!(error, (400, json!({ "error": "Invalid find client request: [must be >=0]" })));
 }

@@ -47,7 +47,7 @@ fn load_client(
     permission: Permission,
 ) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
     let access = call.authorize_read(read, permission)?;
-    let unknown = || IamError::not_found(format!("Client not found for clientId: {text}"));
-    let id = ClientId::parse(text).map_err(|_| unknown())?;
-    Ok(access.client(&id)?.ok_or_else(unknown)?)
+    let client_not_found = || IamError::not_found(format!("Client not found for clientId: {text}"));
+    let id = ClientId::parse(text).map_err(|_| client_not_found())?;
+    Ok(access.client(&id)?.ok_or_else(client_not_found)?)
 }

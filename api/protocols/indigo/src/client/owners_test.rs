@@ -31,9 +31,9 @@ async fn self_registered_client_is_owned_by_its_first_approver() {
 async fn administrators_add_and_remove_owners() {
     let fixture = Fixture::new();
     fixture.create_other_client("other");
-    let owner = |user: &str| format!("/iam/api/clients/other/owners/{user}");
+    let owner_path = |user: &str| format!("/iam/api/clients/other/owners/{user}");
     for _ in 0..2 {
-        assert_eq!(fixture.send_change("POST", &owner(&MANAGER.to_string()), json!(null)).await, (201, json!("")));
+        assert_eq!(fixture.send_change("POST", &owner_path(&MANAGER.to_string()), json!(null)).await, (201, json!("")));
     }
     let fetched = fixture.get(&format!("/iam/account/{MANAGER}/clients")).await;
     let client = json!({
@@ -44,10 +44,10 @@ async fn administrators_add_and_remove_owners() {
     let page = fixture.get(&format!("/iam/api/search/clients?accountId={MANAGER}")).await;
     assert_eq!(page["totalResults"], 1);
     for _ in 0..2 {
-        assert_eq!(fixture.send_change("DELETE", &owner(&MANAGER.to_string()), json!(null)).await.0, 204);
+        assert_eq!(fixture.send_change("DELETE", &owner_path(&MANAGER.to_string()), json!(null)).await.0, 204);
     }
     assert_eq!(fixture.owned_client_ids(MANAGER).await, Vec::<Value>::new());
-    let unknown = fixture.send_change("POST", &owner("unknown"), json!(null)).await;
+    let unknown = fixture.send_change("POST", &owner_path("unknown"), json!(null)).await;
     assert_eq!(unknown, (404, json!({ "error": "Account not found for id 'unknown'" })));
     assert_eq!(fixture.get("/iam/api/clients/nothing/owners").await["totalResults"], 0);
 }

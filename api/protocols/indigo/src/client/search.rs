@@ -27,10 +27,10 @@ pub(super) async fn scan_clients<K: Send>(
     call: &AuthenticatedCall,
     map_client: impl Fn(ReadAccess<'_, View<'_>>, StoredRecord<Clients>) -> Result<Option<K>, AbortError> + Send + Sync,
 ) -> Result<Vec<K>, IamError> {
-    let page = |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
+    let load_page = |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
         access.clients(after.map(|(_, id)| id), MAX_PAGE)
     };
-    call.scan_table::<Clients, K>(Permission::ReadClients, TOO_MANY, page, map_client).await
+    call.scan_table::<Clients, K>(Permission::ReadClients, TOO_MANY, load_page, map_client).await
 }
 
 /// Returns a search for all clients or, if the request sets `drOnly`, only for dynamically registered ones.

@@ -58,9 +58,9 @@ impl ClientView {
         client.refresh_token_validity_seconds.get_or_insert(defaults.refresh_token);
         client.id_token_validity_seconds.get_or_insert(defaults.id_token);
         client.device_code_validity_seconds.get_or_insert(defaults.device_code);
-        let uri = || endpoint_url(&realm.issuer, &format!("{REGISTRATION_PATH}/{}", client.client_id));
+        let registration_uri = || endpoint_url(&realm.issuer, &format!("{REGISTRATION_PATH}/{}", client.client_id));
         Ok(Self {
-            registration_client_uri: client.dynamically_registered.then(uri),
+            registration_client_uri: client.dynamically_registered.then(registration_uri),
             client,
             client_secret_expires_at: 0,
             client_secret: None,

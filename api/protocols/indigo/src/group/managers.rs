@@ -19,9 +19,9 @@ async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<UserObject>>, IamErr
     let permission = id.map_or(Permission::ReadUsers, Permission::ReadGroup);
     let managers = call.read(|view| {
         let access = call.authorize_read(view, permission)?;
-        let unknown = || IamError::bad_request(format!("Group '{text}' not found"));
-        let id = id.ok_or_else(unknown)?;
-        access.group(id)?.ok_or_else(unknown)?;
+        let group_not_found = || IamError::bad_request(format!("Group '{text}' not found"));
+        let id = id.ok_or_else(group_not_found)?;
+        access.group(id)?.ok_or_else(group_not_found)?;
         let renderer = ObjectRenderer::new(access, &call.realm.row);
         let load = |manager| access.user(manager)?.map(|user| renderer.render_user(&user)).transpose();
         Ok(load_each(access.managers(id)?.into_iter().map(|manager| manager.key.2).collect(), load)?)

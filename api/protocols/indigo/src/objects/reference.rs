@@ -88,9 +88,10 @@ impl From<&Attribute> for AttributeObject {
 /// Converts a user's roles to INDIGO's authorities, skipping the roles that INDIGO does not have. An auditor is
 /// reported as a reader.
 pub(crate) fn to_authorities(roles: &[EffectiveRole]) -> Vec<String> {
-    let has = |role: Role| roles.iter().any(|granted| granted.role == role);
-    let is_reader = has(Role::Reader) || has(Role::Auditor);
-    let realm_authorities = [(has(Role::Administrator), "ROLE_ADMIN"), (is_reader, "ROLE_READER"), (true, "ROLE_USER")];
+    let has_role = |role: Role| roles.iter().any(|granted| granted.role == role);
+    let is_reader = has_role(Role::Reader) || has_role(Role::Auditor);
+    let realm_authorities =
+        [(has_role(Role::Administrator), "ROLE_ADMIN"), (is_reader, "ROLE_READER"), (true, "ROLE_USER")];
     let realm_authorities =
         realm_authorities.into_iter().filter(|(granted, _)| *granted).map(|(_, name)| name.to_owned());
     let managed: BTreeSet<GroupId> = roles.iter().filter_map(|granted| granted.role.group()).collect();

@@ -23,9 +23,9 @@ fn timestamps_are_parsed_in_all_common_formats() {
     for bad in ["31.1.2027", "1/31/2027", "tomorrow", "2027-13-01T00:00:00Z", "1801310400000", "1960-01-01T00:00:00Z"] {
         assert_eq!(TimestampInput::parse(bad), None, "{bad}");
     }
-    let json = |text: &str| serde_json::from_str::<TimestampInput>(text).ok();
-    assert_eq!(json("1801310400000"), noon);
-    assert_eq!((json("null"), json("\"\"")), (Some(TimestampInput(None)), Some(TimestampInput(None))));
-    assert_eq!((json("true"), json("-1"), json("\"31.1.2027\"")), (None, None, None));
+    let parse_json = |text: &str| serde_json::from_str::<TimestampInput>(text).ok();
+    assert_eq!(parse_json("1801310400000"), noon);
+    assert_eq!((parse_json("null"), parse_json("\"\"")), (Some(TimestampInput(None)), Some(TimestampInput(None))));
+    assert_eq!((parse_json("true"), parse_json("-1"), parse_json("\"31.1.2027\"")), (None, None, None));
     assert_eq!(format_timestamp(1_801_310_400_007), "2027-01-30T12:00:00.007Z");
 }

@@ -35,11 +35,12 @@ impl TimestampInput {
         }
         // VOMS Admin and humans write a space where the standard has a T.
         let normalized = text.replacen(' ', "T", 1);
-        let day = || Some(PrimitiveDateTime::new(Date::parse(&normalized, &Iso8601::PARSING).ok()?, Time::MIDNIGHT));
+        let parse_date =
+            || Some(PrimitiveDateTime::new(Date::parse(&normalized, &Iso8601::PARSING).ok()?, Time::MIDNIGHT));
         let zoned = OffsetDateTime::parse(&normalized, &Rfc3339)
             .or_else(|_| OffsetDateTime::parse(&normalized, &Iso8601::PARSING));
         let at = zoned.ok().or_else(|| {
-            let local = PrimitiveDateTime::parse(&normalized, &Iso8601::PARSING).ok().or_else(day)?;
+            let local = PrimitiveDateTime::parse(&normalized, &Iso8601::PARSING).ok().or_else(parse_date)?;
             Some(local.assume_utc())
         })?;
         let ms = u64::try_from(at.unix_timestamp_nanos() / 1_000_000).ok()?;

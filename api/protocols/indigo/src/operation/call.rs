@@ -129,11 +129,11 @@ impl AuthenticatedCall {
     /// # Errors
     /// When the value is not an integer.
     pub(crate) fn integer_param(&self, name: &str) -> Result<Option<i64>, IamError> {
-        let number = |text: &str| match text.parse::<i128>() {
+        let parse_number = |text: &str| match text.parse::<i128>() {
             Ok(number) => Ok(i64::try_from(number).unwrap_or(if number < 0 { i64::MIN } else { i64::MAX })),
             Err(_) => Err(IamError::bad_request(format!("{name} must be a whole number"))),
         };
-        self.param(name).filter(|text| !text.is_empty()).map(number).transpose()
+        self.param(name).filter(|text| !text.is_empty()).map(parse_number).transpose()
     }
 
     /// Returns the realm's ID.
@@ -310,8 +310,8 @@ impl AuthenticatedCall {
         let check = PermissionCheck { realm: &self.realm.key, caller: &self.caller, permission };
         let results =
             scan_table(&self.services.store, &request, check, MAX_SCANNED_RECORDS, load_page, map_record).await;
-        let too_many = || IamError::bad_request(format!("There are more than {MAX_SCANNED_RECORDS} {too_many}"));
-        results.map_err(|error| self.map_store_error(error))?.ok_or_else(too_many)
+        let too_many_error = || IamError::bad_request(format!("There are more than {MAX_SCANNED_RECORDS} {too_many}"));
+        results.map_err(|error| self.map_store_error(error))?.ok_or_else(too_many_error)
     }
 
     /// Runs several steps in one transaction, so that either all or none take effect.

@@ -71,8 +71,8 @@ impl PageRange {
     }
 
     fn from_start_index(start: i64, count: i64) -> Self {
-        let number = |value: i64| usize::try_from(value).unwrap_or(usize::MAX);
-        Self { offset: number(start - 1), count: number(count) }
+        let to_usize = |value: i64| usize::try_from(value).unwrap_or(usize::MAX);
+        Self { offset: to_usize(start - 1), count: to_usize(count) }
     }
 
     /// Returns the requested number of entries.

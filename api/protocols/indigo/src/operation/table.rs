@@ -156,11 +156,11 @@ impl OperationTable {
         });
         let token = json!({ "token": { "type": "http", "scheme": "bearer", "bearerFormat": "JWT" } });
         let document: Arc<str> = self.document.finish(title, &error, &token).into();
-        let show = move |_: Services, _: PublicCall| {
+        let serve_document = move |_: Services, _: PublicCall| {
             let document = Arc::clone(&document);
             async move { (StatusCode::OK, [(http::header::CONTENT_TYPE, "application/json")], document.to_string()) }
         };
-        self.routes.with(Route::get(path, show).with_cors())
+        self.routes.with(Route::get(path, serve_document).with_cors())
     }
 }
 

@@ -137,15 +137,15 @@ fn invalid_policy(error: &str) -> IamError {
 
 /// Determines the users that the policy applies to.
 fn parse_selector(policy: &SaveScopePolicyRequest) -> Result<UserSelector, IamError> {
-    let uuid = |subject: &PolicySubject| subject.uuid.clone().filter(|uuid| !uuid.is_empty());
+    let subject_uuid = |subject: &PolicySubject| subject.uuid.clone().filter(|uuid| !uuid.is_empty());
     match (&policy.account, &policy.group) {
         (None, None) => Ok(UserSelector::AllUsers),
         (Some(account), None) => {
-            let id = uuid(account).ok_or_else(|| invalid_policy("the account uuid must be a valid UUID"))?;
+            let id = subject_uuid(account).ok_or_else(|| invalid_policy("the account uuid must be a valid UUID"))?;
             UserId::parse(&id).map(UserSelector::Account).map_err(|_| account_not_found())
         }
         (None, Some(group)) => {
-            let id = uuid(group).ok_or_else(|| IamError::bad_request("group uuid must be a valid UUID"))?;
+            let id = subject_uuid(group).ok_or_else(|| IamError::bad_request("group uuid must be a valid UUID"))?;
             GroupId::parse(&id).map(UserSelector::Group).map_err(|_| group_not_found())
         }
         (Some(_), Some(_)) => Err(invalid_policy("group and account cannot be both non-null")),

@@ -49,15 +49,16 @@ impl RegistrationView {
     pub(super) fn from_stored(request: StoredRecord<RegistrationRequests>) -> Result<Self, AbortError> {
         let id = request.key.1;
         let row = request.row;
-        let value = |name: &str| row.values.iter().find(|entry| entry.field == name).map(|entry| entry.value.clone());
+        let field_value =
+            |name: &str| row.values.iter().find(|entry| entry.field == name).map(|entry| entry.value.clone());
         Ok(Self {
             uuid: id.to_string(),
             creation_time: row.created_ms,
             status: status_name(row.status()?),
             last_update_time: row.changed_ms,
-            birthdate: value("birthdate"),
+            birthdate: field_value("birthdate"),
             account_id: row.account()?.to_string(),
-            affiliation: value("affiliation"),
+            affiliation: field_value("affiliation"),
             labels: row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect(),
             username: row.user_name,
             givenname: row.given_name,

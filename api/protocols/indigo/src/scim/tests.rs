@@ -123,7 +123,7 @@ async fn conflicts_and_missing_fields_use_indigo_iam_messages() {
     fixture.create_user("mira").await;
     let mut same_email = user_body("other");
     same_email["emails"][0]["value"] = "MIRA@lab.example".into();
-    let error = |status: &str, detail: &str| json!({ "status": status, "detail": detail, "schemas": ["urn:ietf:params:scim:api:messages:2.0:Error"] });
+    let error_body = |status: &str, detail: &str| json!({ "status": status, "detail": detail, "schemas": ["urn:ietf:params:scim:api:messages:2.0:Error"] });
     for (method, path, body, status, detail) in [
         ("POST", "/scim/Users", user_body("Mira"), 409, "A user with username 'Mira' already exists"),
         ("POST", "/scim/Users", same_email, 409, "A user linked with email 'MIRA@lab.example' already exists"),
@@ -144,7 +144,7 @@ async fn conflicts_and_missing_fields_use_indigo_iam_messages() {
             "the filter \"password eq a\" does not fulfill the filtering convention",
         ),
     ] {
-        let expected = (status, error(&status.to_string(), detail));
+        let expected = (status, error_body(&status.to_string(), detail));
         assert_eq!(fixture.call(method, path, body).await, expected, "{method} {path}");
     }
 }
@@ -306,53 +306,53 @@ async fn paging_terminates_and_returns_each_user_once() {
 #[tokio::test]
 async fn groups_are_created_renamed_and_given_members() {
     let fixture = Fixture::new();
-    let group = |name: &str, parent: Option<&Value>| {
+    let group_body = |name: &str, parent: Option<&Value>| {
         let extra =
             parent.map_or(json!({}), |parent| json!({ "parentGroup": { "value": parent["id"], "display": "any" } }));
         json!({ "displayName": name, "schemas": [INDIGO_GROUP], INDIGO_GROUP: extra })
     };
-    let (status, a) = fixture.call("POST", "/scim/Groups", group("a", None)).await;
+    let (status, a) = fixture.call("POST", "/scim/Groups", group_body("a", None)).await;
     assert_eq!(status, 201, "{a}");
     assert_eq!(a[INDIGO_GROUP].to_string(), r#"{"parentGroup":null,"description":null,"labels":null}"#);
-    let b = fixture.call("POST", "/scim/Groups", group("b", Some(&a))).await.1;
-    let c = fixture.call("POST", "/scim/Groups", group("c", Some(&b))).await.1;
+    let b = fixture.call("POST", "/scim/Groups", group_body("b", Some(&a))).await.1;
+    let c = fixture.call("POST", "/scim/Groups", group_body("c", Some(&b))).await.1;
     assert_eq!((&b["displayName"], &c["displayName"]), (&json!("a/b"), &json!("a/b/c")));
-    let again = fixture.call("POST", "/scim/Groups", group("B", Some(&a))).await;
+    let again = fixture.call("POST", "/scim/Groups", group_body("B", Some(&a))).await;
     assert_eq!((again.0, &again.1["detail"]), (409, &json!("Duplicated group 'a/B'")));
 
-    let path = |group: &Value| format!("/scim/Groups/{}", group["id"].as_str().unwrap());
-    assert_eq!(fixture.call("PUT", &path(&b), b.clone()).await, (200, b.clone()));
-    assert_eq!(fixture.call("PUT", &path(&b), group("x", None)).await.1["displayName"], "a/x");
-    assert_eq!(fixture.get(&path(&c)).await["displayName"], "a/x/c");
+    let group_path = |group: &Value| format!("/scim/Groups/{}", group["id"].as_str().unwrap());
+    assert_eq!(fixture.call("PUT", &group_path(&b), b.clone()).await, (200, b.clone()));
+    assert_eq!(fixture.call("PUT", &group_path(&b), group_body("x", None)).await.1["displayName"], "a/x");
+    assert_eq!(fixture.get(&group_path(&c)).await["displayName"], "a/x/c");
 
     let mira = fixture.create_user("mira").await.rsplit('/').next().unwrap().to_owned();
-    let members = |op: &str, ids: &[&str]| {
+    let members_patch = |op: &str, ids: &[&str]| {
         let value: Vec<Value> = ids.iter().map(|id| json!({ "value": id, "display": "any" })).collect();
         json!({ "schemas": [PATCH_SCHEMA], "operations": [{ "op": op, "path": "members", "value": value }] })
     };
     for _ in 0..2 {
-        assert_eq!(fixture.call("PATCH", &path(&b), members("add", &[&mira])).await.0, 204);
+        assert_eq!(fixture.call("PATCH", &group_path(&b), members_patch("add", &[&mira])).await.0, 204);
     }
-    let listed = fixture.get(&format!("{}/members", path(&a))).await;
+    let listed = fixture.get(&format!("{}/members", group_path(&a))).await;
     let expected =
         json!({ "display": "Mira Nowak", "value": mira, "$ref": format!("https://iam.example.org/scim/Users/{mira}") });
     assert_eq!((&listed["totalResults"], &listed["Resources"]), (&json!(1), &json!([expected])));
-    let below = fixture.get(&format!("{}/subgroups", path(&a))).await;
+    let below = fixture.get(&format!("{}/subgroups", group_path(&a))).await;
     assert_eq!(below["Resources"][0]["display"], "a/x");
     let groups = &fixture.get(&format!("/scim/Users/{mira}")).await["groups"];
     assert_eq!(groups.as_array().unwrap().iter().map(|one| &one["display"]).collect::<Vec<_>>(), ["a", "a/x"]);
-    assert_eq!(fixture.call("DELETE", &path(&a), Value::Null).await.1["detail"], "Group is not empty");
-    assert_eq!(fixture.call("PATCH", &path(&a), members("remove", &[])).await.0, 204);
-    assert_eq!(fixture.call("PATCH", &path(&a), members("remove", &[&mira])).await.0, 204);
+    assert_eq!(fixture.call("DELETE", &group_path(&a), Value::Null).await.1["detail"], "Group is not empty");
+    assert_eq!(fixture.call("PATCH", &group_path(&a), members_patch("remove", &[])).await.0, 204);
+    assert_eq!(fixture.call("PATCH", &group_path(&a), members_patch("remove", &[&mira])).await.0, 204);
     assert!(fixture.get(&format!("/scim/Users/{mira}")).await.get("groups").is_none());
     for (body, status, detail) in [
         (json!({ "operations": [{ "op": "add", "value": [] }] }), 400, "empty path value is not currently supported"),
-        (members("add", &["x"]), 404, "User UUID x not found"),
+        (members_patch("add", &["x"]), 404, "User UUID x not found"),
     ] {
-        let error = fixture.call("PATCH", &path(&a), body).await;
+        let error = fixture.call("PATCH", &group_path(&a), body).await;
         assert_eq!((error.0, error.1["detail"].as_str()), (status, Some(detail)));
     }
-    assert_eq!(fixture.call("DELETE", &path(&c), Value::Null).await, (204, Value::Null));
+    assert_eq!(fixture.call("DELETE", &group_path(&c), Value::Null).await, (204, Value::Null));
 }
 
 #[tokio::test]
@@ -384,14 +384,14 @@ async fn users_change_only_their_own_editable_fields() {
         .realm
         .run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
     let cookie = format!("__Host-woad={}", fixture.realm.sign_in_user("anna").reveal());
-    let me = async |body: Value| {
+    let call_me = async |body: Value| {
         let method = if body.is_null() { "GET" } else { "PATCH" };
         let session_headers = [("cookie", cookie.as_str()), ("sec-fetch-site", "same-origin")];
         let response = fixture.send(method, "/scim/Me", &session_headers, &body).await;
         (response.status, serde_json::from_str::<Value>(&response.text).unwrap_or(Value::Null))
     };
-    let address = me(Value::Null).await.1["emails"][0]["value"].clone();
-    assert_eq!(me(Value::Null).await.1["userName"], "anna");
+    let address = call_me(Value::Null).await.1["emails"][0]["value"].clone();
+    assert_eq!(call_me(Value::Null).await.1["userName"], "anna");
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } });
     for (op, value, expected_error) in [
         ("replace", json!({ "name": { "givenName": "Anna", "familyName": "Kim" } }), None),
@@ -404,13 +404,13 @@ async fn users_change_only_their_own_editable_fields() {
         ("replace", json!({ "userName": "root" }), Some("Replace user username not supported")),
         ("add", json!({ "oidcIds": [] }), Some("Add OpenID Connect account to user not supported")),
     ] {
-        let (status, body) = me(patch_body(op, value)).await;
+        let (status, body) = call_me(patch_body(op, value)).await;
         assert_eq!(
             (status, body["detail"].as_str()),
             (if expected_error.is_some() { 400 } else { 204 }, expected_error)
         );
     }
-    assert_eq!(me(Value::Null).await.1["name"]["formatted"], "Anna Kim");
+    assert_eq!(call_me(Value::Null).await.1["name"]["formatted"], "Anna Kim");
     // A page on another site also makes the browser send the cookie.
     let foreign = [("cookie", cookie.as_str()), ("origin", "https://evil.example")];
     assert_eq!(fixture.send("GET", "/scim/Me", &foreign, &Value::Null).await.status, 401);
@@ -526,15 +526,15 @@ async fn user_administrator_cannot_change_more_privileged_users() {
     let auditors = RoleHolder::Group(woad_identity::GroupId::parse(&staff).unwrap());
     fixture.realm.run_operation(|tx| admin_role::grant(tx, &vo(), Role::Auditor, auditors, None, &Caller::system()));
     let administrator = format!("/scim/Users/{ada}");
-    let address = || patch_body("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
-    let key = || patch_body("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));
+    let email_patch = || patch_body("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
+    let ssh_key_patch = || patch_body("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));
     let joins = json!({ "operations": [{ "op": "add", "path": "members", "value": [{ "value": pia.to_string() }] }] });
     let token = format!("Bearer {}", fixture.realm.issue_robot_token(Some(pia), "openid scim:read scim:write", &[]));
     for (method, path, body, status) in [
-        ("PATCH", &ben, address(), 204),
-        ("PATCH", &ben, key(), 204),
-        ("PATCH", &administrator, address(), 403),
-        ("PATCH", &administrator, key(), 403),
+        ("PATCH", &ben, email_patch(), 204),
+        ("PATCH", &ben, ssh_key_patch(), 204),
+        ("PATCH", &administrator, email_patch(), 403),
+        ("PATCH", &administrator, ssh_key_patch(), 403),
         ("PATCH", &administrator, patch_body("replace", json!({ "active": false })), 403),
         ("PATCH", &administrator, patch_body("replace", json!({ "password": "correct horse battery" })), 403),
         ("PUT", &administrator, user_body("ada"), 403),

@@ -47,10 +47,10 @@ async fn find_grant_ids(call: &AuthenticatedCall) -> Result<Vec<GrantId>, IamErr
         });
         return user_tokens.await;
     }
-    let page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, GrantId)>| {
+    let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, GrantId)>| {
         reader.refresh_families(after.map(|(_, id)| *id), MAX_PAGE)
     };
-    call.scan_table::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, page, |reader, family| {
+    call.scan_table::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, load_page, |reader, family| {
         if !matches_client(&family.row.grant()?.client_id) {
             return Ok(None);
         }

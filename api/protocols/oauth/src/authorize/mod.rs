@@ -289,15 +289,15 @@ fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep,
 /// The page shows neither, since anyone may have crafted the link that led to it. The URI's query and fragment are
 /// logged as `?...`: if an application sends the URL of its current page, they may contain a code.
 fn log_unregistered_redirect_uri(parameters: &[(String, String)]) {
-    let sent = |name: &str| {
+    let loggable_param = |name: &str| {
         let value = parameters.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str());
         let value = value.unwrap_or_default();
         let end = value.find(['?', '#']);
         let (base, rest) = end.map_or((value, ""), |end| (value.get(..end).unwrap_or_default(), "?..."));
         base.chars().take(MAX_LOGGED_CHARS).chain(rest.chars()).collect::<String>()
     };
-    let client_id = sent("client_id");
-    let redirect_uri = sent("redirect_uri");
+    let client_id = loggable_param("client_id");
+    let redirect_uri = loggable_param("redirect_uri");
     tracing::info!(
         reason = "unregistered redirect URI",
         client_id,

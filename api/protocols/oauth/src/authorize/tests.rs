@@ -88,10 +88,13 @@ async fn redirects_only_to_registered_uris() {
 async fn loopback_client_may_vary_only_the_port() {
     let fixture = Fixture::with_user();
     let cookie = fixture.sign_in();
-    let native =
+    let native_query =
         |uri: &str| APP.replace("client_id=app", "client_id=native").replace("https%3A%2F%2Fapp.example%2Fcb", uri);
     for uri in ["http://127.0.0.1/cb", "http://127.0.0.1:1/cb", "http://127.0.0.1:65535/cb"] {
-        assert!(fixture.authorize(&native(uri), Some(&cookie)).await.location().starts_with("/consent?"), "{uri}");
+        assert!(
+            fixture.authorize(&native_query(uri), Some(&cookie)).await.location().starts_with("/consent?"),
+            "{uri}"
+        );
     }
     for uri in [
         "http://localhost/cb",
@@ -101,7 +104,7 @@ async fn loopback_client_may_vary_only_the_port() {
         "http://127.0.0.1:80/cb2",
         "https://127.0.0.1/cb",
     ] {
-        let response = fixture.authorize(&native(uri), Some(&cookie)).await;
+        let response = fixture.authorize(&native_query(uri), Some(&cookie)).await;
         assert_eq!((response.status, response.headers.get("location")), (400, None), "{uri}");
     }
 }

@@ -75,13 +75,13 @@ pub(super) fn with_new_secrets(
     with_token: bool,
 ) -> Json<ClientInformationResponse> {
     let rejected_scopes = &registered.rejected_scopes;
-    let warning =
+    let format_warning =
         || format!("These scopes were omitted because only an operator can assign them to a client: {rejected_scopes}");
     Json(ClientInformationResponse {
         client_secret: registered.uses_secret.then(|| credentials.secret.reveal().to_owned()),
         client_secret_expires_at: registered.uses_secret.then_some(0),
         registration_access_token: with_token.then(|| credentials.token.reveal().to_owned()),
-        warning: (!rejected_scopes.is_empty()).then(warning),
+        warning: (!rejected_scopes.is_empty()).then(format_warning),
         ..build_response(realm, &registered.client)
     })
 }

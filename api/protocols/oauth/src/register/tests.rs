@@ -221,13 +221,13 @@ async fn client_credentials_token_records_use_once_a_day() {
         fixture.call("POST", PATH, &[JSON, SAME_ORIGIN, (COOKIE.as_str(), &cookie)], &robot.to_string()).await;
     assert_eq!(created.status, 201, "{}", created.text);
     let robot = created.json();
-    let token = async || fixture.post_token_request(&robot, "grant_type=client_credentials").await.status;
-    assert_eq!(token().await, 200);
+    let request_token = async || fixture.post_token_request(&robot, "grant_type=client_credentials").await.status;
+    assert_eq!(request_token().await, 200);
     let before = fixture.revision();
-    assert_eq!((token().await, fixture.revision()), (200, before));
+    assert_eq!((request_token().await, fixture.revision()), (200, before));
     fixture.advance_time(std::time::Duration::from_millis(IDLE_LIFETIME_MS));
     fixture.expire_clients();
-    assert_eq!(token().await, 200);
+    assert_eq!(request_token().await, 200);
 }
 
 /// Some clients reject a whole key set if it has one key of a type that they do not know.
@@ -274,9 +274,10 @@ async fn registration_token_reads_updates_and_deletes_client_at_both_paths() {
             (&created["client_secret_expires_at"], created["client_secret"].as_str().unwrap().len()),
             (&json!(0), 86)
         );
-        let bearer = |client: &Value| format!("Bearer {}", client["registration_access_token"].as_str().unwrap());
+        let bearer_header =
+            |client: &Value| format!("Bearer {}", client["registration_access_token"].as_str().unwrap());
         let path = format!("{path}/{id}");
-        let first = bearer(&created);
+        let first = bearer_header(&created);
         let read = fixture.call("GET", &path, &[("authorization", &first)], "").await;
         assert_eq!((read.status, &read.json()["client_name"]), (200, &json!("Portal")));
         for secret in ["client_secret", "registration_access_token"] {
@@ -285,7 +286,7 @@ async fn registration_token_reads_updates_and_deletes_client_at_both_paths() {
         let change = json!({"client_id": id, "client_name": "Portal 2", "redirect_uris": ["https://rp.example/2"]});
         let changed = fixture.call("PUT", &path, &[JSON, ("authorization", &first)], &change.to_string()).await;
         assert_eq!((changed.status, &changed.json()["client_name"]), (200, &json!("Portal 2")), "{}", changed.text);
-        let second = bearer(&changed.json());
+        let second = bearer_header(&changed.json());
         assert_ne!(first, second);
         for wrong in [&[][..], &[("authorization", "Bearer x")], &[("authorization", &format!("{second}x"))]] {
             for method in ["GET", "DELETE"] {

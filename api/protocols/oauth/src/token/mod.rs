@@ -31,9 +31,9 @@ struct TokenRequest {
 
 impl TokenRequest {
     fn from_call(call: &ClientCall) -> Result<Self, TokenError> {
-        let values_of = |name| call.form.get_all(name);
+        let form_values = |name| call.form.get_all(name);
         Ok(Self {
-            audience: Audience::from_params(&values_of("resource"), &values_of("aud"), &values_of("audience"))?,
+            audience: Audience::from_params(&form_values("resource"), &form_values("aud"), &form_values("audience"))?,
             expires_in: call.form.get("expires_in").map(parse_expires_in).transpose()?,
         })
     }

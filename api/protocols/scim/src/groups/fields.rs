@@ -19,18 +19,18 @@ pub(super) struct GroupFields {
 /// Extracts the fields of a complete resource; those it lacks are unset.
 pub(super) fn from_resource(resource: &Map<String, Value>) -> Result<GroupFields, ScimApiError> {
     let extension = resource.get(INDIGO_GROUP.id).and_then(Value::as_object);
-    let text = |fields: Option<&Map<String, Value>>, name: &str| {
+    let string_field = |fields: Option<&Map<String, Value>>, name: &str| {
         fields.and_then(|fields| fields.get(name)).and_then(Value::as_str).unwrap_or_default().to_owned()
     };
     let parent = extension.and_then(|extension| extension.get("parentGroup")).and_then(|parent| parent.get("value"));
-    let id = |text: &str| GroupId::parse(text).map_err(|_| super::members::invalid_id_error("parentGroup"));
+    let parse_id = |text: &str| GroupId::parse(text).map_err(|_| super::members::invalid_id_error("parentGroup"));
     Ok(GroupFields {
         patch: GroupPatch {
-            name: Some(text(Some(resource), "displayName")),
-            description: Some(text(extension, "description")),
-            external_id: Some(text(Some(resource), "externalId")),
+            name: Some(string_field(Some(resource), "displayName")),
+            description: Some(string_field(extension, "description")),
+            external_id: Some(string_field(Some(resource), "externalId")),
             ..GroupPatch::default()
         },
-        parent: parent.and_then(Value::as_str).map(id).transpose()?,
+        parent: parent.and_then(Value::as_str).map(parse_id).transpose()?,
     })
 }

@@ -223,9 +223,9 @@ fn ids_in_filter(filter: &Filter) -> Option<Vec<String>> {
     let members = GROUPS.attribute("members")?;
     let slot = AttributeSlot { extension: None, attribute: members };
     let lookups = index_lookups(&Filter::ValuePath(slot, Box::new(filter.clone())))?;
-    let id = |lookup| match lookup {
+    let member_id = |lookup| match lookup {
         IndexLookup::WithMember(id) => Some(id),
         _ => None,
     };
-    lookups.into_iter().map(id).collect()
+    lookups.into_iter().map(member_id).collect()
 }

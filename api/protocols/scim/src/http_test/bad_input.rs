@@ -7,8 +7,8 @@ use crate::testing::{Fixture, GROUP, PATCH, ScimResponse, TestResponse, USER};
 #[tokio::test]
 async fn invalid_users_are_rejected() {
     let fixture = Fixture::new();
-    let email = |value: &str| json!({ "schemas": [USER], "userName": "a", "emails": [{ "value": value }] });
-    let name = |value: &str| json!({ "schemas": [USER], "userName": value });
+    let user_with_email = |value: &str| json!({ "schemas": [USER], "userName": "a", "emails": [{ "value": value }] });
+    let user_with_name = |value: &str| json!({ "schemas": [USER], "userName": value });
     let long = "x".repeat(129);
     let many = vec![json!({ "value": "a@x.example" }); 20_000];
     let mut cases = vec![
@@ -41,10 +41,10 @@ async fn invalid_users_are_rejected() {
         "👩\u{200d}🚀",
         &long,
     ] {
-        cases.push((name(bad), "invalidValue"));
+        cases.push((user_with_name(bad), "invalidValue"));
     }
     for bad in ["a", "a@b@c", "a@x.example\r\nBcc: b@x.example", "@x.example", "a b@x.example"] {
-        cases.push((email(bad), "invalidValue"));
+        cases.push((user_with_email(bad), "invalidValue"));
     }
     for (body, kind) in cases {
         let response = fixture.call("POST", "/Users", &body).await;
@@ -144,7 +144,7 @@ async fn unknown_paths_and_invalid_queries_are_rejected() {
 #[tokio::test]
 async fn error_identifies_the_attribute_or_path() {
     let fixture = Fixture::new();
-    let detail = |response: TestResponse| response.json()["detail"].as_str().unwrap_or_default().to_owned();
+    let error_detail = |response: TestResponse| response.json()["detail"].as_str().unwrap_or_default().to_owned();
     let created = fixture.create_user("alice", json!({})).await;
     let path = format!("/Users/{}", created.id());
     let long = "x".repeat(900);
@@ -158,7 +158,7 @@ async fn error_identifies_the_attribute_or_path() {
         (fixture.get("/Users?attributes=shoeSize").await, "shoeSize"),
     ] {
         assert_eq!(response.status, 400, "{attribute}");
-        let detail = detail(response);
+        let detail = error_detail(response);
         assert!(detail.contains(attribute) && detail.len() < 300, "{attribute}: {detail}");
     }
 }

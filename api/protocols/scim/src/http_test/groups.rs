@@ -59,17 +59,17 @@ async fn members_are_added_and_removed() {
     let b = &ids[1];
     let c = &ids[2];
     let path = format!("/Groups/{}", fixture.create_group("g", json!({})).await.id());
-    let value = |ids: &[&String]| ids.iter().map(|id| json!({ "value": id })).collect::<Vec<_>>();
+    let member_values = |ids: &[&String]| ids.iter().map(|id| json!({ "value": id })).collect::<Vec<_>>();
     for (operation, expected) in [
-        (json!({ "op": "add", "path": "members", "value": value(&[a, b]) }), &[a, b][..]),
-        (json!({ "op": "add", "path": "members", "value": value(&[b, c]) }), &[a, b, c]),
+        (json!({ "op": "add", "path": "members", "value": member_values(&[a, b]) }), &[a, b][..]),
+        (json!({ "op": "add", "path": "members", "value": member_values(&[b, c]) }), &[a, b, c]),
         (json!({ "op": "remove", "path": format!("members[value eq \"{a}\"]") }), &[b, c]),
         (json!({ "op": "remove", "path": format!("members[value eq \"{b}\" or type eq \"Group\"]") }), &[c]),
-        (json!({ "op": "replace", "path": "members", "value": value(&[a]) }), &[a]),
-        (json!({ "op": "add", "value": { "members": value(&[b]), "externalId": "X" } }), &[a, b]),
-        (json!({ "op": "remove", "path": "members", "value": value(&[a, c]) }), &[b]),
+        (json!({ "op": "replace", "path": "members", "value": member_values(&[a]) }), &[a]),
+        (json!({ "op": "add", "value": { "members": member_values(&[b]), "externalId": "X" } }), &[a, b]),
+        (json!({ "op": "remove", "path": "members", "value": member_values(&[a, c]) }), &[b]),
         (json!({ "op": "remove", "path": "members[type eq \"User\"]" }), &[]),
-        (json!({ "op": "add", "path": "members", "value": value(&[a]) }), &[a]),
+        (json!({ "op": "add", "path": "members", "value": member_values(&[a]) }), &[a]),
         (json!({ "op": "remove", "path": "members" }), &[]),
         (json!({ "op": "remove", "path": "members" }), &[]),
     ] {
@@ -129,12 +129,13 @@ async fn replacement_counts_only_changed_members_towards_the_limit() {
         assert_eq!(joined.status, 200, "{}", joined.text);
     }
     // More members than a request may change, but only one of them is added or removed.
-    let body = |name: &str, members: &[Value]| json!({ "schemas": [GROUP], "displayName": name, "members": members });
-    let put = fixture.call("PUT", &path, &body("h", &members[1..])).await;
+    let group_body =
+        |name: &str, members: &[Value]| json!({ "schemas": [GROUP], "displayName": name, "members": members });
+    let put = fixture.call("PUT", &path, &group_body("h", &members[1..])).await;
     assert_eq!((put.status, put.json()["members"].as_array().unwrap().len()), (200, 149), "{}", put.text);
     // Omitting the parent does not move the group.
     assert_eq!(put.json()[INDIGO_GROUP]["parentGroup"]["value"], json!(top));
-    assert_eq!(fixture.call("PUT", &path, &body("h", &[])).await.error().0, 413);
+    assert_eq!(fixture.call("PUT", &path, &group_body("h", &[])).await.error().0, 413);
 }
 
 /// A client can check whether a user is a member, however large the group is.
@@ -165,14 +166,15 @@ async fn members_are_removed_by_display_name() {
     let kim = fixture.create_user("kim", json!({})).await.id();
     let members = json!({ "members": [{ "value": lea }, { "value": kim }] });
     let path = format!("/Groups/{}", fixture.create_group("g", members).await.id());
-    let removed = |filter: &str| fixture.patch(&path, json!({ "op": "remove", "path": format!("members[{filter}]") }));
+    let remove_members =
+        |filter: &str| fixture.patch(&path, json!({ "op": "remove", "path": format!("members[{filter}]") }));
     assert_eq!(
-        removed("display eq \"lea\"").await.error(),
+        remove_members("display eq \"lea\"").await.error(),
         (400, "noTarget".into()),
         "the user name is not the display name"
     );
-    assert_eq!(removed("display eq \"lea marsh\"").await.json()["members"], json!([member_reference(&kim)]));
-    assert_eq!(removed(&format!("value eq \"{lea}\" and display pr")).await.error(), (400, "noTarget".into()));
-    let last = removed(&format!("value eq \"{kim}\" and display sw \"k\"")).await;
+    assert_eq!(remove_members("display eq \"lea marsh\"").await.json()["members"], json!([member_reference(&kim)]));
+    assert_eq!(remove_members(&format!("value eq \"{lea}\" and display pr")).await.error(), (400, "noTarget".into()));
+    let last = remove_members(&format!("value eq \"{kim}\" and display sw \"k\"")).await;
     assert_eq!((last.status, &last.json()["members"]), (200, &Value::Null), "{}", last.text);
 }

@@ -4,11 +4,11 @@ use crate::testing::{Fixture, SEARCH, ScimResponse, TestResponse};
 
 fn resource_names(response: &TestResponse) -> Vec<String> {
     let body = response.json();
-    let name = |resource: &Value| {
+    let resource_name = |resource: &Value| {
         let name = resource.get("userName").or_else(|| resource.get("displayName"));
         name.and_then(Value::as_str).unwrap_or_default().to_owned()
     };
-    body["Resources"].as_array().unwrap_or_else(|| panic!("{}", response.text)).iter().map(name).collect()
+    body["Resources"].as_array().unwrap_or_else(|| panic!("{}", response.text)).iter().map(resource_name).collect()
 }
 
 async fn fixture_with_users() -> Fixture {
@@ -106,26 +106,26 @@ async fn cursors_page_forwards_and_backwards() {
 #[tokio::test]
 async fn post_search_lists_one_resource_type_or_all() {
     let fixture = fixture_with_users().await;
-    let search = |extra: Value| {
+    let search_body = |extra: Value| {
         let mut body = json!({ "schemas": [SEARCH] });
         body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
         body
     };
     let by_name =
-        search(json!({ "filter": "userName sw \"b\"", "attributes": ["userName"], "startIndex": 1, "count": 10 }));
+        search_body(json!({ "filter": "userName sw \"b\"", "attributes": ["userName"], "startIndex": 1, "count": 10 }));
     let response = fixture.call("POST", "/Users/.search", &by_name).await.json();
     let found = &response["Resources"][0];
     assert_eq!(found.as_object().unwrap().keys().collect::<Vec<_>>(), ["schemas", "id", "userName"]);
-    let both = search(json!({ "filter": "userName eq \"bob\" or displayName eq \"staff\"" }));
+    let both = search_body(json!({ "filter": "userName eq \"bob\" or displayName eq \"staff\"" }));
     assert_eq!(resource_names(&fixture.call("POST", "/.search", &both).await), ["bob", "staff"]);
-    let groups = search(json!({ "filter": "meta.resourceType eq \"Group\"" }));
+    let groups = search_body(json!({ "filter": "meta.resourceType eq \"Group\"" }));
     assert_eq!(resource_names(&fixture.call("POST", "/.search", &groups).await), ["staff"]);
-    let all = search(json!({ "cursor": "", "count": 2 }));
+    let all = search_body(json!({ "cursor": "", "count": 2 }));
     let first = fixture.call("POST", "/.search", &all).await.json();
     let mut result_count = first["Resources"].as_array().unwrap().len();
     let mut next = first["nextCursor"].clone();
     while let Some(cursor) = next.as_str() {
-        let page = fixture.call("POST", "/.search", &search(json!({ "cursor": cursor, "count": 2 }))).await.json();
+        let page = fixture.call("POST", "/.search", &search_body(json!({ "cursor": cursor, "count": 2 }))).await.json();
         result_count += page["Resources"].as_array().unwrap().len();
         next = page["nextCursor"].clone();
     }
@@ -133,19 +133,19 @@ async fn post_search_lists_one_resource_type_or_all() {
     for (body, kind) in [
         (json!({}), "invalidSyntax"),
         (json!({ "schemas": ["urn:x"] }), "invalidSyntax"),
-        (search(json!({ "shoeSize": 45 })), "invalidSyntax"),
-        (search(json!({ "filter": 7 })), "invalidValue"),
-        (search(json!({ "count": "x" })), "invalidValue"),
-        (search(json!({ "count": 1.5 })), "invalidValue"),
-        (search(json!({ "sortOrder": "upward" })), "invalidValue"),
-        (search(json!({ "sortBy": "shoeSize" })), "invalidValue"),
-        (search(json!({ "sortBy": "name" })), "invalidValue"),
-        (search(json!({ "attributes": [7] })), "invalidValue"),
-        (search(json!({ "attributes": ["id"], "excludedAttributes": ["meta"] })), "invalidValue"),
-        (search(json!({ "filter": "shoeSize eq 45" })), "invalidFilter"),
-        (search(json!({ "filter": "x".repeat(9000) })), "tooMany"),
+        (search_body(json!({ "shoeSize": 45 })), "invalidSyntax"),
+        (search_body(json!({ "filter": 7 })), "invalidValue"),
+        (search_body(json!({ "count": "x" })), "invalidValue"),
+        (search_body(json!({ "count": 1.5 })), "invalidValue"),
+        (search_body(json!({ "sortOrder": "upward" })), "invalidValue"),
+        (search_body(json!({ "sortBy": "shoeSize" })), "invalidValue"),
+        (search_body(json!({ "sortBy": "name" })), "invalidValue"),
+        (search_body(json!({ "attributes": [7] })), "invalidValue"),
+        (search_body(json!({ "attributes": ["id"], "excludedAttributes": ["meta"] })), "invalidValue"),
+        (search_body(json!({ "filter": "shoeSize eq 45" })), "invalidFilter"),
+        (search_body(json!({ "filter": "x".repeat(9000) })), "tooMany"),
         (
-            search(json!({ "filter": format!("userName eq {}\"a\"{}", "(".repeat(33), ")".repeat(33)) })),
+            search_body(json!({ "filter": format!("userName eq {}\"a\"{}", "(".repeat(33), ")".repeat(33)) })),
             "invalidFilter",
         ),
     ] {

@@ -126,9 +126,9 @@ async fn photo_that_is_not_a_web_url_does_not_block_provisioning() {
 #[tokio::test]
 async fn user_names_and_emails_are_unique_when_folded() {
     let fixture = Fixture::new();
-    let email = |value: &str| json!({ "emails": [{ "value": value }] });
-    fixture.create_user("straße", email("a@x.example")).await;
-    for (name, extra) in [("STRASSE", json!({})), ("ｓtrasse", json!({})), ("b", email("Ａ@X.example"))] {
+    let email_fields = |value: &str| json!({ "emails": [{ "value": value }] });
+    fixture.create_user("straße", email_fields("a@x.example")).await;
+    for (name, extra) in [("STRASSE", json!({})), ("ｓtrasse", json!({})), ("b", email_fields("Ａ@X.example"))] {
         assert_eq!(fixture.create_user(name, extra).await.error(), (409, "uniqueness".into()), "{name}");
     }
     let id = fixture.create_user("b", json!({})).await.id();
@@ -143,13 +143,13 @@ async fn no_update_is_lost() {
     let created = fixture.create_user("alice", json!({})).await;
     let path = format!("/Users/{}", created.id());
     let etag = created.header("etag").to_owned();
-    let body = |value: &str| {
+    let nickname_patch = |value: &str| {
         let operation = json!({ "op": "replace", "path": "nickName", "value": value });
         json!({ "schemas": [PATCH], "Operations": [operation] })
     };
     let headers = [("if-match", etag.as_str())];
-    let first = body("one");
-    let second = body("other");
+    let first = nickname_patch("one");
+    let second = nickname_patch("other");
     let (first, second) = tokio::join!(
         fixture.call_with_headers("PATCH", &path, &headers, &first),
         fixture.call_with_headers("PATCH", &path, &headers, &second)
@@ -158,7 +158,7 @@ async fn no_update_is_lost() {
     statuses.sort_unstable();
     assert_eq!(statuses, [200, 412]);
     for (value, status) in [("*", 200), ("W/\"0\"", 412), ("nonsense", 400), (etag.as_str(), 412)] {
-        let response = fixture.call_with_headers("PATCH", &path, &[("if-match", value)], &body(value)).await;
+        let response = fixture.call_with_headers("PATCH", &path, &[("if-match", value)], &nickname_patch(value)).await;
         assert_eq!(response.status, status, "{value}");
     }
     assert_eq!(fixture.call_with_headers("DELETE", &path, &headers, &Value::Null).await.status, 412);
@@ -229,22 +229,22 @@ async fn unverified_email_stays_unverified() {
     let created = fixture.create_user("alice", json!({ "emails": [{ "value": "a@x.example" }] })).await;
     let id = woad_identity::UserId::parse(&created.id()).unwrap();
     let path = format!("/Users/{}", created.id());
-    let verified = |fixture: &Fixture| -> Vec<bool> {
+    let verified_flags = |fixture: &Fixture| -> Vec<bool> {
         let found = fixture.read_as_system(|item| item.user(id)).unwrap();
         found.row.emails.iter().map(|email| email.verified).collect()
     };
-    assert_eq!(verified(&fixture), [true]);
+    assert_eq!(verified_flags(&fixture), [true]);
     let doubted = Email { value: "b@x.example".into(), ..Email::default() };
     let fields = UserPatch { emails: Some(vec![doubted]), ..UserPatch::default() };
     fixture.run_operation(|tx| {
         let realm = woad_identity::realms::realm::get(tx, &vo())?.unwrap();
         user::update(tx, &realm, id, &fields, None, Provenance::Administrator, &woad_identity::Caller::system())
     });
-    assert_eq!(verified(&fixture), [false]);
+    assert_eq!(verified_flags(&fixture), [false]);
     fixture.patch(&path, json!({ "op": "add", "path": "nickName", "value": "Al" })).await;
     fixture.patch(&path, json!({ "op": "add", "path": "emails", "value": [{ "value": "c@x.example" }] })).await;
-    assert_eq!(verified(&fixture), [false, true]);
+    assert_eq!(verified_flags(&fixture), [false, true]);
     let body = json!({ "schemas": [USER], "userName": "alice", "emails": [{ "value": "B@x.example" }] });
     assert_eq!(fixture.call("PUT", &path, &body).await.status, 200);
-    assert_eq!(verified(&fixture), [false]);
+    assert_eq!(verified_flags(&fixture), [false]);
 }

@@ -198,41 +198,41 @@ fn error_schema() -> Value {
 }
 
 fn parameters() -> Value {
-    let query = |name: &str, schema: Value, text: &str| json!({ "name": name, "in": "query", "required": false, "schema": schema, "description": text });
-    let header = |name: &str, text: &str| {
+    let query_parameter = |name: &str, schema: Value, text: &str| json!({ "name": name, "in": "query", "required": false, "schema": schema, "description": text });
+    let header_parameter = |name: &str, text: &str| {
         json!({
             "name": name, "in": "header", "required": false, "schema": { "type": "string" }, "description": text,
         })
     };
     // A URI is limited to 8 KiB, and one character may take up to 12 bytes.
-    let text = |max_length: usize| json!({ "type": "string", "maxLength": max_length });
+    let string_schema = |max_length: usize| json!({ "type": "string", "maxLength": max_length });
     json!({
         "id": {
             "name": "id", "in": "path", "required": true, "schema": { "type": "string", "minLength": 1 },
             "description": "The resource's ID",
         },
-        "filter": query("filter", text(1024), "Filter expression (RFC 7644 §3.4.2.2); send longer filters to .search"),
-        "sortBy": query("sortBy", text(256), "The attribute to sort by"),
-        "sortOrder": query("sortOrder", json!({ "enum": ["ascending", "descending"] }), "The sort direction"),
-        "startIndex": query("startIndex", json!({ "type": "integer" }), "The 1-based index of the first result; smaller values are treated as 1"),
-        "count": query("count", json!({ "type": "integer" }), "The maximum number of results; values above 100 are treated as 100"),
-        "cursor": query("cursor", json!({ "type": "string", "pattern": "^[A-Za-z0-9_-]*$" }), "Empty for the first page, or a cursor from a previous response (RFC 9865)"),
-        "attributes": query("attributes", text(512), "Comma-separated attributes to return"),
-        "excludedAttributes": query("excludedAttributes", text(512), "Comma-separated attributes to omit"),
-        "ifMatch": header("If-Match", "Entity tags, one of which the resource must have, or *"),
-        "ifNoneMatch": header("If-None-Match", "Entity tags that the caller already has"),
-        "idempotencyKey": header("Idempotency-Key", "A request repeated with the same key within a day does not create a second resource"),
+        "filter": query_parameter("filter", string_schema(1024), "Filter expression (RFC 7644 §3.4.2.2); send longer filters to .search"),
+        "sortBy": query_parameter("sortBy", string_schema(256), "The attribute to sort by"),
+        "sortOrder": query_parameter("sortOrder", json!({ "enum": ["ascending", "descending"] }), "The sort direction"),
+        "startIndex": query_parameter("startIndex", json!({ "type": "integer" }), "The 1-based index of the first result; smaller values are treated as 1"),
+        "count": query_parameter("count", json!({ "type": "integer" }), "The maximum number of results; values above 100 are treated as 100"),
+        "cursor": query_parameter("cursor", json!({ "type": "string", "pattern": "^[A-Za-z0-9_-]*$" }), "Empty for the first page, or a cursor from a previous response (RFC 9865)"),
+        "attributes": query_parameter("attributes", string_schema(512), "Comma-separated attributes to return"),
+        "excludedAttributes": query_parameter("excludedAttributes", string_schema(512), "Comma-separated attributes to omit"),
+        "ifMatch": header_parameter("If-Match", "Entity tags, one of which the resource must have, or *"),
+        "ifNoneMatch": header_parameter("If-None-Match", "Entity tags that the caller already has"),
+        "idempotencyKey": header_parameter("Idempotency-Key", "A request repeated with the same key within a day does not create a second resource"),
     })
 }
 
 fn headers() -> Value {
-    let header = |text: &str| json!({ "schema": { "type": "string" }, "description": text });
+    let response_header = |text: &str| json!({ "schema": { "type": "string" }, "description": text });
     json!({
-        "ETag": header("The entity tag, which changes when the record or its memberships change"),
-        "Location": header("The resource's URI"),
-        "WWW-Authenticate": header("The challenge (RFC 6750)"),
-        "Retry-After": header("The number of seconds to wait before retrying"),
-        "Idempotency-Replayed": header("true if an earlier request created the resource"),
+        "ETag": response_header("The entity tag, which changes when the record or its memberships change"),
+        "Location": response_header("The resource's URI"),
+        "WWW-Authenticate": response_header("The challenge (RFC 6750)"),
+        "Retry-After": response_header("The number of seconds to wait before retrying"),
+        "Idempotency-Replayed": response_header("true if an earlier request created the resource"),
     })
 }
 

@@ -60,14 +60,14 @@ impl OperationBuilder {
     }
 
     fn build(mut self) -> Value {
-        let parameter = |name: &&str| json!({ "$ref": format!("#/components/parameters/{name}") });
-        let schema = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
+        let parameter_ref = |name: &&str| json!({ "$ref": format!("#/components/parameters/{name}") });
+        let schema_ref = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
         let mut responses = Map::new();
         for (status, name, headers) in self.responses {
             let mut response = json!({ "description": "Success" });
             if let (Some(name), Some(fields)) = (name, response.as_object_mut()) {
                 let media = if name == "OpenApi" { "application/json" } else { MEDIA_TYPE };
-                let body = if name == "OpenApi" { json!({ "type": "object" }) } else { schema(name) };
+                let body = if name == "OpenApi" { json!({ "type": "object" }) } else { schema_ref(name) };
                 fields.insert("content".into(), json!({ media: { "schema": body } }));
             }
             if let (false, Some(fields)) = (headers.is_empty(), response.as_object_mut()) {
@@ -89,11 +89,10 @@ impl OperationBuilder {
         });
         if let Some(fields) = out.as_object_mut() {
             if !self.parameters.is_empty() {
-                fields.insert("parameters".into(), self.parameters.iter().map(parameter).collect());
+                fields.insert("parameters".into(), self.parameters.iter().map(parameter_ref).collect());
             }
             if let Some(name) = self.body {
-                let content =
-                    json!({ MEDIA_TYPE: { "schema": schema(name) }, "application/json": { "schema": schema(name) } });
+                let content = json!({ MEDIA_TYPE: { "schema": schema_ref(name) }, "application/json": { "schema": schema_ref(name) } });
                 fields.insert("requestBody".into(), json!({ "required": true, "content": content }));
             }
             fields.insert("responses".into(), responses.into());
@@ -104,28 +103,28 @@ impl OperationBuilder {
 
 /// Builds the document's `paths` object.
 pub(super) fn paths() -> Value {
-    let document =
+    let document_operation =
         |id, summary, schema| OperationBuilder::new(id, summary).public().with_response(200, Some(schema), &[]).build();
-    let single_document = |id, summary| {
+    let document_by_id_operation = |id, summary| {
         let operation = OperationBuilder::new(id, summary).public().with_parameters(&["id"]);
         operation.with_response(200, Some("Document"), &[]).build()
     };
-    let search = |id, summary, list| {
+    let search_operation = |id, summary, list| {
         OperationBuilder::new(id, summary).with_body("SearchRequest").with_response(200, Some(list), &[]).build()
     };
     json!({
-        "/scim/v2/ServiceProviderConfig": { "get": document("getConfig", "Get the service provider configuration", "Document") },
-        "/scim/v2/Schemas": { "get": document("listSchemas", "List schemas", "DocumentList") },
-        "/scim/v2/Schemas/{id}": { "get": single_document("getSchema", "Get a schema by URN") },
-        "/scim/v2/ResourceTypes": { "get": document("listResourceTypes", "List resource types", "DocumentList") },
-        "/scim/v2/ResourceTypes/{id}": { "get": single_document("getResourceType", "Get a resource type by name") },
-        "/scim/v2/openapi.json": { "get": document("getOpenApi", "Get this OpenAPI document", "OpenApi") },
-        "/scim/v2/.search": { "post": search("search", "Search users and groups", "ResourceList") },
+        "/scim/v2/ServiceProviderConfig": { "get": document_operation("getConfig", "Get the service provider configuration", "Document") },
+        "/scim/v2/Schemas": { "get": document_operation("listSchemas", "List schemas", "DocumentList") },
+        "/scim/v2/Schemas/{id}": { "get": document_by_id_operation("getSchema", "Get a schema by URN") },
+        "/scim/v2/ResourceTypes": { "get": document_operation("listResourceTypes", "List resource types", "DocumentList") },
+        "/scim/v2/ResourceTypes/{id}": { "get": document_by_id_operation("getResourceType", "Get a resource type by name") },
+        "/scim/v2/openapi.json": { "get": document_operation("getOpenApi", "Get this OpenAPI document", "OpenApi") },
+        "/scim/v2/.search": { "post": search_operation("search", "Search users and groups", "ResourceList") },
         "/scim/v2/Users": collection_operations("User", "UserInput", "UserList"),
-        "/scim/v2/Users/.search": { "post": search("searchUsers", "Search users", "UserList") },
+        "/scim/v2/Users/.search": { "post": search_operation("searchUsers", "Search users", "UserList") },
         "/scim/v2/Users/{id}": resource_operations("User", "UserInput", &["id"]),
         "/scim/v2/Groups": collection_operations("Group", "GroupInput", "GroupList"),
-        "/scim/v2/Groups/.search": { "post": search("searchGroups", "Search groups", "GroupList") },
+        "/scim/v2/Groups/.search": { "post": search_operation("searchGroups", "Search groups", "GroupList") },
         "/scim/v2/Groups/{id}": resource_operations("Group", "GroupInput", &["id"]),
         "/scim/v2/Me": resource_operations("Me", "UserInput", &[]),
     })
@@ -156,7 +155,7 @@ fn resource_operations(name: &str, input: &'static str, path: &[&'static str]) -
         _ => (["getMe", "replaceMe", "patchMe", "deleteMe"], "User"),
     };
     let [read, replace, modify, delete] = ids;
-    let change = |id, summary, body| {
+    let update_operation = |id, summary, body| {
         OperationBuilder::new(id, summary)
             .with_parameters(path)
             .with_parameters(&PROJECTION_PARAMETERS)
@@ -174,8 +173,8 @@ fn resource_operations(name: &str, input: &'static str, path: &[&'static str]) -
             .with_response(200, Some(schema), &["ETag"])
             .with_response(304, None, &["ETag"])
             .build(),
-        "put": change(replace, "Replace all writable attributes of a resource", input),
-        "patch": change(modify, "Apply patch operations to a resource atomically", "PatchOp"),
+        "put": update_operation(replace, "Replace all writable attributes of a resource", input),
+        "patch": update_operation(modify, "Apply patch operations to a resource atomically", "PatchOp"),
         "delete": OperationBuilder::new(delete, "Delete a resource")
             .with_parameters(path)
             .with_parameters(&["ifMatch"])

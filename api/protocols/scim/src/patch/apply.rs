@@ -111,11 +111,11 @@ fn apply_to_multi_valued(
     if target.filter.is_none() && target.sub_attribute.is_none() {
         return apply_to_all_values(change, attribute, value, old);
     }
-    let selected = |value: &Value| match (&target.filter, value) {
+    let is_selected = |value: &Value| match (&target.filter, value) {
         (Some(filter), Value::Object(fields)) => filter.matches(fields),
         (filter, _) => filter.is_none(),
     };
-    let selection: Vec<bool> = old.iter().map(selected).collect();
+    let selection: Vec<bool> = old.iter().map(is_selected).collect();
     if !selection.contains(&true) {
         let new = build_implied_value(change, target, value).ok_or(PatchError::NoTarget(attribute.name))?;
         // Normalise the values from the filter like client input. They cannot name undeclared attributes.
@@ -181,8 +181,8 @@ fn apply_to_selected_value(
         (_, Some(sub)) => set_sub_attribute(&mut fields, sub, value.clone())?,
     }
     // Clearing a required sub-attribute removes the whole entry: a cleared phone number leaves no empty entry behind.
-    let cleared = |sub: &Attribute| sub.required && fields.get(sub.name).is_none_or(|value| value == "");
-    if target.sub_attribute.is_some_and(cleared) || is_blank(attribute, &Value::Object(fields.clone())) {
+    let is_cleared = |sub: &Attribute| sub.required && fields.get(sub.name).is_none_or(|value| value == "");
+    if target.sub_attribute.is_some_and(is_cleared) || is_blank(attribute, &Value::Object(fields.clone())) {
         return Ok(None);
     }
     Ok(Some(input::parse_value(attribute, Value::Object(fields))?))
@@ -228,11 +228,11 @@ fn apply_to_all_values(
 /// Parses a list of values in which any sub-attribute may be omitted.
 fn parse_partial_values(attribute: &'static Attribute, value: Value) -> Result<Vec<Value>, PatchError> {
     let Value::Array(values) = value else { return Err(PatchError::MissingValue(attribute.name)) };
-    let part = |value| match attribute.kind {
+    let parse_element = |value| match attribute.kind {
         AttributeType::Complex(_) => Ok(Value::Object(input::parse_sub_attributes(attribute, value)?)),
         _ => input::parse_value(attribute, value),
     };
-    Ok(values.into_iter().map(part).collect::<Result<_, InputError>>()?)
+    Ok(values.into_iter().map(parse_element).collect::<Result<_, InputError>>()?)
 }
 
 /// Returns whether `value` has every sub-attribute given in `partial`. An empty object matches nothing.
@@ -249,8 +249,8 @@ fn matches_partial(attribute: &Attribute, partial: &Value, value: &Value) -> boo
 /// `type`. Entries without `value` must be entirely equal.
 fn is_duplicate(attribute: &Attribute, new: &Value, old: &Value) -> bool {
     if new.get("value").is_some() && old.get("value").is_some() {
-        let same = |name: &str| has_same_sub_attribute(attribute, name, new, old);
-        same("value") && (new.get("type").is_none() || same("type"))
+        let is_same = |name: &str| has_same_sub_attribute(attribute, name, new, old);
+        is_same("value") && (new.get("type").is_none() || is_same("type"))
     } else {
         new == old
     }

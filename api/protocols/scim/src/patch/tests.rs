@@ -47,10 +47,10 @@ fn diff_after(operation: &Value) -> Result<Value, PatchError> {
 
 #[test]
 fn operations_follow_the_rfc() {
-    let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
-    let work_not_primary = || json!({ "value": "a@work.example", "type": "work", "primary": false });
-    let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
-    let new = || json!({ "value": "new@x.example", "primary": true });
+    let work_email = || json!({ "value": "a@work.example", "type": "work", "primary": true });
+    let secondary_work_email = || json!({ "value": "a@work.example", "type": "work", "primary": false });
+    let home_email = || json!({ "value": "a@home.example", "type": "home", "primary": false });
+    let new_email = || json!({ "value": "new@x.example", "primary": true });
     for (operation, expected) in [
         (json!({ "op": "add", "path": "nickName", "value": "Al" }), json!({ "nickName": "Al" })),
         (json!({ "op": "Replace", "path": "NICKNAME", "value": "Al" }), json!({ "nickName": "Al" })),
@@ -75,33 +75,33 @@ fn operations_follow_the_rfc() {
         (json!({ "op": "replace", "path": "name", "value": null }), json!({ "name": null })),
         (json!({ "op": "remove", "path": "nickName" }), json!({})),
         (
-            json!({ "op": "add", "path": "emails", "value": [new()] }),
-            json!({ "emails": [work_not_primary(), home(), new()] }),
+            json!({ "op": "add", "path": "emails", "value": [new_email()] }),
+            json!({ "emails": [secondary_work_email(), home_email(), new_email()] }),
         ),
-        (json!({ "op": "add", "path": "emails", "value": home() }), json!({})),
-        (json!({ "op": "replace", "path": "emails", "value": [new()] }), json!({ "emails": [new()] })),
+        (json!({ "op": "add", "path": "emails", "value": home_email() }), json!({})),
+        (json!({ "op": "replace", "path": "emails", "value": [new_email()] }), json!({ "emails": [new_email()] })),
         (json!({ "op": "replace", "path": "emails", "value": [] }), json!({ "emails": null })),
         (json!({ "op": "remove", "path": "emails" }), json!({ "emails": null })),
-        (json!({ "op": "remove", "path": "emails[type eq \"home\"]" }), json!({ "emails": [work()] })),
+        (json!({ "op": "remove", "path": "emails[type eq \"home\"]" }), json!({ "emails": [work_email()] })),
         (
             json!({ "op": "remove", "path": "emails", "value": [{ "value": "a@home.example", "type": "home" }] }),
-            json!({ "emails": [work()] }),
+            json!({ "emails": [work_email()] }),
         ),
         (
             json!({ "op": "remove", "path": "emails[type eq \"work\"].type" }),
-            json!({ "emails": [{ "value": "a@work.example", "primary": true }, home()] }),
+            json!({ "emails": [{ "value": "a@work.example", "primary": true }, home_email()] }),
         ),
         (
             json!({ "op": "replace", "path": "emails[type eq \"work\"].value", "value": "b@work.example" }),
-            json!({ "emails": [{ "value": "b@work.example", "type": "work", "primary": true }, home()] }),
+            json!({ "emails": [{ "value": "b@work.example", "type": "work", "primary": true }, home_email()] }),
         ),
         (
-            json!({ "op": "replace", "path": "emails[type eq \"home\"]", "value": new() }),
-            json!({ "emails": [work_not_primary(), new()] }),
+            json!({ "op": "replace", "path": "emails[type eq \"home\"]", "value": new_email() }),
+            json!({ "emails": [secondary_work_email(), new_email()] }),
         ),
         (
             json!({ "op": "add", "path": "emails[type eq \"home\"]", "value": { "primary": true } }),
-            json!({ "emails": [work_not_primary(), { "value": "a@home.example", "type": "home", "primary": true }] }),
+            json!({ "emails": [secondary_work_email(), { "value": "a@home.example", "type": "home", "primary": true }] }),
         ),
         (
             json!({ "op": "replace", "path": "emails.type", "value": "other" }),
@@ -135,40 +135,40 @@ fn operations_follow_the_rfc() {
 
 #[test]
 fn unambiguous_non_standard_operations_are_accepted() {
-    let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
-    let work_not_primary = || json!({ "value": "a@work.example", "type": "work", "primary": false });
-    let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
+    let work_email = || json!({ "value": "a@work.example", "type": "work", "primary": true });
+    let secondary_work_email = || json!({ "value": "a@work.example", "type": "work", "primary": false });
+    let home_email = || json!({ "value": "a@home.example", "type": "home", "primary": false });
     for (operation, expected) in [
         (json!({ "op": "Replace", "path": "active", "value": "False" }), json!({ "active": false })),
         (json!({ "op": "replace", "value": { "active": "FALSE" } }), json!({ "active": false })),
         (
             json!({ "op": "replace", "path": "emails[type eq \"home\"].primary", "value": "True" }),
-            json!({ "emails": [work_not_primary(), { "value": "a@home.example", "type": "home", "primary": true }] }),
+            json!({ "emails": [secondary_work_email(), { "value": "a@home.example", "type": "home", "primary": true }] }),
         ),
         (
             json!({ "op": "Add", "path": "emails[type eq \"Other\"].value", "value": "new@x.example" }),
-            json!({ "emails": [work(), home(), { "type": "Other", "value": "new@x.example" }] }),
+            json!({ "emails": [work_email(), home_email(), { "type": "Other", "value": "new@x.example" }] }),
         ),
         (
             json!({ "op": "add", "path": "emails[type eq \"other\" and primary eq true]", "value": { "value": "o@x.example" } }),
-            json!({ "emails": [work_not_primary(), home(), { "type": "other", "primary": true, "value": "o@x.example" }] }),
+            json!({ "emails": [secondary_work_email(), home_email(), { "type": "other", "primary": true, "value": "o@x.example" }] }),
         ),
         (
             json!({ "op": "add", "value": { "emails[type eq \"home\"].value": "b@home.example", "name.givenName": "B" } }),
             json!({
-                "emails": [work(), { "value": "b@home.example", "type": "home", "primary": false }],
+                "emails": [work_email(), { "value": "b@home.example", "type": "home", "primary": false }],
                 "name": { "givenName": "B", "familyName": "Liddell" },
             }),
         ),
         (
             json!({ "op": "add", "path": "emails", "value": [{ "value": "A@Home.example", "type": "Home" }] }),
-            json!({ "emails": [work(), { "value": "A@Home.example", "type": "Home", "primary": false }] }),
+            json!({ "emails": [work_email(), { "value": "A@Home.example", "type": "Home", "primary": false }] }),
         ),
         (json!({ "op": "add", "path": "emails", "value": [{ "value": "a@home.example" }] }), json!({})),
-        (json!({ "op": "remove", "path": "emails[type eq \"work\"].value" }), json!({ "emails": [home()] })),
+        (json!({ "op": "remove", "path": "emails[type eq \"work\"].value" }), json!({ "emails": [home_email()] })),
         (
             json!({ "op": "replace", "path": "emails[primary eq \"True\"].value", "value": "" }),
-            json!({ "emails": [home()] }),
+            json!({ "emails": [home_email()] }),
         ),
         (json!({ "op": "add", "path": "phoneNumbers[type eq \"fax\"].value", "value": "" }), json!({})),
         (json!({ "op": "add", "path": "phoneNumbers", "value": [{ "type": "fax", "value": "" }] }), json!({})),
@@ -185,17 +185,17 @@ fn unambiguous_non_standard_operations_are_accepted() {
 /// A removal by value removes the entries that match every sub-attribute sent.
 #[test]
 fn values_are_removed_by_partial_match() {
-    let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
-    let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
-    let removal = |value: Value| diff_after(&json!({ "op": "remove", "path": "emails", "value": value }));
+    let work_email = || json!({ "value": "a@work.example", "type": "work", "primary": true });
+    let home_email = || json!({ "value": "a@home.example", "type": "home", "primary": false });
+    let remove_emails = |value: Value| diff_after(&json!({ "op": "remove", "path": "emails", "value": value }));
     for (to_remove, remaining) in [
-        (json!([{ "value": "a@home.example" }]), json!([work()])),
-        (json!([{ "value": "A@HOME.example", "type": "home", "primary": "False" }]), json!([work()])),
-        (json!({ "type": "work" }), json!([home()])),
-        (json!("a@home.example"), json!([work()])),
+        (json!([{ "value": "a@home.example" }]), json!([work_email()])),
+        (json!([{ "value": "A@HOME.example", "type": "home", "primary": "False" }]), json!([work_email()])),
+        (json!({ "type": "work" }), json!([home_email()])),
+        (json!("a@home.example"), json!([work_email()])),
         (json!([{ "value": "a@home.example" }, { "value": "a@work.example" }]), Value::Null),
     ] {
-        assert_eq!(removal(to_remove.clone()), Ok(json!({ "emails": remaining })), "{to_remove}");
+        assert_eq!(remove_emails(to_remove.clone()), Ok(json!({ "emails": remaining })), "{to_remove}");
     }
     for none in [
         json!([{ "value": "b@home.example" }]),
@@ -204,7 +204,7 @@ fn values_are_removed_by_partial_match() {
         json!([{}]),
         json!([]),
     ] {
-        assert_eq!(removal(none.clone()), Err(PatchError::NoTarget("emails")), "{none}");
+        assert_eq!(remove_emails(none.clone()), Err(PatchError::NoTarget("emails")), "{none}");
     }
 }
 

@@ -95,12 +95,12 @@ fn parse_name(resource: &Map<String, Value>) -> NameParts {
 }
 
 fn parse_enterprise(fields: &Map<String, Value>) -> EnterpriseAttributes {
-    let manager = |name: &str| {
+    let manager_field = |name: &str| {
         let manager = fields.get("manager").and_then(Value::as_object);
         manager.map(|manager| get_string(manager, name)).unwrap_or_default()
     };
-    let id = manager("value");
-    let reference = manager("$ref");
+    let id = manager_field("value");
+    let reference = manager_field("$ref");
     EnterpriseAttributes {
         employee_number: get_string(fields, "employeeNumber"),
         cost_center: get_string(fields, "costCenter"),
@@ -109,7 +109,7 @@ fn parse_enterprise(fields: &Map<String, Value>) -> EnterpriseAttributes {
         department: get_string(fields, "department"),
         // If `value` is missing, take the ID from the end of the URI in `$ref`.
         manager: if id.is_empty() { reference.rsplit('/').next().unwrap_or_default().to_owned() } else { id },
-        manager_name: manager("displayName"),
+        manager_name: manager_field("displayName"),
     }
 }
 

@@ -61,8 +61,8 @@ pub(super) fn effective_caller(tx: &Tx<'_>, call: &ScimCall, access: UserAccess)
 /// back.
 fn keep_unverified_emails(mut patch: UserPatch, before: &User) -> UserPatch {
     let was_unverified = |email: &Email| {
-        let same = |old: &&Email| fold::email(&old.value) == fold::email(&email.value);
-        before.emails.iter().find(same).is_some_and(|old| !old.verified)
+        let has_same_address = |old: &&Email| fold::email(&old.value) == fold::email(&email.value);
+        before.emails.iter().find(has_same_address).is_some_and(|old| !old.verified)
     };
     for email in patch.emails.iter_mut().flatten() {
         email.verified = !was_unverified(email);

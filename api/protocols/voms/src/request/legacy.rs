@@ -11,12 +11,12 @@ pub(super) const DEFAULT_DIALECT: Dialect = Dialect::Xml { base64: Base64Alphabe
 pub(super) fn parse(document: &[u8]) -> Result<AttributeRequest, RequestParseError> {
     let elements = xml::parse(document).map_err(|error| RequestParseError::bad_request(DEFAULT_DIALECT, error))?;
     let children = |name: &'static str| elements.iter().filter(move |item| item.depth == 1 && item.name == name);
-    let has = |name| children(name).next().is_some();
-    let base64 = if has("base64") { Base64Alphabet::Standard } else { Base64Alphabet::Voms };
-    let dialect = Dialect::Xml { base64, warnings: has("version") };
+    let has_child = |name| children(name).next().is_some();
+    let base64 = if has_child("base64") { Base64Alphabet::Standard } else { Base64Alphabet::Voms };
+    let dialect = Dialect::Xml { base64, warnings: has_child("version") };
     let mut request = AttributeRequest::empty(dialect);
     let reject = |error: String| RequestParseError::bad_request(dialect, error);
-    if elements.first().is_none_or(|root| root.name != "voms") || !has("command") {
+    if elements.first().is_none_or(|root| root.name != "voms") || !has_child("command") {
         return Err(reject("the request has no <voms> with a <command>".to_owned()));
     }
     for item in children("command") {

@@ -22,8 +22,8 @@ pub(super) fn vo_from_path(path: &str) -> Option<&str> {
 
 pub(super) fn parse(head: &RequestHead, vo: &str, body: &[u8]) -> Result<ListMembersRequest, String> {
     let (method, group) = if head.method == "GET" {
-        let value = |name| head.query.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
-        (value("method").unwrap_or_default(), value("container"))
+        let query_param = |name| head.query.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
+        (query_param("method").unwrap_or_default(), query_param("container"))
     } else {
         let elements = xml::parse(body)?;
         let in_body = elements.iter().skip_while(|element| element.depth != 1 || element.name != "Body").skip(1);

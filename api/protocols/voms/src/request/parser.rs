@@ -81,12 +81,12 @@ impl RequestParser {
 
     /// Detects the protocol from the first bytes.
     fn detect_protocol(&mut self) -> Result<(), RequestParseError> {
-        let spaces = |bytes: &[u8]| bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count();
-        let mut skipped = spaces(&self.bytes);
+        let count_whitespace = |bytes: &[u8]| bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count();
+        let mut skipped = count_whitespace(&self.bytes);
         // C++ clients begin with the byte that meant "no delegation" in GSI.
         if self.bytes.get(skipped) == Some(&b'0') {
             skipped += 1;
-            skipped += spaces(self.bytes.get(skipped..).unwrap_or_default());
+            skipped += count_whitespace(self.bytes.get(skipped..).unwrap_or_default());
         }
         let rest = self.bytes.get(skipped..).unwrap_or_default();
         if rest.starts_with(UTF8_BOM) {

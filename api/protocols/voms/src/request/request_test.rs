@@ -165,19 +165,19 @@ fn invalid_requests_are_rejected_with_the_cause() {
     let many = "/a,".repeat(10_000);
     let hundred = "/a,".repeat(101);
     let long = format!("/generate-ac?targets={}", "a".repeat(5000));
-    let query = |fqans: &str| http_get(&format!("/generate-ac?fqans={fqans}"));
+    let fqans_request = |fqans: &str| http_get(&format!("/generate-ac?fqans={fqans}"));
     for (bytes, reason) in [
-        (query("/lab/%22x%22"), "\"/lab/\"x\"\" is not an FQAN"),
-        (query("<b>/lab</b>"), "is not an FQAN"),
-        (query("/lab/*"), "is not an FQAN"),
-        (query("lab"), "is not an FQAN"),
-        (query("/lab/Role="), "is not an FQAN"),
-        (query("/lab/Role=a/Role=b"), "is not an FQAN"),
-        (query("/lab/Role=a/Capability=x"), "is not an FQAN"),
-        (query(&format!("/{}", "a".repeat(255))), "is not an FQAN"),
-        (query(&hundred), "more than 100 groups"),
-        (query(&many), "more than 16384 bytes"),
-        (query(&"/a,".repeat(1400)), "fqans has 4200 bytes"),
+        (fqans_request("/lab/%22x%22"), "\"/lab/\"x\"\" is not an FQAN"),
+        (fqans_request("<b>/lab</b>"), "is not an FQAN"),
+        (fqans_request("/lab/*"), "is not an FQAN"),
+        (fqans_request("lab"), "is not an FQAN"),
+        (fqans_request("/lab/Role="), "is not an FQAN"),
+        (fqans_request("/lab/Role=a/Role=b"), "is not an FQAN"),
+        (fqans_request("/lab/Role=a/Capability=x"), "is not an FQAN"),
+        (fqans_request(&format!("/{}", "a".repeat(255))), "is not an FQAN"),
+        (fqans_request(&hundred), "more than 100 groups"),
+        (fqans_request(&many), "more than 16384 bytes"),
+        (fqans_request(&"/a,".repeat(1400)), "fqans has 4200 bytes"),
         (http_get(&long), "targets has 5000 bytes"),
         (http_get("/generate-ac?targets=https://se.lab.example"), "is not a valid host name"),
         (http_get("/generate-ac?fqans=%ff"), "not UTF-8"),
@@ -201,13 +201,14 @@ fn invalid_requests_are_rejected_with_the_cause() {
 
 #[test]
 fn invalid_xml_is_rejected_in_the_legacy_protocol() {
-    let request = |inside: &str| format!("<voms>{inside}<base64>1</base64><version>4</version></voms>").into_bytes();
+    let xml_request =
+        |inside: &str| format!("<voms>{inside}<base64>1</base64><version>4</version></voms>").into_bytes();
     let utf16: Vec<u8> = "<voms>".encode_utf16().flat_map(u16::to_le_bytes).collect();
     for (bytes, reason) in [
-        (request(""), "no <voms> with a <command>"),
-        (request("<command>X</command>"), "\"X\" is unknown"),
-        (request("<command>Glab</command>"), "is not an FQAN"),
-        (request("<command>&lab;</command>"), "the entity &lab;"),
+        (xml_request(""), "no <voms> with a <command>"),
+        (xml_request("<command>X</command>"), "\"X\" is unknown"),
+        (xml_request("<command>Glab</command>"), "is not an FQAN"),
+        (xml_request("<command>&lab;</command>"), "the entity &lab;"),
         (b"<!DOCTYPE voms><voms><command>A</command></voms>".to_vec(), "document type"),
         (b"<?xml version=\"1.0\" encoding=\"UTF-7\"?><voms><command>A</command></voms>".to_vec(), "utf-7"),
         (b"<voms><command>A</commands></voms>".to_vec(), "malformed"),
@@ -227,7 +228,7 @@ fn invalid_xml_is_rejected_in_the_legacy_protocol() {
 #[test]
 fn members_can_be_requested_by_soap_and_by_get() {
     let path = "/voms/test.vo/services/VOMSCompatibility";
-    let soap = |call: &str| {
+    let soap_request = |call: &str| {
         let body = format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?><soap:Envelope xmlns:soap=\"http://schemas.xmlsoap.org/soap/envelope/\">\
              <soap:Header/><soap:Body>{call}</soap:Body></soap:Envelope>"
@@ -235,22 +236,25 @@ fn members_can_be_requested_by_soap_and_by_get() {
         format!("POST {path} HTTP/1.1\r\nSOAPAction: \"#x\"\r\nContent-Length: {}\r\n\r\n{body}", body.len())
             .into_bytes()
     };
-    let members = |group: Option<&str>| {
+    let members_request = |group: Option<&str>| {
         Ok(VomsRequest::Members(ListMembersRequest { vo: "test.vo".to_owned(), group: group.map(str::to_owned) }))
     };
     let group = "<getGridmapUsers><c-gensym3 xsi:type=\"xsd:string\">/test.vo/a</c-gensym3></getGridmapUsers>";
     for (bytes, expected) in [
-        (sample("soap_request_nordugridmap.bin"), members(None)),
-        (soap("<getGridmapUsers xsi:nil=\"true\"/>"), members(None)),
-        (soap(group), members(Some("/test.vo/a"))),
-        (http_get(&format!("{path}?method=getGridmapUsers")), members(None)),
-        (http_get(&format!("{path}?method=getGridmapUsers&container=%2Ftest.vo%2Fa")), members(Some("/test.vo/a"))),
+        (sample("soap_request_nordugridmap.bin"), members_request(None)),
+        (soap_request("<getGridmapUsers xsi:nil=\"true\"/>"), members_request(None)),
+        (soap_request(group), members_request(Some("/test.vo/a"))),
+        (http_get(&format!("{path}?method=getGridmapUsers")), members_request(None)),
+        (
+            http_get(&format!("{path}?method=getGridmapUsers&container=%2Ftest.vo%2Fa")),
+            members_request(Some("/test.vo/a")),
+        ),
     ] {
         assert_eq!(parse_in_chunks(&bytes, 100), expected);
     }
     for (bytes, reason) in [
-        (soap("<getVersion/>"), "\"getVersion\" is not supported"),
-        (soap(""), "\"\" is not supported"),
+        (soap_request("<getVersion/>"), "\"getVersion\" is not supported"),
+        (soap_request(""), "\"\" is not supported"),
         (http_get(path), "\"\" is not supported"),
         (format!("POST {path} HTTP/1.1\r\nContent-Length: 70000\r\n\r\n").into_bytes(), "more than 65536"),
     ] {

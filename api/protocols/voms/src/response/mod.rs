@@ -17,15 +17,15 @@ const XML_PROLOG: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 #[must_use]
 pub fn render_certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[VomsWarning]) -> Vec<u8> {
     let Dialect::Xml { base64: alphabet, warnings: with_warnings } = dialect else {
-        let warning = |item: &VomsWarning| format!("<warning>WARNING: {} : {item}</warning>", escape_xml(vo));
-        let warnings: String = warnings.iter().map(warning).collect();
+        let render_warning = |item: &VomsWarning| format!("<warning>WARNING: {} : {item}</warning>", escape_xml(vo));
+        let warnings: String = warnings.iter().map(render_warning).collect();
         return render_http(
             "200 OK",
             &format!("{XML_PROLOG}<voms><ac>{}</ac>{warnings}</voms>", encode_base64(der, Base64Alphabet::Standard)),
         );
     };
-    let item = |item: &VomsWarning| render_item(item.number(), &format!("{vo}: {item}"));
-    let items: String = warnings.iter().filter(|_| with_warnings).map(item).collect();
+    let render_warning_item = |item: &VomsWarning| render_item(item.number(), &format!("{vo}: {item}"));
+    let items: String = warnings.iter().filter(|_| with_warnings).map(render_warning_item).collect();
     let error = if items.is_empty() { items } else { format!("<error>{items}</error>") };
     format!("{LEGACY_PROLOG}{error}<ac>{}</ac></vomsans>", encode_base64(der, alphabet)).into_bytes()
 }
@@ -42,15 +42,15 @@ pub fn render_fqan_list(alphabet: Base64Alphabet, fqans: &[String]) -> Vec<u8> {
 pub fn render_error(dialect: Dialect, failure: &VomsError) -> Vec<u8> {
     let reason = failure.code;
     let message = &failure.message;
-    let legacy = |alphabet| {
+    let render_legacy = |alphabet| {
         // Legacy clients read the error only if there is a placeholder instead of the certificate.
         let item = render_item(reason.number(), message);
         let placeholder = encode_base64(b"A", alphabet);
         format!("{LEGACY_PROLOG}<error>{item}</error><ac>{placeholder}</ac></vomsans>")
     };
     match dialect {
-        Dialect::Xml { base64, .. } => legacy(base64).into_bytes(),
-        Dialect::RestForCpp => render_http("200 OK", &legacy(Base64Alphabet::Standard)),
+        Dialect::Xml { base64, .. } => render_legacy(base64).into_bytes(),
+        Dialect::RestForCpp => render_http("200 OK", &render_legacy(Base64Alphabet::Standard)),
         Dialect::Rest => {
             let code = reason.name();
             let message = escape_xml(message);

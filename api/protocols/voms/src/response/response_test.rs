@@ -19,7 +19,7 @@ fn decode_base64(text: &str, alphabet: Base64Alphabet) -> Vec<u8> {
     let text: String = match alphabet {
         Base64Alphabet::Standard => text.replace('\n', ""),
         Base64Alphabet::Voms => {
-            let other_case =
+            let swap_case =
                 |c: char| if c.is_ascii_lowercase() { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() };
             text.chars()
                 .map(|c| {
@@ -28,7 +28,7 @@ fn decode_base64(text: &str, alphabet: Base64Alphabet) -> Vec<u8> {
                     } else if c == ']' {
                         '/'
                     } else {
-                        other_case(c)
+                        swap_case(c)
                     }
                 })
                 .collect()
@@ -62,24 +62,25 @@ fn legacy_responses_match_the_c_server() {
 #[test]
 fn warnings_accompany_a_certificate() {
     let warnings = [VomsWarning::LifetimeShortened(21_600), VomsWarning::OrderNotSatisfied];
-    let text = |dialect| String::from_utf8(render_certificate(dialect, "lab", b"AC", &warnings)).unwrap();
+    let render_response = |dialect| String::from_utf8(render_certificate(dialect, "lab", b"AC", &warnings)).unwrap();
     let sentence = "The validity of this VOMS AC in your proxy is shortened to 21600 seconds, which is the maximum allowed by this VOMS server configuration.";
     let body = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<voms><ac>QUM=\n</ac><warning>WARNING: lab : {sentence}</warning>\
          <warning>WARNING: lab : The requested order could not be satisfied.</warning></voms>"
     );
     for dialect in [Dialect::Rest, Dialect::RestForCpp] {
-        let response = text(dialect);
+        let response = render_response(dialect);
         let (head, actual_body) = response.split_once("\r\n\r\n").unwrap();
         assert!(head.starts_with("HTTP/1.1 200 OK\r\n") && head.contains("\r\nConnection: close"), "{head}");
         assert!(head.contains(&format!("\r\nContent-Length: {}\r\n", body.len())), "{head}");
         assert_eq!(actual_body, body);
     }
     assert!(
-        text(STANDARD).contains(&format!("<error><item><number>2</number><message>lab: {sentence}</message></item>"))
+        render_response(STANDARD)
+            .contains(&format!("<error><item><number>2</number><message>lab: {sentence}</message></item>"))
     );
     // ARC sends no version, and mistakes a warning for an error.
-    let arc = text(Dialect::Xml { base64: Base64Alphabet::Voms, warnings: false });
+    let arc = render_response(Dialect::Xml { base64: Base64Alphabet::Voms, warnings: false });
     assert!(!arc.contains("error") && arc.ends_with("<ac>qum</ac></vomsans>"), "{arc}");
 }
 

@@ -124,11 +124,11 @@ pub(super) fn split_dn(dn: &str) -> Vec<String> {
     let mut parts = Vec::new();
     let mut part = Vec::new();
     let mut rest = dn.as_bytes();
-    let digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
+    let hex_digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
     loop {
         rest = match rest {
-            [b'\\', high, low, rest @ ..] if digit(high).and(digit(low)).is_some() => {
-                part.extend(digit(high).zip(digit(low)).map(|(high, low)| high * 16 + low));
+            [b'\\', high, low, rest @ ..] if hex_digit(high).and(hex_digit(low)).is_some() => {
+                part.extend(hex_digit(high).zip(hex_digit(low)).map(|(high, low)| high * 16 + low));
                 rest
             }
             [b',', rest @ ..] => {

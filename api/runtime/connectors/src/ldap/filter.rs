@@ -29,8 +29,8 @@ pub(super) fn equality(name: &str, value: &str) -> String {
 pub(super) fn decoded_equality(name: &str, value: &str) -> String {
     let guid =
         Uuid::parse_str(value).ok().filter(|_| name.eq_ignore_ascii_case(GUID)).map(|guid| guid.to_bytes_le().to_vec());
-    let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
-    let bytes = guid.or_else(|| value.strip_prefix(BINARY_PREFIX)?.as_bytes().chunks(2).map(byte).collect());
+    let parse_hex_byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
+    let bytes = guid.or_else(|| value.strip_prefix(BINARY_PREFIX)?.as_bytes().chunks(2).map(parse_hex_byte).collect());
     format!("({name}={})", escape(bytes.as_deref().unwrap_or(value.as_bytes())))
 }
 

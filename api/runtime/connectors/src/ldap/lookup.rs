@@ -83,8 +83,8 @@ pub(crate) fn to_source_attributes(
     mut groups: Vec<String>,
     now_ms: u64,
 ) -> SourceAttributes {
-    let name = |dn: &String| Some(split_dn(dn).first()?.split_once('=')?.1.to_owned());
-    groups.extend(entry.values(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
+    let first_rdn_value = |dn: &String| Some(split_dn(dn).first()?.split_once('=')?.1.to_owned());
+    groups.extend(entry.values(source.text(setting::GROUPS_FROM)).iter().filter_map(first_rdn_value));
     let disabled = source.is_on(setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
     SourceAttributes { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
 }
@@ -95,9 +95,9 @@ async fn find_entry(
     key: &LookupKey,
 ) -> Result<Option<LdapEntry>, ConnectorError> {
     let source = connector.source();
-    let logins = || source.items(setting::LOGIN_ATTRIBUTES);
+    let login_attributes = || source.items(setting::LOGIN_ATTRIBUTES);
     let alternatives: Vec<String> = match key {
-        LookupKey::Login(login) => logins().map(|name| equality(name, login)).collect(),
+        LookupKey::Login(login) => login_attributes().map(|name| equality(name, login)).collect(),
         LookupKey::ExternalId(id) => vec![decoded_equality(source.text(setting::ID_FROM), id)],
     };
     let filter = and_any(source.text(setting::FILTER), alternatives);
@@ -109,7 +109,7 @@ async fn find_entry(
         // Servers ignore spaces and other differences, and each such spelling would get its own count of wrong
         // passwords.
         let is_match = |value: &String| fold::user_name(value) == fold::user_name(login);
-        found.retain(|entry| logins().any(|name| entry.values(name).iter().any(is_match)));
+        found.retain(|entry| login_attributes().any(|name| entry.values(name).iter().any(is_match)));
     }
     if found.len() > 1 {
         tracing::warn!(manager = %source.id, "several directory entries have the same name or ID, so none of them is used");

@@ -28,7 +28,7 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
         return entity_configuration::parse_client_key(source)?.sign("JWT", claims);
     }
     let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(setting::PRIVATE_KEY).as_bytes()).ok()?;
-    let input = |alg: &str| {
+    let signing_input = |alg: &str| {
         let mut header = Map::from_iter([("alg".to_owned(), alg.into())]);
         header.extend(
             Some(source.text(setting::KEY_ID)).filter(|id| !id.is_empty()).map(|id| ("kid".to_owned(), id.into())),
@@ -38,13 +38,13 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
             .join(".")
     };
     let (input, signature) = if let Ok(key) = RsaKeyPair::from_pkcs8(der.secret_pkcs8_der()) {
-        let input = input("RS256");
+        let input = signing_input("RS256");
         let mut signature = vec![0; key.public_modulus_len()];
         key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), input.as_bytes(), &mut signature).ok()?;
         (input, signature)
     } else {
         let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der.secret_pkcs8_der()).ok()?;
-        let input = input("ES256");
+        let input = signing_input("ES256");
         let signature = key.sign(&SystemRandom::new(), input.as_bytes()).ok()?.as_ref().to_vec();
         (input, signature)
     };

@@ -107,10 +107,10 @@ impl SourceConnector {
     /// # Errors
     /// When there is no metadata: none was ever fetched, or its trust chain has expired.
     pub async fn metadata(&self) -> Result<Arc<ProviderMetadata>, ConnectorError> {
-        let cached = || self.discovery.cached.lock().clone();
-        if cached().is_due() {
+        let read_cache = || self.discovery.cached.lock().clone();
+        if read_cache().is_due() {
             let _asking = self.discovery.fetch_lock.lock().await;
-            if cached().is_due() {
+            if read_cache().is_due() {
                 let fetched = self
                     .discover()
                     .await
@@ -118,11 +118,11 @@ impl SourceConnector {
                     .ok()
                     .map(Arc::new);
                 let last_attempt = Some((Instant::now(), fetched.is_some()));
-                let metadata = fetched.or(cached().metadata);
+                let metadata = fetched.or(read_cache().metadata);
                 *self.discovery.cached.lock() = CachedMetadata { metadata, last_attempt };
             }
         }
-        cached().metadata.filter(|metadata| !has_expired(metadata)).ok_or(ConnectorError::BackingOff)
+        read_cache().metadata.filter(|metadata| !has_expired(metadata)).ok_or(ConnectorError::BackingOff)
     }
 
     /// Returns whether the last request to the provider failed. Never waits: if that was long ago, the provider is

@@ -132,10 +132,10 @@ impl<'a> SyncWriter<'a> {
     }
 
     fn prepare(&self, user: MappedUser) -> Result<PreparedUser, ConnectorError> {
-        let resolved = |paths: &Vec<GroupPath>| {
+        let resolve_groups = |paths: &Vec<GroupPath>| {
             paths.iter().filter_map(|path| self.resolved_groups.get(path)?.clone()).collect::<Vec<_>>()
         };
-        let mut groups = user.groups.as_ref().map(resolved);
+        let mut groups = user.groups.as_ref().map(resolve_groups);
         let is_uncreated = |group: &ResolvedGroup| self.report.dry_run && group.is_new;
         let joins_new_group = groups.iter().flatten().any(is_uncreated);
         if let Some(groups) = &mut groups {

@@ -57,9 +57,9 @@ pub(super) fn extract_token<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) 
 
 /// Validates the `b64token` syntax of RFC 6750 §2.1.
 fn validate_syntax(token: &str) -> Result<&str, BearerError> {
-    let allowed =
+    let is_token_char =
         |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b'+' | b'/' | b'=');
-    if !token.is_empty() && token.bytes().all(allowed) { Ok(token) } else { Err(BearerError::Malformed) }
+    if !token.is_empty() && token.bytes().all(is_token_char) { Ok(token) } else { Err(BearerError::Malformed) }
 }
 
 #[cfg(test)]

@@ -50,10 +50,10 @@ fn parse_certificate(value: &[u8]) -> Result<CertificateDer<'static>, &'static s
 fn percent_decode(value: &[u8]) -> Result<String, &'static str> {
     let mut out = Vec::with_capacity(value.len());
     let mut bytes = value.iter();
-    let digit = |byte: Option<&u8>| byte.and_then(|byte| char::from(*byte).to_digit(16));
+    let hex_digit = |byte: Option<&u8>| byte.and_then(|byte| char::from(*byte).to_digit(16));
     while let Some(byte) = bytes.next() {
         let byte = if *byte == b'%' {
-            let (Some(high), Some(low)) = (digit(bytes.next()), digit(bytes.next())) else {
+            let (Some(high), Some(low)) = (hex_digit(bytes.next()), hex_digit(bytes.next())) else {
                 return Err("the value contains an invalid percent escape");
             };
             u8::try_from(high * 16 + low).map_err(|_| "the value contains an invalid percent escape")?

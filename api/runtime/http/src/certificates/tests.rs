@@ -36,19 +36,23 @@ fn percent_encode(text: &str) -> String {
 fn forwarded_certificate_is_parsed_only_in_supported_encodings() {
     let body = BASE64_STANDARD.encode(DER);
     let (one, two) = body.split_at(32);
-    let pem = |between: &str| {
+    let build_pem = |between: &str| {
         format!("-----BEGIN CERTIFICATE-----{between}{one}{between}{two}{between}-----END CERTIFICATE-----")
     };
-    for good in
-        [percent_encode(&format!("{}\n", pem("\n"))), percent_encode(&pem("\r\n")), pem("\t"), pem(" "), body.clone()]
-    {
+    for good in [
+        percent_encode(&format!("{}\n", build_pem("\n"))),
+        percent_encode(&build_pem("\r\n")),
+        build_pem("\t"),
+        build_pem(" "),
+        body.clone(),
+    ] {
         assert_eq!(parse_forwarded(&[&good]), Ok(vec![DER.to_vec()]), "{good}");
     }
     for none in [&[][..], &[""], &[" "]] {
         assert_eq!(parse_forwarded(none), Ok(vec![]), "{none:?}");
     }
-    let once = percent_encode(&pem("\n"));
-    let two = format!("{}{}", pem(" "), pem(" "));
+    let once = percent_encode(&build_pem("\n"));
+    let two = format!("{}{}", build_pem(" "), build_pem(" "));
     for bad in [
         &[once.as_str(), once.as_str()][..],
         &[once.as_str(), ""],
@@ -87,14 +91,14 @@ fn login_host_must_be_a_host_of_the_realm() {
         hosts: ["iam.example", "iam.example:8444", "[::1]:8443", "[::1]:8444", "other.example"].map(Into::into).into(),
         ..Realm::default()
     };
-    let at = |port, host: &str| {
+    let login_host_for = |port, host: &str| {
         let login_host = ClientCertificates::new(validator(), port).login_host(&realm, &HostName::parse(host).unwrap());
         login_host.map(|login_host| login_host.as_str().to_owned())
     };
-    assert_eq!(at(Some(8444), "iam.example").as_deref(), Some("iam.example:8444"));
-    assert_eq!(at(Some(8444), "iam.example:8444").as_deref(), Some("iam.example:8444"));
-    assert_eq!(at(Some(8444), "[::1]:8443").as_deref(), Some("[::1]:8444"));
-    assert_eq!(at(Some(8444), "other.example"), None);
-    assert_eq!(at(Some(443), "iam.example:8444").as_deref(), Some("iam.example"));
-    assert_eq!(at(None, "other.example").as_deref(), Some("other.example"));
+    assert_eq!(login_host_for(Some(8444), "iam.example").as_deref(), Some("iam.example:8444"));
+    assert_eq!(login_host_for(Some(8444), "iam.example:8444").as_deref(), Some("iam.example:8444"));
+    assert_eq!(login_host_for(Some(8444), "[::1]:8443").as_deref(), Some("[::1]:8444"));
+    assert_eq!(login_host_for(Some(8444), "other.example"), None);
+    assert_eq!(login_host_for(Some(443), "iam.example:8444").as_deref(), Some("iam.example"));
+    assert_eq!(login_host_for(None, "other.example").as_deref(), Some("other.example"));
 }

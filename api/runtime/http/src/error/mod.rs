@@ -163,9 +163,9 @@ impl HttpRequestError {
 /// Converts `text` to a valid error description (RFC 6749 §5.2): printable ASCII without `"` and `\`, of limited
 /// length.
 pub(crate) fn sanitize_description(text: &str) -> String {
-    let printable = |c: char| if matches!(c, ' '..='!' | '#'..='[' | ']'..='~') { c } else { '?' };
-    let quoted = |c: char| if c == '"' { '\'' } else { c };
-    text.chars().take(MAX_DESCRIPTION).map(quoted).map(printable).collect()
+    let to_printable = |c: char| if matches!(c, ' '..='!' | '#'..='[' | ']'..='~') { c } else { '?' };
+    let replace_quote = |c: char| if c == '"' { '\'' } else { c };
+    text.chars().take(MAX_DESCRIPTION).map(replace_quote).map(to_printable).collect()
 }
 
 #[cfg(test)]

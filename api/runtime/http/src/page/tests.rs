@@ -29,8 +29,8 @@ async fn show(services: Services, WithPath(call, path): WithPath<PageCall, NameP
         }
         None => "anonymous".to_owned(),
     };
-    let parameter = |form: &crate::Form| form.get("x").unwrap_or_default().to_owned();
-    format!("{user_name}|{}|{}|{}", path.name, parameter(&call.query), parameter(&call.form))
+    let read_x_param = |form: &crate::Form| form.get("x").unwrap_or_default().to_owned();
+    format!("{user_name}|{}|{}|{}", path.name, read_x_param(&call.query), read_x_param(&call.form))
 }
 
 async fn submit(_: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> String {

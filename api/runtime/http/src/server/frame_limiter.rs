@@ -155,8 +155,9 @@ mod tests {
     use super::*;
 
     fn frames(kinds: &[u8], payload: u8) -> Vec<u8> {
-        let frame = |kind: &u8| [vec![0, 0, payload, *kind, 0, 0, 0, 0, 1], vec![0xff; usize::from(payload)]].concat();
-        kinds.iter().flat_map(frame).collect()
+        let build_frame =
+            |kind: &u8| [vec![0, 0, payload, *kind, 0, 0, 0, 0, 1], vec![0xff; usize::from(payload)]].concat();
+        kinds.iter().flat_map(build_frame).collect()
     }
 
     /// Returns how many bytes are admitted when they are fed in chunks of this size.

@@ -96,7 +96,7 @@ async fn untrusted_peer_cannot_set_the_client_ip() {
 #[tokio::test]
 async fn proxy_without_header_is_disconnected_and_counted() {
     let (server, limits) = start("127.0.0.1").await;
-    let counted = || {
+    let closed_count = || {
         let families =
             limits.connection_limiter.metrics().collectors().into_iter().flat_map(|collector| collector.collect());
         let all: Vec<_> = families.filter(|family| family.name() == "woad_connections_closed_total").collect();
@@ -115,7 +115,7 @@ async fn proxy_without_header_is_disconnected_and_counted() {
         let mut response = Vec::new();
         let _ = stream.read_to_end(&mut response).await;
         assert!(response.is_empty() && start.elapsed() < Duration::from_secs(1), "{bytes:?}: {response:?}");
-        assert!((counted() - count).abs() < 0.5, "{bytes:?}: {}", counted());
+        assert!((closed_count() - count).abs() < 0.5, "{bytes:?}: {}", closed_count());
     }
     let start = Instant::now();
     let mut silent = TcpStream::connect(server.address).await.unwrap();
@@ -123,5 +123,5 @@ async fn proxy_without_header_is_disconnected_and_counted() {
     let _ = silent.read_to_end(&mut Vec::new()).await;
     let took = start.elapsed();
     assert!((2..6).contains(&took.as_secs()), "{took:?}");
-    assert!((counted() - 4.0).abs() < 0.5);
+    assert!((closed_count() - 4.0).abs() < 0.5);
 }

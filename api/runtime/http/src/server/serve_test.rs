@@ -55,13 +55,13 @@ impl RouteRequirement<()> for HostCall {
 }
 
 fn router() -> Router {
-    let slow = |(): (), _: AnyCall| async {
+    let slow_handler = |(): (), _: AnyCall| async {
         tokio::time::sleep(Duration::from_millis(200)).await;
         "slow"
     };
     let routes = Routes::new(ErrorFormat::OAuth)
         .with(Route::get("/hello", |(): (), _: AnyCall| async { "hello" }))
-        .with(Route::get("/slow", slow))
+        .with(Route::get("/slow", slow_handler))
         .with(Route::get("/host", |(): (), HostCall(host): HostCall| async move { host }))
         .with(Route::post("/form", |(): (), _: FormCall| async { "form" }));
     let metrics = Metrics::register(&prometheus::Registry::new()).unwrap();

@@ -130,7 +130,7 @@ async fn render(
     } else {
         parts.push(PanelPart::Text(lang.text("app-policies-large")));
     }
-    let row = |version: &PolicyVersionView| {
+    let build_row = |version: &PolicyVersionView| {
         let number = version.version.to_string();
         let now = stored.version.to_string();
         let back = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
@@ -149,7 +149,7 @@ async fn render(
     parts.extend([PanelPart::Heading(lang.text("app-policies-versions"))].into_iter().chain(build_table(
         lang,
         &headers,
-        versions.iter().map(row),
+        versions.iter().map(build_row),
     )));
     let back = Some((PATH, lang.text("app-policies-title")));
     Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, errors, ..Panel::default() }
@@ -172,12 +172,12 @@ async fn apply(
 ) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
     let realm = visitor.realm();
     let caller = &visitor.caller;
-    let number = |name| field_value(visitor, name).parse().ok();
+    let number_field = |name| field_value(visitor, name).parse().ok();
     let loaded = panel::query(visitor, |view| {
         visitor.authorize_read(view, Permission::Administer)?;
         let mut change = PolicyChange {
-            if_version: number("version").or(Some(0)),
-            from_version: number("to"),
+            if_version: number_field("version").or(Some(0)),
+            from_version: number_field("to"),
             ..PolicyChange::default()
         };
         let before = PolicySetFiles::read_for_change(view, realm, id, &change, caller)?;

@@ -52,14 +52,14 @@ pub(super) fn parse_fields(visitor: &AuthenticatedRequest) -> RoleSettings {
 fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
     let grantee = format!("{} {}", item.role, item.user_name);
     let proposal_expiry = item.expires_ms.to_string();
-    let button = |(key, action)| {
+    let build_button = |(key, action)| {
         ActionButton::new(lang.text(key), action, &item.role)
             .with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)])
     };
     let buttons = [("app-roles-approve", "approve"), ("app-roles-reject", "turn-down")]
         .into_iter()
         .filter(|_| can_manage)
-        .map(button);
+        .map(build_button);
     let ends = item.ends_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
     vec![
         item.role.as_str().into(),
@@ -82,7 +82,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let mut parts = Vec::new();
     match query_result.await? {
         Ok((roles, proposals)) => {
-            let row = |item: &role::ApplicationRoleView| {
+            let build_row = |item: &role::ApplicationRoleView| {
                 vec![
                     TableCell::link(&item.role, href(&item.role)),
                     item.fields.includes.join(", ").into(),
@@ -92,7 +92,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             parts.extend(build_table(
                 lang,
                 &["column-role", "app-roles-includes", "app-roles-description"],
-                roles.iter().map(row),
+                roles.iter().map(build_row),
             ));
             if roles.len() > 10 {
                 parts.push(PanelPart::Form(PanelForm::get(

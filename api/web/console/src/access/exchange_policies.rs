@@ -79,10 +79,10 @@ pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<
     };
     let only = describe_rule(PolicyRule::Permit, "policy-exchange-only");
     // A scope needs at least one rule that permits it.
-    let nothing = || vec![escape_text(&lang.text("policy-exchange-nothing"))];
+    let describe_no_scopes = || vec![escape_text(&lang.text("policy-exchange-nothing"))];
     match (fields.scopes.is_empty(), only) {
         (true, _) => Vec::new(),
-        (false, None) => nothing(),
+        (false, None) => describe_no_scopes(),
         (false, Some(only)) => {
             std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "policy-exchange-but")).collect()
         }
@@ -120,14 +120,14 @@ fn build_row(
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
-        let parsed = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
+    let load_entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
+        let parse_policy = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
         let mut policies =
-            reader.exchange_policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, AbortError>>()?;
+            reader.exchange_policies()?.into_iter().map(parse_policy).collect::<Result<Vec<_>, AbortError>>()?;
         policies.sort_by_key(|(id, _)| Reverse(*id));
         Ok(policies)
     };
-    list::show(&visitor, &LIST_CONFIG, entries, |reader, (id, fields), _| {
+    list::show(&visitor, &LIST_CONFIG, load_entries, |reader, (id, fields), _| {
         build_row(visitor.lang(), reader, id, &fields)
     })
     .await

@@ -51,7 +51,7 @@ type ClientCandidates = [Vec<InputChoice>; 2];
 
 /// Returns the form fields that would create this policy.
 fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> {
-    let side = |selector: &ClientSelector, by_id: &'static str, by_scope: &'static str| match selector {
+    let selector_field = |selector: &ClientSelector, by_id: &'static str, by_scope: &'static str| match selector {
         ClientSelector::Any => (by_id, String::new()),
         ClientSelector::ById(id) => (by_id, id.to_string()),
         ClientSelector::ByScope(scope) => (by_scope, scope.as_str().to_owned()),
@@ -60,8 +60,8 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
         fields.scopes.iter().map(|item| format!("{} {} {}", item.rule.name(), item.matching.name(), item.scope));
     vec![
         (RULE, fields.rule.name().to_owned()),
-        side(&fields.destination, TO, TO_SCOPE),
-        side(&fields.origin, FROM, FROM_SCOPE),
+        selector_field(&fields.destination, TO, TO_SCOPE),
+        selector_field(&fields.origin, FROM, FROM_SCOPE),
         (RULES, rules.collect::<Vec<_>>().join("\n")),
         (NOTE, fields.description.clone()),
     ]
@@ -69,14 +69,14 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
 
 /// Parses the scope rules from a form.
 fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
-    let item = |line: &str| {
+    let parse_rule = |line: &str| {
         let mut parts = line.splitn(3, ' ');
         let rule = PolicyRule::from_name(parts.next()?)?;
         let matching = MatchingPolicy::from_name(parts.next()?)?;
         Some(ScopeRule { rule, matching, scope: parts.next()?.to_owned() })
     };
     if let Some(rules) = form.get(RULES) {
-        return rules.lines().filter_map(item).collect();
+        return rules.lines().filter_map(parse_rule).collect();
     }
     let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name).unwrap_or(MatchingPolicy::Equal);
     let scopes = parse_scopes(form, matching).unwrap_or_default().into_iter();
@@ -163,13 +163,13 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
 }
 
 fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<FormInput> {
-    let line = |id: &str, label: &str, hint: &str, choices: Vec<InputChoice>| {
+    let selector_input = |id: &str, label: &str, hint: &str, choices: Vec<InputChoice>| {
         let hint = lang.text(hint);
         let input = FormInput { hint, required: false, ..FormInput::single_line(id, lang.text(label), "off") };
         with_candidates(lang, lookup::with_submitted_name(input, form), choices)
     };
-    let to = line(TO, "policy-exchange-to", "policy-exchange-to-hint", to);
-    let from = line(FROM, "policy-exchange-from", "policy-exchange-from-hint", from);
+    let to = selector_input(TO, "policy-exchange-to", "policy-exchange-to-hint", to);
+    let from = selector_input(FROM, "policy-exchange-from", "policy-exchange-from-hint", from);
     let [scopes, matching] = scope_inputs(lang, MatchingPolicy::Equal, &[]);
     let others = [scopes, matching, note_input(lang, "")].map(|input| input.with_submitted(form));
     let rule = rule_input(lang, PolicyRule::Permit).with_submitted(form);
@@ -183,7 +183,7 @@ async fn render_new(
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let form = submitted_form(visitor);
-    let detail = |view: &View<'_>, _| {
+    let build_detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
             title: lang.text("policy-exchange-new-title"),
@@ -195,7 +195,7 @@ async fn render_new(
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, detail).await
+    detail::render(visitor, errors, build_detail).await
 }
 
 /// A policy's description as HTML, its revision and its fields.
@@ -267,7 +267,7 @@ pub(super) async fn show(
     let id = path_id(&visitor, &path)?;
     let lang = visitor.lang();
     let found = load_policy(&visitor, id).await?;
-    let detail = |_: &View<'_>, can_edit: bool| {
+    let build_detail = |_: &View<'_>, can_edit: bool| {
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
             title: strip_html(sentence),
             heading: sentence.clone(),
@@ -278,7 +278,7 @@ pub(super) async fn show(
             ..DetailView::default()
         }))
     };
-    detail::render(&visitor, FormErrors::empty(), detail).await
+    detail::render(&visitor, FormErrors::empty(), build_detail).await
 }
 
 /// Deletes a policy after confirmation.

@@ -230,15 +230,15 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
 
 fn build_inputs(visitor: &AuthenticatedRequest, [users, clients]: CandidateLists) -> Vec<FormInput> {
     let lang = visitor.lang();
-    let line = |id: &str, label: &str, hint: &str, required: bool| FormInput {
+    let text_input = |id: &str, label: &str, hint: &str, required: bool| FormInput {
         value: lookup::submitted_name(&visitor.page.call.query, id).to_owned(),
         hint: lang.text(hint),
         required,
         ..FormInput::single_line(id, lang.text(label), "off")
     };
-    let user = line(USER, "policy-explain-user", "policy-explain-user-hint", false);
-    let client = line(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);
-    let scopes = line(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
+    let user = text_input(USER, "policy-explain-user", "policy-explain-user-hint", false);
+    let client = text_input(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);
+    let scopes = text_input(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
     let user = with_candidates(lang, user, users);
     let client = with_candidates(lang, client, clients);
     user.into_iter().chain(client).chain([FormInput { max: 4096, ..scopes }]).collect()

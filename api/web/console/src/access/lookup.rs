@@ -83,11 +83,11 @@ pub(super) async fn resolve_client(
             return Ok(NameMatch::Unique(client));
         }
     }
-    let choice = |client: &StoredRecord<Clients>| {
+    let to_choice = |client: &StoredRecord<Clients>| {
         let id = client.key.1.to_string();
         Ok(InputChoice::new(id.clone(), format!("{} ({id})", client_summary::display_name(client))))
     };
-    let found = search_clients(visitor, text, ClientFilter::All, choice).await?.unwrap_or_default();
+    let found = search_clients(visitor, text, ClientFilter::All, to_choice).await?.unwrap_or_default();
     Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|item| item.item).collect()))
 }
 

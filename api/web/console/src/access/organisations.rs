@@ -30,20 +30,25 @@ fn href(id: &str) -> String {
 }
 
 fn build_inputs(lang: Lang, item: Option<&OrganisationView>) -> Vec<FormInput> {
-    let text = |get: fn(&OrganisationView) -> String| item.map(get).unwrap_or_default();
+    let stored_value = |get: fn(&OrganisationView) -> String| item.map(get).unwrap_or_default();
     vec![
-        required_input(lang, "called", ["column-name", "organisations-name-hint"], text(|item| item.name.clone())),
+        required_input(
+            lang,
+            "called",
+            ["column-name", "organisations-name-hint"],
+            stored_value(|item| item.name.clone()),
+        ),
         optional_input(
             lang,
             "lines-domains",
             ["organisations-domains", "organisations-domains-hint"],
-            text(|item| item.domains.join("\n")),
+            stored_value(|item| item.domains.join("\n")),
         ),
         optional_input(
             lang,
             "manager",
             ["organisations-manager", "organisations-manager-hint"],
-            text(|item| item.identity_manager.clone().unwrap_or_default()),
+            stored_value(|item| item.identity_manager.clone().unwrap_or_default()),
         ),
     ]
 }
@@ -56,15 +61,18 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
-        let row = |item: &OrganisationView| {
+        let build_row = |item: &OrganisationView| {
             vec![
                 TableCell::link(&item.group, href(&item.id)),
                 item.name.as_str().into(),
                 item.domains.join(", ").into(),
             ]
         };
-        let mut parts =
-            build_table(lang, &["word-group", "column-name", "organisations-domains"], organisations.iter().map(row));
+        let mut parts = build_table(
+            lang,
+            &["word-group", "column-name", "organisations-domains"],
+            organisations.iter().map(build_row),
+        );
         if can_manage {
             let form_inputs = [required_input(lang, "name", ["panel-group", ""], "")]
                 .into_iter()

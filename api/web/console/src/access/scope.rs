@@ -87,8 +87,8 @@ fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<For
         system.is_none().then(|| checkbox(PATH, "policy-scope-path", current.path)),
     ];
     let text_inputs = entry.is_none().then_some(value).into_iter().chain([description]);
-    let typed = |input: FormInput| input.with_submitted(form);
-    (text_inputs.map(typed).collect(), checkboxes.into_iter().flatten().map(typed).collect())
+    let refill = |input: FormInput| input.with_submitted(form);
+    (text_inputs.map(refill).collect(), checkboxes.into_iter().flatten().map(refill).collect())
 }
 
 /// Converts a domain error to form errors.
@@ -117,7 +117,7 @@ fn summarise_flags(lang: Lang, current: &NewRealmScope) -> String {
 async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let form = submitted_form(visitor);
-    let detail = |view: &View<'_>, _| {
+    let build_detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         let (inputs, more) = build_inputs(lang, &form, None);
         Ok(Some(DetailView {
@@ -132,7 +132,7 @@ async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resul
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, detail).await
+    detail::render(visitor, errors, build_detail).await
 }
 
 /// Returns the URL of a scope's page.
@@ -149,7 +149,7 @@ async fn render_existing(
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let form = submitted_form(visitor);
-    let detail = |view: &View<'_>, _| {
+    let build_detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
         let Some(entry) = list_scopes(view, visitor.realm())?.into_iter().find(is_requested) else { return Ok(None) };
@@ -172,7 +172,7 @@ async fn render_existing(
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, detail).await
+    detail::render(visitor, errors, build_detail).await
 }
 
 async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
@@ -260,7 +260,7 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
                 return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(concurrent_value))));
             }
         };
-        let checkbox = |name: &str, current: bool| {
+        let checkbox_state = |name: &str, current: bool| {
             FieldChange::from_form(form, name, checkbox_value(current))
                 .new_value()
                 .map_or(current, |value| !value.is_empty())
@@ -268,9 +268,9 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
         let new = NewRealmScope {
             value: old.value.clone(),
             description,
-            restricted: checkbox(RESTRICTED, old.restricted),
-            default: checkbox(DEFAULT, old.default),
-            path: checkbox(PATH, old.path),
+            restricted: checkbox_state(RESTRICTED, old.restricted),
+            default: checkbox_state(DEFAULT, old.default),
+            path: checkbox_state(PATH, old.path),
         };
         let described = realm_scope::upsert(tx, realm, &new, &visitor.caller)?;
         Ok(described.map(|described| described.map(|()| (href(&entry), old, new)).map_err(SaveScopeError::Rejected)))

@@ -58,10 +58,10 @@ fn describe_effect(
     id: PolicyId,
     fields: &PolicyFields,
 ) -> Result<String, AbortError> {
-    let permits = |other: &StoredRecord<ScopePolicies>| -> Result<bool, AbortError> {
+    let is_other_permit = |other: &StoredRecord<ScopePolicies>| -> Result<bool, AbortError> {
         Ok(other.key.1 != id && other.row.to_fields()?.rule == PolicyRule::Permit)
     };
-    let others: Vec<bool> = reader.policies()?.iter().map(permits).collect::<Result<_, _>>()?;
+    let others: Vec<bool> = reader.policies()?.iter().map(is_other_permit).collect::<Result<_, _>>()?;
     if fields.rule == PolicyRule::Permit && !others.contains(&true) {
         return Ok(lang.text("policy-last"));
     }

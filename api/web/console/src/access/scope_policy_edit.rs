@@ -65,7 +65,7 @@ async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) ->
     let lang = visitor.lang();
     let form = submitted_form(visitor);
     let PolicyFormError { errors, choices } = invalid;
-    let detail = |view: &View<'_>, _| {
+    let build_detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
             title: lang.text("policy-new-title"),
@@ -77,7 +77,7 @@ async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) ->
             ..DetailView::default()
         }))
     };
-    detail::render(visitor, errors, detail).await
+    detail::render(visitor, errors, build_detail).await
 }
 
 /// Renders a policy's page. After an edit conflict, the form is rebased on the stored revision.
@@ -90,7 +90,7 @@ async fn render_existing(
     let lang = visitor.lang();
     let form = submitted_form(visitor);
     let PolicyFormError { errors, choices } = invalid;
-    let detail = |view: &View<'_>, can_edit: bool| {
+    let build_detail = |view: &View<'_>, can_edit: bool| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
         let fields = stored.row.to_fields()?;
@@ -129,7 +129,7 @@ async fn render_existing(
         detail.delete = Some("policy-delete");
         Ok(Some(detail))
     };
-    detail::render(visitor, errors, detail).await
+    detail::render(visitor, errors, build_detail).await
 }
 
 /// Loads a policy's current description as plain text, and its record.

@@ -90,7 +90,7 @@ pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<Scope
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
-    let entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
+    let load_entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
         let custom = CustomScopeDescriptions::load(view, visitor.realm())?;
         let with_description = |entry: ScopeEntry| {
             let description = describe(lang, &custom, &entry.scope.value).text.0;
@@ -98,7 +98,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         };
         Ok(list_scopes(view, visitor.realm())?.into_iter().map(with_description).collect())
     };
-    let line = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
+    let build_row = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
         let flags = describe_flags(lang, &entry.fields()).join(" ");
         Ok(ListRow {
             text: code_html(&entry.scope.value),
@@ -108,5 +108,5 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             forbids: false,
         })
     };
-    list::show(&visitor, &LIST_CONFIG, entries, line).await
+    list::show(&visitor, &LIST_CONFIG, load_entries, build_row).await
 }

@@ -45,20 +45,25 @@ fn state_label(lang: Lang, subscription: &SubscriptionView) -> String {
 fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<FormInput> {
     let is_kind =
         |kinds: &[SubscriptionKind]| subscription.is_none_or(|subscription| kinds.contains(&subscription.kind));
-    let text = |get: fn(&SubscriptionView) -> String| subscription.map(get).unwrap_or_default();
+    let stored_value = |get: fn(&SubscriptionView) -> String| subscription.map(get).unwrap_or_default();
     let secret = FormInput {
         complete: "new-password",
         max: 4_096,
         ..optional_input(lang, "secret", ["subscriptions-secret", "subscriptions-secret-hint"], "")
     };
     let form_inputs = [
-        Some(required_input(lang, "url", ["subscriptions-url", ""], text(|subscription| subscription.url.clone()))),
+        Some(required_input(
+            lang,
+            "url",
+            ["subscriptions-url", ""],
+            stored_value(|subscription| subscription.url.clone()),
+        )),
         is_kind(&[SubscriptionKind::Webhook]).then(|| {
             optional_input(
                 lang,
                 "lines-events",
                 ["subscriptions-events", "subscriptions-events-hint"],
-                text(|subscription| subscription.events.join("\n")),
+                stored_value(|subscription| subscription.events.join("\n")),
             )
         }),
         is_kind(&[SubscriptionKind::Ssf, SubscriptionKind::Scim]).then(|| {
@@ -66,7 +71,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
                 lang,
                 "application",
                 ["panel-application", "subscriptions-application-hint"],
-                text(|subscription| subscription.application.clone().unwrap_or_default()),
+                stored_value(|subscription| subscription.application.clone().unwrap_or_default()),
             )
         }),
         is_kind(&[SubscriptionKind::Scim]).then(|| {
@@ -74,7 +79,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
                 lang,
                 "lines-groups",
                 ["menu-groups", "subscriptions-groups-hint"],
-                text(|subscription| subscription.groups.join("\n")),
+                stored_value(|subscription| subscription.groups.join("\n")),
             )
         }),
         Some(secret),
@@ -87,7 +92,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
 
 fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
-    let row = |subscription: &SubscriptionView| {
+    let build_row = |subscription: &SubscriptionView| {
         vec![
             TableCell::link(&subscription.id, href(&subscription.id)),
             subscription.url.as_str().into(),
@@ -98,7 +103,7 @@ fn list_panel(visitor: &AuthenticatedRequest, subscriptions: &[SubscriptionView]
     let mut parts = build_table(
         lang,
         &["column-name", "subscriptions-url", "panel-state", "subscriptions-behind"],
-        subscriptions.iter().map(row),
+        subscriptions.iter().map(build_row),
     );
     if can_manage {
         let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();

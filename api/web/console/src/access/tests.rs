@@ -223,22 +223,22 @@ async fn deleting_policy_shows_number_of_affected_users() {
     let permit =
         [("rule", "PERMIT"), DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/atlas"), DENY_FORM[4]];
     ada.open_and_submit("/access/rules/new", &permit).await;
-    let requested = |id: u8| format!("/access/rules/{id}");
+    let rule_path = |id: u8| format!("/access/rules/{id}");
     let question = ada
-        .post(&requested(2), &[("act", "delete"), ("csrf", &ada.get(&requested(2)).await.field_value("csrf"))])
+        .post(&rule_path(2), &[("act", "delete"), ("csrf", &ada.get(&rule_path(2)).await.field_value("csrf"))])
         .await;
     assert!(
         question.contains_text("1 person can't use that any more, unless another rule allows it."),
         "{}",
         question.text
     );
-    let deleted = ada.submit_form_to(&requested(2), &question, "/access", &[]).await;
+    let deleted = ada.submit_form_to(&rule_path(2), &question, "/access", &[]).await;
     follow_redirect(&ada, deleted).await;
     let first = ada
-        .post(&requested(1), &[("act", "delete"), ("csrf", &ada.get(&requested(1)).await.field_value("csrf"))])
+        .post(&rule_path(1), &[("act", "delete"), ("csrf", &ada.get(&rule_path(1)).await.field_value("csrf"))])
         .await;
     assert!(first.contains_text("No rule is left then that allows anything"));
-    let deleted = ada.submit_form_to(&requested(1), &first, "/access", &[]).await;
+    let deleted = ada.submit_form_to(&rule_path(1), &first, "/access", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
     assert!(list.contains_text("There is no rule yet"));
     assert_eq!(token_scopes(&fixture, BEN, SCOPES), "openid");
@@ -283,11 +283,11 @@ async fn explanation_names_deciding_policy() {
     let fixture = setup();
     let ada = fixture.browser("ada");
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
-    let explain = |user: &str| {
+    let explain_url = |user: &str| {
         let scopes = "openid+storage.read:/secret/a+storage.read:/b";
         format!("/access/why?person={user}&application=rucio&scopes={scopes}")
     };
-    let mira = page_text(&ada.get(&explain("mira")).await);
+    let mira = page_text(&ada.get(&explain_url("mira")).await);
     for sentence in [
         "Mira (mira) gets a part of that.",
         "openid: yes. Everybody gets it.",
@@ -296,11 +296,11 @@ async fn explanation_names_deciding_policy() {
     ] {
         assert!(mira.contains(sentence), "{sentence}: {mira}");
     }
-    assert!(page_text(&ada.get(&explain("ben@example.org")).await).contains("Ben (ben) gets that."));
+    assert!(page_text(&ada.get(&explain_url("ben@example.org")).await).contains("Ben (ben) gets that."));
     let error = ada.get("/access/why?person=ben&application=rucio&scopes=compute.read").await;
     assert!(page_text(&error).contains("compute.read: no. The application may not ask for it"));
     fixture.set_user_active(BEN, false);
-    assert!(page_text(&ada.get(&explain("ben")).await).contains("The account is suspended."));
+    assert!(page_text(&ada.get(&explain_url("ben")).await).contains("The account is suspended."));
     assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.contains_text("Data mover (rucio)"));
 }
 

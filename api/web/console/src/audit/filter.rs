@@ -76,7 +76,7 @@ impl AuditFilterForm {
             Ok(filter)
         });
         let mut filter = filter.await?;
-        let mut day = |name: &'static str, before: u64| {
+        let mut parse_day = |name: &'static str, before: u64| {
             let text = visitor.query_param(name);
             let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
@@ -84,8 +84,8 @@ impl AuditFilterForm {
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };
-        let since = day(SINCE, DAY_MS);
-        let until = day(UNTIL, 0);
+        let since = parse_day(SINCE, DAY_MS);
+        let until = parse_day(UNTIL, 0);
         Ok(Self { since, until, ..filter })
     }
 
@@ -106,16 +106,16 @@ impl AuditFilterForm {
 
 /// Builds the inputs of the filter form.
 pub(super) fn build_inputs(lang: Lang, visitor: &AuthenticatedRequest) -> Vec<FormInput> {
-    let input = |id: &str, label: &str, hint: &str| FormInput {
+    let filter_input = |id: &str, label: &str, hint: &str| FormInput {
         value: visitor.query_param(id).to_owned(),
         hint: if hint.is_empty() { String::new() } else { lang.text(hint) },
         required: false,
         ..FormInput::single_line(id, lang.text(label), "off")
     };
     vec![
-        input(USER, "audit-user", "audit-user-hint"),
-        input(ACTOR, "audit-actor", "audit-actor-hint"),
-        input(SINCE, "audit-since", "audit-day-hint"),
-        input(UNTIL, "audit-until", ""),
+        filter_input(USER, "audit-user", "audit-user-hint"),
+        filter_input(ACTOR, "audit-actor", "audit-actor-hint"),
+        filter_input(SINCE, "audit-since", "audit-day-hint"),
+        filter_input(UNTIL, "audit-until", ""),
     ]
 }

@@ -134,16 +134,16 @@ impl EventFormatter<'_, '_> {
         let Some(AuditEventBody { actor: AuditActor { kind, id, job, .. }, .. }) = body else {
             return Ok(EventMessage::without_args("audit-by-unknown"));
         };
-        let linked = |message, linked| EventMessage { message, names: vec![("name", linked)] };
+        let message_with_link = |message, linked| EventMessage { message, names: vec![("name", linked)] };
         Ok(match kind.as_ref() {
             "user" if **id == self.viewer.to_string() => EventMessage::without_args("audit-by-you"),
-            "user" => linked("audit-by", self.user_link(id)?),
-            "client" => linked("audit-by", self.client_link(id)?),
-            "operator" => linked("audit-by-operator", LinkedName::plain(&**id)),
+            "user" => message_with_link("audit-by", self.user_link(id)?),
+            "client" => message_with_link("audit-by", self.client_link(id)?),
+            "operator" => message_with_link("audit-by-operator", LinkedName::plain(&**id)),
             "anonymous" => EventMessage::without_args("audit-by-anonymous"),
-            _ => job
-                .strip_prefix("idm:")
-                .map_or(EventMessage::without_args("audit-by-itself"), |id| linked("audit-by", LinkedName::plain(id))),
+            _ => job.strip_prefix("idm:").map_or(EventMessage::without_args("audit-by-itself"), |id| {
+                message_with_link("audit-by", LinkedName::plain(id))
+            }),
         })
     }
 

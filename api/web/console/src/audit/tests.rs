@@ -37,12 +37,12 @@ async fn events_show_description_actor_time_and_ip() {
     let fixture = fixture_with_events();
     let page = fixture.browser("ada").get("/history").await;
     let group = format!("<a href=\"/groups/{ATLAS}\"><bdi dir=\"auto\">atlas</bdi></a>");
-    let user = |id, name: &str| {
+    let user_link = |id, name: &str| {
         let unseen = format!("<span class=\"unseen\"> {}</span>", name.to_lowercase());
         format!("<a href=\"/people/{id}\"><bdi dir=\"auto\">{name}</bdi>{unseen}</a>")
     };
-    let joined = format!("{} joined {group}", user(MIRA, "Mira"));
-    let suspended = format!("{} was suspended</td><td>You</td>", user(BEN, "Ben"));
+    let joined = format!("{} joined {group}", user_link(MIRA, "Mira"));
+    let suspended = format!("{} was suspended</td><td>You</td>", user_link(BEN, "Ben"));
     for message in [joined.as_str(), &suspended, "192.0.2.7", "16 January 2027, 08:00 UTC", "Automatic"] {
         assert!(page.contains_text(message), "{message}: {}", page.text);
     }

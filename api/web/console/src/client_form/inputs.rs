@@ -49,20 +49,20 @@ pub(crate) struct ClientFormInputs {
 impl ClientFormInputs {
     /// Builds the inputs for a new client, with any submitted values.
     pub(crate) fn new(lang: Lang, form: &Form) -> Self {
-        let choice = |(value, _, label, hint): (&str, ClientTemplate, &str, &str)| InputChoice {
+        let to_choice = |(value, _, label, hint): (&str, ClientTemplate, &str, &str)| InputChoice {
             value: value.to_owned(),
             text: lang.text(label),
             hint: lang.text(hint),
         };
         let kind = FormInput {
-            typed: InputKind::Radio(KINDS.into_iter().map(choice).collect()),
+            typed: InputKind::Radio(KINDS.into_iter().map(to_choice).collect()),
             value: "web".to_owned(),
             ..FormInput::single_line(KIND, lang.text("client-form-kind"), "off")
         };
         let [name, addresses, more @ ..] = Self::build_all(lang, &Client::default());
-        let new = |input: FormInput| FormInput { was: None, ..input }.with_submitted(form);
+        let to_new_input = |input: FormInput| FormInput { was: None, ..input }.with_submitted(form);
         let hint = lang.text("client-form-more");
-        Self { first: [name, kind, addresses].map(new).into(), more: more.map(new).into(), hint }
+        Self { first: [name, kind, addresses].map(to_new_input).into(), more: more.map(to_new_input).into(), hint }
     }
 
     /// Builds the inputs for an existing client, with any submitted values.
@@ -82,40 +82,45 @@ impl ClientFormInputs {
     fn build_all(lang: Lang, client: &Client) -> [FormInput; 5] {
         let multiline = |max| (InputKind::TextArea, max);
         let single_line = |mode, max| (InputKind::SingleLine(mode), max);
-        let input = |id: &str, label: &str, hint: &str, (typed, max), value: &str| FormInput {
+        let build_input = |id: &str, label: &str, hint: &str, (typed, max), value: &str| FormInput {
             typed,
             max,
             hint: lang.text(hint),
             ..FormInput::from_stored(id, lang.text(label), value)
         };
-        let name =
-            input(NAME, "client-form-name", "client-form-name-hint", single_line("text", 256), &client.client_name);
+        let name = build_input(
+            NAME,
+            "client-form-name",
+            "client-form-name-hint",
+            single_line("text", 256),
+            &client.client_name,
+        );
         let redirect_uris = client.redirect_uris.join("\n");
         let contacts = client.contacts.join("\n");
         [
             FormInput { required: true, ..name },
-            input(
+            build_input(
                 REDIRECT_URIS,
                 "client-form-addresses",
                 "client-form-addresses-hint",
                 multiline(MAX_MULTILINE_LENGTH),
                 &redirect_uris,
             ),
-            input(
+            build_input(
                 SCOPE,
                 "client-form-scope",
                 "client-form-scope-hint",
                 single_line("url", MAX_MULTILINE_LENGTH),
                 &client.scope,
             ),
-            input(
+            build_input(
                 HOME_PAGE,
                 "client-form-home",
                 "client-form-home-hint",
                 single_line("url", MAX_URL_LENGTH),
                 &client.client_uri,
             ),
-            input(
+            build_input(
                 CONTACTS,
                 "client-form-contacts",
                 "client-form-contacts-hint",
@@ -133,22 +138,22 @@ pub(crate) fn non_empty_lines(text: &str) -> Vec<String> {
 
 /// Parses the fields of a new client from the form, keyed by their names in the client record.
 pub(crate) fn parse_client_fields(form: &Form) -> Map<String, Value> {
-    let submitted = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
+    let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     let kind = KINDS
         .into_iter()
-        .find(|(value, ..)| *value == submitted(KIND))
+        .find(|(value, ..)| *value == field_value(KIND))
         .map_or(ClientTemplate::Web, |(_, kind, ..)| kind);
     let mut fields = kind.default_fields();
-    fields.insert("client_name".to_owned(), submitted(NAME).into());
-    for (name, text) in [("scope", submitted(SCOPE)), ("client_uri", parse_urls(&submitted(HOME_PAGE)).join(" "))] {
+    fields.insert("client_name".to_owned(), field_value(NAME).into());
+    for (name, text) in [("scope", field_value(SCOPE)), ("client_uri", parse_urls(&field_value(HOME_PAGE)).join(" "))] {
         if !text.is_empty() {
             fields.insert(name.to_owned(), text.into());
         }
     }
     // A service has no redirect URIs. The field is hidden, but may still hold text typed earlier.
     let redirect_uris =
-        if kind == ClientTemplate::Service { Vec::new() } else { parse_urls(&submitted(REDIRECT_URIS)) };
-    for (name, values) in [("redirect_uris", redirect_uris), ("contacts", non_empty_lines(&submitted(CONTACTS)))] {
+        if kind == ClientTemplate::Service { Vec::new() } else { parse_urls(&field_value(REDIRECT_URIS)) };
+    for (name, values) in [("redirect_uris", redirect_uris), ("contacts", non_empty_lines(&field_value(CONTACTS)))] {
         if !values.is_empty() {
             fields.insert(name.to_owned(), values.into());
         }

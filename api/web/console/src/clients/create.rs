@@ -90,12 +90,12 @@ fn build_page(
         view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
     let (learns, more) = extra_settings(profile, can_preapprove);
     let defaults = ClientTemplate::Web.default_fields();
-    let input = |setting: ClientSetting| {
+    let build_input = |setting: ClientSetting| {
         let input = setting.input(lang, &setting.value(&defaults, profile));
         FormInput { was: None, ..input }.with_submitted(form)
     };
     let client_form_inputs = ClientFormInputs::new(lang, form);
-    let mut more: Vec<FormInput> = more.into_iter().map(input).collect();
+    let mut more: Vec<FormInput> = more.into_iter().map(build_input).collect();
     more.extend(client_form_inputs.more.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
         let own_email = visitor.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
@@ -112,7 +112,7 @@ fn build_page(
         by: visitor.user_id().to_string(),
         id: id.to_string(),
         first: client_form_inputs.first,
-        learns: learns.into_iter().map(input).collect(),
+        learns: learns.into_iter().map(build_input).collect(),
         more,
         defaults: lang.with("clients-defaults", "duration", lifetime),
         errors,

@@ -67,12 +67,12 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let template = visitor.read(|view| {
         let (profile, first, more) = load_settings(visitor, view)?;
         let (learns, first) = first.into_iter().partition(|setting| matches!(setting.target, SettingTarget::Scope(_)));
-        let input = |setting: ClientSetting| {
+        let build_input = |setting: ClientSetting| {
             let input = setting.input(visitor.lang(), &setting.value(&defaults, profile));
             FormInput { was: None, required: input.required || setting.matches_field("saml_metadata"), ..input }
                 .with_submitted(visitor.form())
         };
-        let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(input).collect());
+        let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(build_input).collect());
         let shell = PageLayout { failed: !errors.is_empty(), ..visitor.layout(view, MenuSection::Applications)? };
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let by = visitor.user_id().to_string();

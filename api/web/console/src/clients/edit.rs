@@ -177,7 +177,7 @@ fn build_page(
         return Err(AbortError::denied(PermissionDenial::Outranked));
     }
     let lang = visitor.lang();
-    let input = |setting: &ClientSetting| {
+    let build_input = |setting: &ClientSetting| {
         let mut input =
             setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
@@ -192,7 +192,7 @@ fn build_page(
     let others = SettingsSection::OTHERS
         .into_iter()
         .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
-    let other = |(_, name, message): (SettingsSection, &str, &str)| {
+    let section_link = |(_, name, message): (SettingsSection, &str, &str)| {
         (href(id, &format!("/change?{SECTION}={name}")), lang.text(message))
     };
     Ok(Some(EditClientPage {
@@ -203,10 +203,10 @@ fn build_page(
         name: client_summary::display_name(&editable.client).to_owned(),
         back: href(id, ""),
         part: section.name(),
-        first: editable.first.iter().filter(|setting| !is_scope(setting)).map(input).collect(),
-        learns: editable.first.iter().filter(is_scope).map(input).collect(),
-        more: editable.more.iter().map(input).collect(),
-        others: others.map(other).collect(),
+        first: editable.first.iter().filter(|setting| !is_scope(setting)).map(build_input).collect(),
+        learns: editable.first.iter().filter(is_scope).map(build_input).collect(),
+        more: editable.more.iter().map(build_input).collect(),
+        others: others.map(section_link).collect(),
         errors: form_error.errors.clone(),
     }))
 }

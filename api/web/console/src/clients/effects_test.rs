@@ -81,9 +81,9 @@ impl ClientProbe<'_> {
 
     /// Runs an authorization request and returns its outcome and the authorization code.
     fn sign_in(&self, redirect_uri: &str) -> (String, Option<String>) {
-        let text = |name: &str, value: &str| (name.to_owned(), value.to_owned());
+        let pair = |name: &str, value: &str| (name.to_owned(), value.to_owned());
         let query =
-            [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", redirect_uri)];
+            [pair("response_type", "code"), pair("client_id", self.id.as_str()), pair("redirect_uri", redirect_uri)];
         let realm = self.realm();
         let request = AuthorizationRequest::parse(&query).unwrap().request;
         let evaluation = self.fixture.memory.with_view(|view| {

@@ -119,14 +119,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     page_rows.truncate(pagination::page_size(call));
     let next = page_rows.last().filter(|_| more).map(|last| format_cursor(&last.place));
     let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
-    let filter = |(item, name, key): (ClientFilter, &str, &str)| {
+    let filter_tab = |(item, name, key): (ClientFilter, &str, &str)| {
         (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter)
     };
     let template = ClientListPage {
         shell,
         count,
         search: text.to_owned(),
-        filters: ClientFilter::ALL.map(filter).into(),
+        filters: ClientFilter::ALL.map(filter_tab).into(),
         any,
         makes: can_create,
         paging: if page_rows.is_empty() { paging } else { paging.with_csv(call) },
@@ -153,8 +153,8 @@ async fn download_csv(
     text: &str,
     client_filter: ClientFilter,
 ) -> Result<Response, PageError> {
-    let date = |ms: u64| if ms == 0 { String::new() } else { time_format::format_date(Lang::En, ms).datetime };
-    let row = |client: &StoredRecord<Clients>| {
+    let format_day = |ms: u64| if ms == 0 { String::new() } else { time_format::format_date(Lang::En, ms).datetime };
+    let to_csv_row = |client: &StoredRecord<Clients>| {
         let row = &client.row;
         Ok(csv::format_row([
             client.key.1.as_str(),
@@ -164,11 +164,11 @@ async fn download_csv(
             &row.scope,
             &row.contacts.join(" "),
             if row.active { "true" } else { "false" },
-            &date(row.created_ms),
-            &date(row.last_used_ms),
+            &format_day(row.created_ms),
+            &format_day(row.last_used_ms),
         ]))
     };
-    let rows = search_clients(visitor, text, client_filter, row).await?.unwrap_or_default();
+    let rows = search_clients(visitor, text, client_filter, to_csv_row).await?.unwrap_or_default();
     let head = csv::format_header([
         "client_id",
         "client_name",

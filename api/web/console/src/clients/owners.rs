@@ -55,8 +55,8 @@ pub(super) async fn submit(
     let form = visitor.form();
     let back = href(&id, "");
     let action_url = href(&id, "/owners");
-    let by_id = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
-    if let Some(user) = by_id(REMOVE) {
+    let user_id_field = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
+    if let Some(user) = user_id_field(REMOVE) {
         let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
         result.await?.map_err(|_| not_found_error(&visitor))?;
         let outcome = FlashMessage::success(lang.text("clients-owner-removed"));
@@ -64,7 +64,7 @@ pub(super) async fn submit(
             .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
             .await;
     }
-    let restored_id = by_id(RESTORE);
+    let restored_id = user_id_field(RESTORE);
     let text = trim(form.get(USER).unwrap_or_default());
     let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
         let owner = match restored_id {

@@ -73,10 +73,10 @@ pub(crate) async fn search_clients<T: Send>(
     let search =
         ClientSearch { text: text.to_owned(), field: SearchField::NameOrRedirectUri, ..ClientSearch::default() };
     let now_ms = visitor.read(|view| Ok(view.now().0)).await?;
-    let page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
+    let load_page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
         reader.clients(after.map(|(_, id)| id), MAX_PAGE)
     };
-    let keep =
+    let match_client =
         |_: ReadAccess<'_, View<'_>>, client: StoredRecord<Clients>| -> Result<Option<ClientMatch<T>>, AbortError> {
             if !filter.matches(&client.row, now_ms) || search.match_client(&client).is_none() {
                 return Ok(None);
@@ -88,7 +88,8 @@ pub(crate) async fn search_clients<T: Send>(
     let request = visitor.page.call.context.store_request();
     let check =
         PermissionCheck { realm: visitor.realm(), caller: &visitor.caller, permission: Permission::ReadClients };
-    let matches = scan_table::<Clients, _>(&services.store, &request, check, MAX_SCANNED, page, keep).await;
+    let matches =
+        scan_table::<Clients, _>(&services.store, &request, check, MAX_SCANNED, load_page, match_client).await;
     let mut matches = matches.map_err(|error| visitor.page.store_error(error))?;
     if let Some(matches) = &mut matches {
         matches.sort_by(|left, right| left.place.cmp(&right.place));

@@ -190,7 +190,7 @@ impl ClientSetting {
 
     /// Builds the form input with the given value.
     pub(super) fn input(&self, lang: Lang, value: &str) -> FormInput {
-        let choice = |(value, label): &(&str, &str)| InputChoice::new(*value, lang.text(label));
+        let to_choice = |(value, label): &(&str, &str)| InputChoice::new(*value, lang.text(label));
         let (typed, max) = match self.kind {
             Line(mode) => (InputKind::SingleLine(mode), 2048),
             Lines | Urls => (InputKind::TextArea, MAX_TEXT_LENGTH),
@@ -199,7 +199,7 @@ impl ClientSetting {
             Duration => (InputKind::SingleLine("text"), 32),
             Number => (InputKind::SingleLine("text"), 10),
             Select(choices) => {
-                let mut choices: Vec<InputChoice> = choices.iter().map(choice).collect();
+                let mut choices: Vec<InputChoice> = choices.iter().map(to_choice).collect();
                 // Preserve a value that can only be set through the API.
                 if !choices.iter().any(|choice| choice.value == value) {
                     let label = if value.is_empty() { lang.text("clients-usual") } else { value.to_owned() };

@@ -112,14 +112,14 @@ fn general_settings() -> Vec<ClientSetting> {
 
 /// Returns the checkboxes for the user information that the client may receive.
 pub(super) fn claim_settings(profile: JwtProfile) -> impl Iterator<Item = ClientSetting> {
-    let checkbox = |(scope, label): &(&'static str, &'static str)| ClientSetting {
+    let scope_checkbox = |(scope, label): &(&'static str, &'static str)| ClientSetting {
         target: Scope(scope),
         kind: Checkbox,
         label,
         hint: "",
         applies_to: has_interactive_grant,
     };
-    scopes_for_profile(profile).iter().map(checkbox)
+    scopes_for_profile(profile).iter().map(scope_checkbox)
 }
 
 /// Returns the collapsed settings, which usually keep their defaults.

@@ -177,6 +177,7 @@ fn load_owners(
     let can_read_users =
         access::check_permissions(view, visitor.realm(), &visitor.caller, &[Permission::ReadUsers])? == [true];
     let blocked = reader.blocked_owners(client)?;
-    let owner = |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));
-    reader.owners(&client.key.1)?.into_iter().map(owner).collect()
+    let load_owner =
+        |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));
+    reader.owners(&client.key.1)?.into_iter().map(load_owner).collect()
 }

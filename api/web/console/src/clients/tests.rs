@@ -231,7 +231,7 @@ async fn a_new_secret_replaces_the_old_one_once() {
         page.text.split("id=\"client-secret\">").nth(1).map(|rest| rest.split('<').next().unwrap().to_owned())
     };
     let new = shown_secret(&new).unwrap();
-    let proves = |secret: &str| {
+    let is_valid_secret = |secret: &str| {
         let proof = ClientProof::Secret(secret, AuthMethod::ClientSecretBasic);
         fixture
             .memory
@@ -239,9 +239,13 @@ async fn a_new_secret_replaces_the_old_one_once() {
             .unwrap()
             .is_ok()
     };
-    assert_eq!((proves(&new), proves(client_secret("sky").reveal())), (true, false));
+    assert_eq!((is_valid_secret(&new), is_valid_secret(client_secret("sky").reveal())), (true, false));
     let twice = ada.submit_form_to(SKY, &prompt, &at, &[]).await;
-    assert_eq!((shown_secret(&twice), proves(&new)), (None, true), "resubmitting does not rotate the secret again");
+    assert_eq!(
+        (shown_secret(&twice), is_valid_secret(&new)),
+        (None, true),
+        "resubmitting does not rotate the secret again"
+    );
 }
 
 #[tokio::test]

@@ -72,9 +72,9 @@ fn describe_trend(lang: Lang, series: &DailySeries) -> Option<String> {
 /// Returns the sparkline's points from left to right, with the highest value at the top.
 fn sparkline_points(days: &[u64]) -> String {
     let highest = days.iter().copied().max().unwrap_or_default().max(1);
-    let point = |(index, number): (usize, &u64)| {
+    let format_point = |(index, number): (usize, &u64)| {
         let height = HEIGHT.saturating_mul(*number) / highest;
         format!("{},{}", index * DAY_WIDTH, MARGIN + HEIGHT - height.min(HEIGHT))
     };
-    days.iter().enumerate().map(point).collect::<Vec<_>>().join(" ")
+    days.iter().enumerate().map(format_point).collect::<Vec<_>>().join(" ")
 }

@@ -45,7 +45,7 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
     let lang = visitor.lang();
     let now = view.now().0;
     let waiting = PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?;
-    let since = |count: usize, first: Option<u64>| {
+    let describe_wait = |count: usize, first: Option<u64>| {
         let mut args = FluentArgs::new();
         args.set("count", count);
         args.set("duration", time_format::format_duration(lang, now.saturating_sub(first.unwrap_or(now)) / 1000));
@@ -56,12 +56,12 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
     let requests = waiting.group_requests;
     if registrations != 0 {
         let message = lang.with("overview-registrations", "count", registrations);
-        let since = since(registrations, waiting.oldest_registration_at_ms);
+        let since = describe_wait(registrations, waiting.oldest_registration_at_ms);
         tasks.push(AdminTask::new(message, since, "/requests", lang.text("overview-review")));
     }
     if requests != 0 {
         let message = lang.with("overview-group-requests", "count", requests);
-        let since = since(requests, waiting.oldest_group_request_at_ms);
+        let since = describe_wait(requests, waiting.oldest_group_request_at_ms);
         tasks.push(AdminTask::new(message, since, "/requests/groups", lang.text("overview-review")));
     }
     if waiting.claims != 0 {

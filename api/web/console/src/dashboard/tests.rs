@@ -233,13 +233,14 @@ impl ClusterHealthProvider for ThreeNodeCluster {
 #[test]
 fn cluster_health_is_shown_only_if_operators_allow_it() {
     let fixture = ConsoleFixture::new();
-    let services = |answering| {
+    let build_services = |answering| {
         let services = Services::new(fixture.store(), Metrics::register(&Registry::new()).unwrap());
         services.with_cluster(Arc::new(ThreeNodeCluster(answering)))
     };
     let allowed = Realm { cluster_health: true, ..Realm::default() };
-    let line = |realm: &Realm, answering| health::summarise(Lang::En, realm, &services(answering), NOW_MS);
-    assert_eq!(line(&Realm::default(), 3), None);
-    assert_eq!(line(&allowed, 3).unwrap(), "All 3 nodes are up. The last backup is 40 minutes old.");
-    assert_eq!(line(&allowed, 2).unwrap(), "2 of 3 nodes are up. The last backup is 40 minutes old.");
+    let summarise_health =
+        |realm: &Realm, answering| health::summarise(Lang::En, realm, &build_services(answering), NOW_MS);
+    assert_eq!(summarise_health(&Realm::default(), 3), None);
+    assert_eq!(summarise_health(&allowed, 3).unwrap(), "All 3 nodes are up. The last backup is 40 minutes old.");
+    assert_eq!(summarise_health(&allowed, 2).unwrap(), "2 of 3 nodes are up. The last backup is 40 minutes old.");
 }

@@ -189,8 +189,8 @@ fn pending_requests_link(
     for request in list_pending(view, &visitor.page.call.realm, &visitor.caller)? {
         count += usize::from(request.row.group()? == context.id);
     }
-    let list = || urls::build("/requests/groups", &[("search", &context.full_name)]);
-    Ok((count > 0).then(|| (list(), visitor.lang().format_count("group-page-waiting", count))))
+    let requests_url = || urls::build("/requests/groups", &[("search", &context.full_name)]);
+    Ok((count > 0).then(|| (requests_url(), visitor.lang().format_count("group-page-waiting", count))))
 }
 
 /// Renders a group's page.
@@ -225,7 +225,7 @@ pub(super) async fn render(
     });
     let (shell, ancestors, permissions, waiting, managers) = frame.await?;
     let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
-    let filter = |only: &str, key: &str| {
+    let filter_tab = |only: &str, key: &str| {
         (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty())
     };
     let paging = Pagination::from_cursor(call, found.next.as_deref());
@@ -245,7 +245,7 @@ pub(super) async fn render(
             .then(|| text.to_owned()),
         soon,
         filter: if soon || found.some_end {
-            vec![filter("", "group-page-all"), filter("soon", "group-page-soon")]
+            vec![filter_tab("", "group-page-all"), filter_tab("soon", "group-page-soon")]
         } else {
             Vec::new()
         },

@@ -32,12 +32,12 @@ pub(super) fn format_label(label: &Label) -> String {
 }
 
 fn parse_labels(text: &str) -> Vec<Label> {
-    let label = |line: &str| {
+    let parse_label = |line: &str| {
         let (key, value) = line.split_once('=').unwrap_or((line, ""));
         let (prefix, name) = key.rsplit_once('/').unwrap_or(("", key));
         Label { prefix: trim(prefix).to_owned(), name: trim(name).to_owned(), value: trim(value).to_owned() }
     };
-    text.lines().map(trim).filter(|line| !line.is_empty()).map(label).collect()
+    text.lines().map(trim).filter(|line| !line.is_empty()).map(parse_label).collect()
 }
 
 fn format_labels(labels: &[Label]) -> String {

@@ -196,14 +196,14 @@ async fn apply_to_user(
 ) -> Result<Result<(MembershipPeriods, MembershipPeriods), SkipReason>, PageError> {
     let realm = visitor.realm();
     let caller = &visitor.caller;
-    let attempt = |tx: &mut Tx<'_>| -> TxResult<(MembershipPeriods, MembershipPeriods), SkipReason> {
+    let try_apply = |tx: &mut Tx<'_>| -> TxResult<(MembershipPeriods, MembershipPeriods), SkipReason> {
         let before = load_memberships(tx, realm, user, caller)?;
         let decision = apply(tx, visitor, context, user, action)?;
         let after = load_memberships(tx, realm, user, caller)?;
         let decision = decision.map(|result| result.map(|()| (before, after)));
         Ok(if dry_run { TxDecision::NoWrite(decision.into_inner()) } else { decision })
     };
-    let result = visitor.transact(|tx| match attempt(tx) {
+    let result = visitor.transact(|tx| match try_apply(tx) {
         Err(abort) => match abort.denial() {
             // The denial concerns only this user: the caller's permission to manage the group was checked earlier.
             Some(PermissionDenial::MissingPermission(_)) => Ok(TxDecision::NoWrite(Err(SkipReason::NotInParent))),
@@ -250,8 +250,8 @@ pub(super) async fn apply_to_all(
 
 /// Returns the URL of the list page from which the form was submitted, at the same position.
 pub(super) fn return_url(call: &PageCall) -> String {
-    let at = |name| call.query.get(name).unwrap_or_default();
-    urls::with_parameters(call, &[("after", at("after"))])
+    let query_param = |name| call.query.get(name).unwrap_or_default();
+    urls::with_parameters(call, &[("after", query_param("after"))])
 }
 
 /// Builds the confirmation for removing users. It is needed only if the undo data does not fit into a URL.

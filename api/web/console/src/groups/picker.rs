@@ -70,14 +70,14 @@ pub(crate) async fn build_inputs(
     let lang = visitor.lang();
     let is_submitted = !visitor.form().parameters().is_empty();
     let text = if is_submitted { submitted_text(visitor, &field.id).to_owned() } else { field.value.clone() };
-    let names = |lists: &RealmLists, results: &SearchResults| -> Vec<String> {
+    let group_names = |lists: &RealmLists, results: &SearchResults| -> Vec<String> {
         results.ids.iter().filter_map(|id| lists.group_name(id)).collect()
     };
     let (options, is_known, candidates, total) = visitor
         .read_listings(Permission::ReadGroups, |reader, lists| {
             let all = scope.search(lists, "", 0..MAX_OPTIONS);
             if all.total <= MAX_OPTIONS {
-                return Ok((Some(names(lists, &all)), true, Vec::new(), 0));
+                return Ok((Some(group_names(lists, &all)), true, Vec::new(), 0));
             }
             if text.is_empty()
                 || reader.group_by_full_name(&text)?.is_some_and(|group| scope.contains(lists, group.key.1))
@@ -89,7 +89,7 @@ pub(crate) async fn build_inputs(
                 // The parent path may be wrong, so search for the last segment only.
                 results = scope.search(lists, text.rsplit('/').next().unwrap_or_default(), 0..MAX_OPTIONS);
             }
-            Ok((None, false, names(lists, &results), results.total))
+            Ok((None, false, group_names(lists, &results), results.total))
         })
         .await?;
     if let Some(options) = options.filter(|options| !options.is_empty()) {

@@ -124,16 +124,16 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     first.0[..2].copy_from_slice(&[0, 0]);
     create_group(&fixture, id(3), "deep", Some(first));
     let browser = fixture.browser("ada");
-    let page = async |path: &str| {
+    let get_page = async |path: &str| {
         let page = browser.get(path).await;
         assert_eq!(page.status, 200, "{path}: {}", page.text);
         assert!(page.text.len() < MAX_PAGE_BYTES, "{path} has {} bytes", page.text.len());
         page
     };
-    let top = page("/groups").await;
+    let top = get_page("/groups").await;
     assert!(top.contains_text("2 groups") && top.contains_text("601 groups"), "{}", top.text);
     let level = format!("/groups?below={}", id(1));
-    let level_page = page(&level).await;
+    let level_page = get_page(&level).await;
     assert!(
         level_page.contains_text("600 groups")
             && level_page.contains_text("1–100 of 600")
@@ -141,12 +141,12 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
         "{}",
         level_page.text
     );
-    let last = page(&format!("{level}&from=500")).await;
+    let last = get_page(&format!("{level}&from=500")).await;
     assert!(last.contains_text("a group called 0599"), "{}", last.text);
-    assert!(page(&format!("/groups/{}", id(1))).await.contains_text("All 600 groups below"));
-    assert!(page("/groups?search=0599").await.contains_text("big/a group called 0599"));
-    page("/groups?search=group").await;
-    page("/groups/new").await;
+    assert!(get_page(&format!("/groups/{}", id(1))).await.contains_text("All 600 groups below"));
+    assert!(get_page("/groups?search=0599").await.contains_text("big/a group called 0599"));
+    get_page("/groups?search=group").await;
+    get_page("/groups/new").await;
     let typed = browser.open_and_submit("/groups/new", &[("name", "x"), ("parent", "called 0599")]).await;
     assert!(typed.status == 400 && typed.text.len() < MAX_PAGE_BYTES, "{}", typed.text);
     assert!(typed.contains_text("value=\"big/a group called 0599\""), "{}", typed.text);
@@ -297,19 +297,19 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
     join_group(&fixture, MIRA, id(2), 0);
     let browser = fixture.browser("ada");
     let pulsars = format!("/groups/{}", id(2));
-    let name = || fixture.read_as_system(|reader| reader.full_name(id(2))).unwrap_or_default();
+    let group_name = || fixture.read_as_system(|reader| reader.full_name(id(2))).unwrap_or_default();
 
     let rename_response = browser.open_and_submit(&format!("{pulsars}/change"), &[("name", "quasars")]).await;
     let (to, page) = follow_redirect(&browser, &rename_response).await;
-    assert_eq!(name(), "quasars");
+    assert_eq!(group_name(), "quasars");
     follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
-    assert_eq!(name(), "pulsars");
+    assert_eq!(group_name(), "pulsars");
 
     let move_path = format!("{pulsars}/move");
     let prompt = browser.open_and_submit(&move_path, &[("parent", "atlas")]).await;
     assert!(prompt.contains_text("Its member comes into atlas as well"), "{}", prompt.text);
     follow_redirect(&browser, &browser.submit_form(&move_path, &prompt, &[]).await).await;
-    assert_eq!(name(), "atlas/pulsars");
+    assert_eq!(group_name(), "atlas/pulsars");
 
     let labels = [("lines-labels", "wlcg.optional-group\r\nx.example/a=b")];
     let labels = browser.open_and_submit(&format!("{pulsars}/labels"), &labels).await;

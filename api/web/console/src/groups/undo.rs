@@ -55,29 +55,29 @@ impl MembershipUndo {
 
     /// Encodes the data for [`parse`](Self::parse). Returns `None` if it is too long for a URL.
     pub(crate) fn encode(&self) -> Option<String> {
-        let hex = |id: [u8; 16]| format!("{:032x}", u128::from_be_bytes(id));
-        let entry = |((group, previous), users): (&(GroupId, PreviousPeriod), &Vec<UserId>)| {
+        let to_hex = |id: [u8; 16]| format!("{:032x}", u128::from_be_bytes(id));
+        let format_entry = |((group, previous), users): (&(GroupId, PreviousPeriod), &Vec<UserId>)| {
             let previous = previous.map(|(starts, ends)| format!(".{starts}.{ends}")).unwrap_or_default();
-            format!("{}{previous}:{}", hex(group.0), users.iter().map(|user| hex(user.0)).collect::<String>())
+            format!("{}{previous}:{}", to_hex(group.0), users.iter().map(|user| to_hex(user.0)).collect::<String>())
         };
-        let text = self.0.iter().map(entry).collect::<Vec<_>>().join(",");
+        let text = self.0.iter().map(format_entry).collect::<Vec<_>>().join(",");
         (text.len() <= MAX_OUTCOME_BYTES).then_some(text)
     }
 
     /// Parses the output of [`encode`](Self::encode). Returns `None` if it is malformed.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let id = |hex: &str| Some(u128::from_str_radix(hex, 16).ok()?.to_be_bytes());
+        let parse_id = |hex: &str| Some(u128::from_str_radix(hex, 16).ok()?.to_be_bytes());
         let mut entries = BTreeMap::new();
         for entry in text.split(',') {
             let (head, users) = entry.split_once(':')?;
             let (group, previous) = match head.split('.').collect::<Vec<_>>().as_slice() {
-                [group] => (id(group)?, None),
-                [group, starts, ends] => (id(group)?, Some((starts.parse().ok()?, ends.parse().ok()?))),
+                [group] => (parse_id(group)?, None),
+                [group, starts, ends] => (parse_id(group)?, Some((starts.parse().ok()?, ends.parse().ok()?))),
                 _ => return None,
             };
             let mut ids = Vec::new();
             for user in users.as_bytes().chunks(32) {
-                ids.push(UserId(id(std::str::from_utf8(user).ok()?)?));
+                ids.push(UserId(parse_id(std::str::from_utf8(user).ok()?)?));
             }
             entries.insert((GroupId(group), previous), ids);
         }

@@ -65,7 +65,7 @@ pub(super) fn resolve(
 
 /// Builds the input for choosing which of these users `text` refers to. Its value is the chosen user's ID.
 pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredRecord<Users>]) -> FormInput {
-    let choice = |user: &StoredRecord<Users>| {
+    let to_choice = |user: &StoredRecord<Users>| {
         let email = user.row.primary_email().map(|email| email.value.clone());
         let identifiers = [Some(user.row.user_name.clone()), email];
         InputChoice {
@@ -74,7 +74,7 @@ pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredR
             hint: identifiers.into_iter().flatten().collect::<Vec<_>>().join(" · "),
         }
     };
-    let choices = users.iter().map(choice).collect();
+    let choices = users.iter().map(to_choice).collect();
     FormInput {
         typed: InputKind::Radio(choices),
         ..FormInput::single_line(id, lang.with("group-page-subject", "text", text), "off")

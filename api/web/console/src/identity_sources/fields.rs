@@ -200,12 +200,12 @@ impl InitialSettings {
 
     /// Returns the settings that the form changes. A secret that is left empty keeps its value.
     pub(super) fn changes(&self, form: &Form) -> BTreeMap<String, Option<Zeroizing<String>>> {
-        let changed = |setting: &SourceSetting| {
+        let detect_change = |setting: &SourceSetting| {
             let submitted = Zeroizing::new(form.get(&field_name(setting)).unwrap_or_default().replace("\r\n", "\n"));
             let is_off = setting.value_type == SettingType::Switch && submitted.is_empty();
             (*submitted != self.value(setting))
                 .then(|| (setting.name.to_owned(), Some(if is_off { "false".to_owned().into() } else { submitted })))
         };
-        self.settings().filter_map(changed).collect()
+        self.settings().filter_map(detect_change).collect()
     }
 }

@@ -154,7 +154,7 @@ impl SourceFormView {
             .into_iter()
             .chain(self.asks.iter().map(primary_input))
             .collect();
-        let fold = |key: &str| {
+        let build_section = |key: &str| {
             let folded = self
                 .initial
                 .settings()
@@ -168,7 +168,7 @@ impl SourceFormView {
             shell: PageLayout { failed, ..shell },
             inputs,
             folds: ["source-connection", "source-its-users", "source-its-groups"]
-                .map(fold)
+                .map(build_section)
                 .into_iter()
                 .filter(|fold| !fold.1.is_empty())
                 .collect(),

@@ -34,7 +34,7 @@ struct SourceListPage {
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
-    let line = |source: SourceView| SourceRow {
+    let build_row = |source: SourceView| SourceRow {
         href: href(&source.id),
         kind: kind_label(lang, source.kind),
         enabled: source.enabled,
@@ -44,7 +44,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = visitor.read(|view| {
         let lines = woad_identity_sources::list_source_views(view, &visitor.page.call.realm, &visitor.caller)?
             .into_iter()
-            .map(line)
+            .map(build_row)
             .collect();
         Ok(SourceListPage {
             shell: visitor.layout(view, MenuSection::IdentitySources)?,

@@ -52,7 +52,7 @@ struct SourcePage {
 
 /// Summarises a metadata load. A load is recorded only if it was requested manually or found changes.
 fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFeed]) -> (String, Vec<(String, String)>) {
-    let number = |count: u64| lang.format_number(usize::try_from(count).unwrap_or(usize::MAX));
+    let format_count = |count: u64| lang.format_number(usize::try_from(count).unwrap_or(usize::MAX));
     let counts = [
         ("source-count-idps", report.read),
         ("source-count-added", report.created),
@@ -61,7 +61,7 @@ fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFee
         ("source-count-left-out", report.left_out),
     ];
     let counts =
-        counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), number(count)));
+        counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), format_count(count)));
     let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
         (
             feed.url.clone(),
@@ -100,7 +100,7 @@ fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
 }
 
 fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> {
-    let parts = |account: &AccountSnapshot| {
+    let account_values = |account: &AccountSnapshot| {
         let attributes: Vec<String> =
             account.attributes.iter().map(|(name, value)| format!("{name}={value}")).collect();
         let status = lang.text(if account.active { "source-active" } else { "source-count-suspended" });
@@ -114,7 +114,7 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
         ]
     };
     let [before, after] =
-        [&preview.before, &preview.after].map(|account| account.as_ref().map(parts).unwrap_or_default());
+        [&preview.before, &preview.after].map(|account| account.as_ref().map(account_values).unwrap_or_default());
     let names =
         ["account-user-name", "source-name", "account-email", "source-status", "source-attributes", "menu-groups"];
     let rows = names
@@ -134,7 +134,7 @@ pub(super) async fn render(
     });
     let (shell, can_manage) = read.await?;
     let lang = visitor.lang();
-    let fact = |item: &SourceSetting| {
+    let setting_fact = |item: &SourceSetting| {
         Some((fields::setting_text(lang, "source-set-", item.name), source.settings.get(item.name)?.clone()))
     };
     let facts = [
@@ -162,7 +162,10 @@ pub(super) async fn render(
         manages: can_manage,
         kind: kind_label(lang, source.kind),
         warnings: format_warnings(lang, &source),
-        facts: base_facts.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
+        facts: base_facts
+            .chain(facts.into_iter().filter_map(setting_fact))
+            .filter(|(_, value)| !value.is_empty())
+            .collect(),
         last: source.sync.as_ref().and_then(|sync| {
             let report = sync.last.as_ref()?;
             Some(if source.metadata_url.is_some() {

@@ -100,13 +100,13 @@ fn list_own_clients(
     for id in reader.owned_clients(visitor.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
         let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.expires_at_ms);
-        let ends = || {
+        let describe_expiry = || {
             visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).text)
         };
         rows.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             href: client.row.active.then(|| href(&id)),
-            ends: (ends_ms != 0).then(ends),
+            ends: (ends_ms != 0).then(describe_expiry),
         });
     }
     rows.sort_by_cached_key(|item| item.name.to_lowercase());

@@ -90,18 +90,18 @@ async fn edit_preserves_concurrent_changes_and_can_be_undone() {
     let href = register_client(&fixture, &mira).await;
     let page = mira.get(&href).await;
     let scope = page.field_value("scope");
-    let typed = |name, back| [("name", name), ("lines-back", back), ("scope", scope.as_str())];
+    let form_fields = |name, back| [("name", name), ("lines-back", back), ("scope", scope.as_str())];
     let here = "https://sky.example/cb";
     let there = "https://sky.example/other";
-    let renamed = mira.submit_form_to(&href, &page, &href, &typed("Stars", here)).await;
-    let moved = mira.submit_form_to(&href, &page, &href, &typed("Sky viewer", there)).await;
+    let renamed = mira.submit_form_to(&href, &page, &href, &form_fields("Stars", here)).await;
+    let moved = mira.submit_form_to(&href, &page, &href, &form_fields("Sky viewer", there)).await;
     assert!(mira.get(moved.location()).await.contains_text("Saved."));
     let now = mira.get(&href).await;
     assert!(now.field_value("name") == "Stars" && now.contains_text(there), "both changes are preserved");
-    let conflict = mira.submit_form_to(&href, &page, &href, &typed("Clouds", there)).await;
+    let conflict = mira.submit_form_to(&href, &page, &href, &form_fields("Clouds", there)).await;
     assert_eq!(conflict.status, 409);
     assert!(conflict.contains_text("Somebody else wrote “Stars” here meanwhile."));
-    let replaced = mira.submit_form_to(&href, &conflict, &href, &typed("Clouds", there)).await;
+    let replaced = mira.submit_form_to(&href, &conflict, &href, &form_fields("Clouds", there)).await;
     assert_eq!(mira.get(&href).await.field_value("name"), "Clouds");
     // Undoing the first change is no longer possible, and reports a conflict.
     let result_page = mira.get(renamed.location()).await;

@@ -41,6 +41,6 @@ pub(super) fn download(format: &str, name: &str, table: &ReportTable) -> Option<
 
 /// Builds the CSV and JSON download links for the page at this path and query.
 pub(super) fn download_links(lang: Lang, path: &str, query: &[(&str, &str)]) -> PanelPart {
-    let link = |(format, key)| (urls::build(path, &[query, &[("as", format)]].concat()), lang.text(key));
-    PanelPart::Links([("csv", "paging-csv"), ("json", "report-json")].map(link).into())
+    let export_link = |(format, key)| (urls::build(path, &[query, &[("as", format)]].concat()), lang.text(key));
+    PanelPart::Links([("csv", "paging-csv"), ("json", "report-json")].map(export_link).into())
 }

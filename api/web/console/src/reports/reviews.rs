@@ -49,14 +49,14 @@ fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
 
 fn list_panel(visitor: &AuthenticatedRequest, reviews: &[AccessReviewView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
-    let row = |campaign: &AccessReviewView| {
+    let build_row = |campaign: &AccessReviewView| {
         vec![
             TableCell::link(format!("{} ({})", campaign.name, campaign.id), href(&campaign.id.to_string())),
             subject_label(lang, campaign).into(),
             state_label(lang, campaign).into(),
         ]
     };
-    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], reviews.iter().map(row));
+    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], reviews.iter().map(build_row));
     if can_manage {
         let inputs = vec![
             required_input(lang, "called", ["column-name", ""], ""),
@@ -120,7 +120,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         let mut rows = std::mem::take(&mut items.rows);
         rows.sort_by_cached_key(|row| (cell_text(&items, row, "answer"), cell_text(&items, row, "name")));
         items.rows = rows;
-        let buttons = |row: &[Value]| {
+        let build_buttons = |row: &[Value]| {
             let [kind, holder, holder_name, role, decision] =
                 ["holder", "id", "name", "role", "answer"].map(|column| cell_text(&items, row, column));
             let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
@@ -141,7 +141,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         };
         let hidden_columns: &[&str] =
             if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
-        let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&buttons));
+        let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&build_buttons));
         parts.push(export::download_links(lang, PATH, &[("name", id)]));
         parts.splice(0..0, build_controls(visitor, campaign));
         let will_revoke = campaign.withdraw_unanswered && matches!(campaign.state, "collecting" | "open");

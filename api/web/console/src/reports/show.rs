@@ -42,13 +42,14 @@ pub(super) async fn index(services: Services, call: PageCall) -> Result<Response
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let lang = visitor.lang();
-    let row = |href: String, title, intro| vec![TableCell::link(lang.text(title), href), lang.text(intro).into()];
+    let report_row =
+        |href: String, title, intro| vec![TableCell::link(lang.text(title), href), lang.text(intro).into()];
     let mut rows: Vec<_> = REPORTS
         .iter()
         .take(REPORTS.len() - 1)
-        .map(|(name, title, intro, _)| row(format!("/reports/{name}"), title, intro))
+        .map(|(name, title, intro, _)| report_row(format!("/reports/{name}"), title, intro))
         .collect();
-    rows.insert(1, row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
+    rows.insert(1, report_row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
     let parts = build_table(lang, &["column-name", "app-roles-description"], rows.into_iter());
     Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&visitor, MenuSection::Reports).await
 }
@@ -70,13 +71,13 @@ pub(super) async fn show(
         .map(|(field, _)| (*field, visitor.query_param(field)))
         .filter(|(_, value)| !value.is_empty())
         .collect();
-    let parameter = |(field, value): &(&str, &str)| match *field {
+    let parse_parameter = |(field, value): &(&str, &str)| match *field {
         "on" => expiry_date::parse_end_of_day(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
         _ => Some(((*field).to_owned(), (*value).to_owned())),
     };
     let mut parts = Vec::new();
     let mut errors = FormErrors::empty();
-    match query.iter().map(parameter).collect() {
+    match query.iter().map(parse_parameter).collect() {
         None => errors.push("on", lang.text("panel-day-hint")),
         // These reports need at least one parameter.
         Some(_) if query.is_empty() && matches!(name, "access" | "refused-people") => {}

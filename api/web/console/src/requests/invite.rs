@@ -59,7 +59,7 @@ impl InviteForm {
     ) -> Self {
         let lang = visit.lang;
         let form = &visit.call.form;
-        let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
+        let field_value = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let selected = form.get(LANGUAGE).unwrap_or(lang.tag());
         let to_checkbox = |group: OfferedGroup| {
             let field = format!("{GROUP_FIELD_PREFIX}{}", group.id);
@@ -69,12 +69,12 @@ impl InviteForm {
         Self {
             once: form.get(NONCE_FIELD).map_or_else(|| BASE64_URL_SAFE_NO_PAD.encode(nonce), str::to_owned),
             email: FormInput {
-                value: submitted(EMAIL),
+                value: field_value(EMAIL),
                 typed: InputKind::SingleLine("email"),
                 ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
             },
             name: FormInput {
-                value: submitted(NAME),
+                value: field_value(NAME),
                 hint: lang.text("invite-name-hint"),
                 required: false,
                 max: 100,
@@ -82,7 +82,7 @@ impl InviteForm {
             },
             groups: groups.into_iter().map(to_checkbox).collect(),
             further: allow_other_groups.then(|| FormInput {
-                value: submitted(GROUPS),
+                value: field_value(GROUPS),
                 hint: lang.text("invite-groups-hint"),
                 required: false,
                 max: 2048,
@@ -107,13 +107,13 @@ enum InvitationAction {
 
 impl InvitationAction {
     fn from_form(form: &Form) -> Option<Self> {
-        let id = || form.get("invitation").and_then(|id| InvitationId::parse(id).ok());
+        let invitation_id = || form.get("invitation").and_then(|id| InvitationId::parse(id).ok());
         match form.get("act")? {
             "invite" => Some(Self::Invite),
-            "again" => id().map(Self::Resend),
-            "withdraw" => id().map(Self::Revoke),
-            "allow" => id().map(Self::ApproveClaim),
-            "turn-down" => id().map(Self::RejectClaim),
+            "again" => invitation_id().map(Self::Resend),
+            "withdraw" => invitation_id().map(Self::Revoke),
+            "allow" => invitation_id().map(Self::ApproveClaim),
+            "turn-down" => invitation_id().map(Self::RejectClaim),
             _ => None,
         }
     }
@@ -193,10 +193,14 @@ fn run_action(
                 Ok(groups) => groups,
                 Err(name) => return Ok(TxDecision::NoWrite(Err(InvitationActionError::GroupNotFound(name)))),
             };
-            let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
-            let new =
-                NewInvitation { email: submitted(EMAIL), name: submitted(NAME), language: submitted(LANGUAGE), groups };
-            let id = derive_invitation_id(&submitted(NONCE_FIELD), trim(&new.email));
+            let field_value = |name: &str| form.get(name).unwrap_or_default().to_owned();
+            let new = NewInvitation {
+                email: field_value(EMAIL),
+                name: field_value(NAME),
+                language: field_value(LANGUAGE),
+                groups,
+            };
+            let id = derive_invitation_id(&field_value(NONCE_FIELD), trim(&new.email));
             invitation::create(tx, &realm, &new, id, randomness, caller)?.map(|result| result.map(|_| "invited"))
         }
         InvitationAction::Resend(id) => {

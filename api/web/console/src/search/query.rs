@@ -106,11 +106,11 @@ async fn search_groups(
 ) -> Result<SectionResults, PageError> {
     let results = visitor.read_listings(scope.permission(), |_, lists| {
         let results = scope.search(lists, search, 0..MAX_RESULTS);
-        let link = |id: &[u8; 16]| {
+        let group_link = |id: &[u8; 16]| {
             let name = lists.group_name(id)?;
             Some(ResultLink { href: format!("/groups/{}", GroupId(*id)), name, text: String::new() })
         };
-        Ok::<_, AbortError>((results.total, results.ids.iter().filter_map(link).collect()))
+        Ok::<_, AbortError>((results.total, results.ids.iter().filter_map(group_link).collect()))
     });
     let (total, links) = results.await?;
     let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };

@@ -54,14 +54,14 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     });
     let (shell, aup) = page_data.await?;
     let failed = !errors.is_empty();
-    let due = |aup: &AcceptableUsePolicy| {
+    let describe_deadline = |aup: &AcceptableUsePolicy| {
         lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
     let template = AupSettingsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
         now: summary::describe_aup(lang, aup.as_ref()),
-        due: aup.as_ref().map(due),
+        due: aup.as_ref().map(describe_deadline),
         inputs: build_inputs(lang, aup.as_ref(), visitor.form(), &errors),
         shell: PageLayout { failed, ..shell },
         errors,
@@ -185,10 +185,10 @@ async fn count_active_users(visitor: &AuthenticatedRequest) -> Result<usize, Pag
 
 /// Renders the AUP as users will read it, one paragraph per item.
 fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>> {
-    let paragraph = |text: &str| Safe(text.lines().map(escape_text).collect::<Vec<_>>().join("<br>"));
+    let render_paragraph = |text: &str| Safe(text.lines().map(escape_text).collect::<Vec<_>>().join("<br>"));
     let heading = plain(&lang.text("settings-aup-preview"));
     let url = (!aup.document.url.is_empty()).then(|| plain(&aup.document.url));
-    let text = aup.document.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(paragraph);
+    let text = aup.document.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(render_paragraph);
     [heading].into_iter().chain(url).chain(text).collect()
 }
 

@@ -58,16 +58,18 @@ pub(super) fn build_inputs(
     let mut choices = vec![choice("usual", "settings-aup-usual")];
     choices.extend(aup.map(|_| choice("stay", "settings-aup-stay")));
     choices.extend([choice("day", "settings-aup-by"), choice("now", "settings-aup-immediately")]);
-    let new =
+    let optional_input =
         |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
     let renewal = FormInput {
         typed: InputKind::Radio(choices),
         value: "usual".to_owned(),
-        ..new(RENEWAL, "settings-aup-renewal")
+        ..optional_input(RENEWAL, "settings-aup-renewal")
     };
     let renewal = if form.has(RENEWAL) { renewal.with_submitted(form) } else { renewal };
-    let last_day =
-        FormInput { hint: lang.text("settings-aup-last-day-hint"), ..new(LAST_DAY, "settings-aup-last-day") };
+    let last_day = FormInput {
+        hint: lang.text("settings-aup-last-day-hint"),
+        ..optional_input(LAST_DAY, "settings-aup-last-day")
+    };
     stored.into_iter().chain([renewal, last_day.with_submitted(form)]).collect()
 }
 

@@ -128,12 +128,12 @@ fn to_setting_error(
         UpdateRealmError::InvalidSetting(failure) => section.find_error(failure.name),
         _ => None,
     };
-    let first = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
+    let first_field = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
     let message = match error {
         UpdateRealmError::LocksOutAdministrators => "settings-factor-shuts-out",
         _ => "register-wrong",
     };
-    field_error.unwrap_or_else(|| SettingFormError { field: first(), message })
+    field_error.unwrap_or_else(|| SettingFormError { field: first_field(), message })
 }
 
 /// `POST /settings/{sheet}`.

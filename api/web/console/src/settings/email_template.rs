@@ -114,7 +114,7 @@ async fn render(
     };
     let current = input.was.clone();
     let typed = input.with_submitted(form);
-    let tab = |tag: String| {
+    let language_tab = |tag: String| {
         let name = Lang::ALL
             .into_iter()
             .find(|candidate| candidate.tag() == tag)
@@ -127,7 +127,7 @@ async fn render(
         by: visitor.user_id().to_string(),
         title: email_kinds::label(lang, kind),
         action: href(path),
-        languages: languages.into_iter().map(tab).collect(),
+        languages: languages.into_iter().map(language_tab).collect(),
         // A user who has seen the conflicting text may overwrite it.
         input: if failed { FormInput { was: current, ..typed } } else { typed },
         values: template_variables(kind),

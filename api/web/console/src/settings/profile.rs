@@ -62,7 +62,7 @@ pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
         (FieldRequirement::Mandatory, "settings-need-mandatory"),
     ];
     let choices = choices.map(|(requirement, key)| InputChoice::new(requirement.name(), lang.text(key)));
-    let input = |(name, requirement): (String, FieldRequirement)| FormInput {
+    let build_input = |(name, requirement): (String, FieldRequirement)| FormInput {
         typed: InputKind::Select(choices.to_vec()),
         ..FormInput::from_stored(&name, label(lang, &name), requirement.name())
     };
@@ -70,7 +70,7 @@ pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
         hint: lang.text("settings-attribute-hint"),
         ..FormInput::from_stored(NEW_ATTRIBUTE, lang.text("settings-attribute"), "")
     };
-    field_requirements(realm).into_iter().map(input).chain([new]).collect()
+    field_requirements(realm).into_iter().map(build_input).chain([new]).collect()
 }
 
 /// Builds the patch that applies these changes to the `profile_fields` setting.
@@ -132,11 +132,11 @@ const fn checkbox_value(enabled: bool) -> &'static str {
 
 /// Builds a checkbox for each profile field.
 pub(super) fn editable_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
-    let input = |(name, enabled): (String, bool)| FormInput {
+    let build_checkbox = |(name, enabled): (String, bool)| FormInput {
         typed: InputKind::Checkbox,
         ..FormInput::from_stored(&name, label(lang, &name), checkbox_value(enabled))
     };
-    editable_flags(realm).into_iter().map(input).collect()
+    editable_flags(realm).into_iter().map(build_checkbox).collect()
 }
 
 /// Builds the patch that applies these changes to the `editable_fields` setting.
@@ -178,10 +178,11 @@ mod tests {
     #[test]
     fn changing_one_field_preserves_the_others() {
         let before = realm("phone=optional attribute:orcid=mandatory notes=hidden", "attribute:orcid name");
-        let entries =
+        let fields_after =
             |changes: &[SettingChange]| requirements_patch(&before, changes).unwrap().settings.profile_fields.unwrap();
-        assert_eq!(entries(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
-        let changed = entries(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
+        assert_eq!(fields_after(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
+        let changed =
+            fields_after(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
         assert_eq!(changed, "attribute:orcid=mandatory title=optional notes=hidden attribute:badge=optional");
         assert!(requirements_patch(&before, &[change("attribute", "orcid")]).is_err(), "the attribute already exists");
         let editable_after = |changes: &[SettingChange]| {

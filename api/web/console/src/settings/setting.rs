@@ -82,11 +82,11 @@ impl RealmSetting {
             SettingKind::Days => InputKind::SingleLine("numeric"),
             SettingKind::Groups => InputKind::SingleLine("text"),
             SettingKind::Radio(options) => {
-                let choice = |(value, parsed, hint): &(&str, &str, &str)| InputChoice {
+                let to_choice = |(value, parsed, hint): &(&str, &str, &str)| InputChoice {
                     hint: lang.text(hint),
                     ..InputChoice::new(*value, lang.text(parsed))
                 };
-                InputKind::Radio(options.iter().map(choice).collect())
+                InputKind::Radio(options.iter().map(to_choice).collect())
             }
             SettingKind::Language => {
                 let languages = Lang::ALL.map(|candidate| InputChoice::new(candidate.tag(), candidate.native_name()));
@@ -120,7 +120,7 @@ pub(super) fn build_inputs(
     settings: &[RealmSetting],
 ) -> Result<Vec<FormInput>, AbortError> {
     let values = stored_values(&with_group_names(read, realm)?)?;
-    let input = |setting: &RealmSetting| {
+    let build_input = |setting: &RealmSetting| {
         let current = to_form_value(values.get(setting.name));
         FormInput {
             typed: setting.input_type(lang, &current),
@@ -129,7 +129,7 @@ pub(super) fn build_inputs(
             ..FormInput::from_stored(setting.name, lang.text(setting.label), &current)
         }
     };
-    Ok(settings.iter().map(input).collect())
+    Ok(settings.iter().map(build_input).collect())
 }
 
 /// Builds the realm patch for these changes.

@@ -43,7 +43,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         visitor.authorize_read(view, Permission::ReadRealm)?;
         let realm = load_realm(view, &visitor)?;
         let can_edit = visitor.has_permission(view, Permission::Administer)?;
-        let group = |title: &str, href: String, summary| SectionSummary {
+        let section_summary = |title: &str, href: String, summary| SectionSummary {
             title: lang.text(title),
             href: can_edit.then_some(href),
             text: summary,
@@ -58,14 +58,20 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             }
             groups.push(match section.name {
                 // The email language shares a page with the email templates.
-                "mail-language" => {
-                    group("settings-emails", "/settings/mails".into(), summary::describe_language(lang, &realm.row))
-                }
-                name => group(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
+                "mail-language" => section_summary(
+                    "settings-emails",
+                    "/settings/mails".into(),
+                    summary::describe_language(lang, &realm.row),
+                ),
+                name => section_summary(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
             });
         }
         let aup = aup::get(view, &realm.key)?;
-        groups.push(group("settings-aup", "/settings/rules".into(), summary::describe_aup(lang, aup.as_ref())));
+        groups.push(section_summary(
+            "settings-aup",
+            "/settings/rules".into(),
+            summary::describe_aup(lang, aup.as_ref()),
+        ));
         Ok(SettingsPage { shell: visitor.layout(view, MenuSection::Settings)?, groups, others: operator_settings })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

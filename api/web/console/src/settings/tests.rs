@@ -154,27 +154,27 @@ async fn logo_is_uploaded_shown_and_removed() {
 async fn aup_change_is_saved_only_after_confirming_number_of_users() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
-    let aup = || fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap();
+    let stored_aup = || fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap();
     let path = "/settings/rules";
     assert_eq!(browser.open_and_submit(path, &[]).await.status, 400, "an empty AUP is rejected");
     let question = browser.open_and_submit(path, &[("lines-text", "Be <kind>.\r\n\r\nAlways.")]).await;
     assert!(question.contains_text("3 people are asked to sign by 29 January 2027, 08:00 UTC."), "{}", question.text);
-    assert!(question.contains_text("<p>Be <kind>.</p>") && aup().is_none(), "{}", question.text);
+    assert!(question.contains_text("<p>Be <kind>.</p>") && stored_aup().is_none(), "{}", question.text);
     follow_redirect(&browser, &browser.submit_form(path, &question, &[]).await).await;
-    let first = aup().unwrap();
+    let first = stored_aup().unwrap();
     assert_eq!(first.document.text, "Be <kind>.\n\nAlways.");
 
     let corrected = browser.open_and_submit(path, &[("lines-text", "Be kind."), ("renewal", "stay")]).await;
     follow_redirect(&browser, &corrected).await;
-    assert_eq!((aup().unwrap().document.text.as_str(), aup().unwrap().terms), ("Be kind.", first.terms));
+    assert_eq!((stored_aup().unwrap().document.text.as_str(), stored_aup().unwrap().terms), ("Be kind.", first.terms));
 
     let question = browser.open_and_submit(path, &[("days", "365"), ("lines-text", "Be kind.")]).await;
     assert!(question.contains_text("Whoever signed longer ago is asked to sign again by"), "{}", question.text);
-    assert_eq!(aup().unwrap().terms.validity_days, 0);
+    assert_eq!(stored_aup().unwrap().terms.validity_days, 0);
     let question = browser.open_and_submit(path, &[("act", "remove")]).await;
-    assert!(question.contains_text("Remove the rules of use?") && aup().is_some());
+    assert!(question.contains_text("Remove the rules of use?") && stored_aup().is_some());
     follow_redirect(&browser, &browser.submit_form(path, &question, &[]).await).await;
-    assert!(aup().is_none());
+    assert!(stored_aup().is_none());
 }
 
 #[tokio::test]

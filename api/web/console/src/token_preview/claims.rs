@@ -72,7 +72,7 @@ impl ClaimSetView {
         description: &str,
         claims: &Map<String, Value>,
     ) -> Option<Self> {
-        let claim = |(name, claim_value): (&String, &Value)| ClaimRow {
+        let claim_row = |(name, claim_value): (&String, &Value)| ClaimRow {
             name: name.clone(),
             value: format_value(lang, name, claim_value),
             text: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
@@ -80,7 +80,7 @@ impl ClaimSetView {
         (!claims.is_empty()).then(|| Self {
             title: lang.text(title),
             text: lang.text(description),
-            claims: claims.iter().map(claim).collect(),
+            claims: claims.iter().map(claim_row).collect(),
             id,
             raw: serde_json::to_string_pretty(claims).unwrap_or_default(),
         })

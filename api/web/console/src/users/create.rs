@@ -60,15 +60,15 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         visitor.layout(view, MenuSection::Users)
     });
     let shell = shell.await?;
-    let line = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
+    let text_input = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row);
     let show_choice = InputChoice {
         hint: lang.text("user-new-show-hint"),
         ..InputChoice::new(SHOW_LINK, lang.text("user-new-show"))
     };
     let delivery_choices = vec![InputChoice::new(BY_EMAIL, lang.text("user-new-email")), show_choice];
-    let mut delivery =
-        FormInput { typed: InputKind::Radio(delivery_choices), ..line(LINK, "user-new-link") }.with_submitted(form);
+    let mut delivery = FormInput { typed: InputKind::Radio(delivery_choices), ..text_input(LINK, "user-new-link") }
+        .with_submitted(form);
     if delivery.value.is_empty() {
         BY_EMAIL.clone_into(&mut delivery.value);
     }
@@ -82,10 +82,10 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             None => UserId::from_random(visitor.page.random()?).to_string(),
         },
         inputs: [
-            FormInput { required: false, ..line(GIVEN, "register-given-name") }.with_submitted(form),
-            FormInput { required: false, ..line(FAMILY, "register-family-name") }.with_submitted(form),
-            FormInput { typed: InputKind::SingleLine("email"), max: 320, ..line(EMAIL, "account-email") }.with_submitted(form),
-            FormInput { required: false, hint, max: 128, ..line(USER_NAME, "account-user-name") }.with_submitted(form),
+            FormInput { required: false, ..text_input(GIVEN, "register-given-name") }.with_submitted(form),
+            FormInput { required: false, ..text_input(FAMILY, "register-family-name") }.with_submitted(form),
+            FormInput { typed: InputKind::SingleLine("email"), max: 320, ..text_input(EMAIL, "account-email") }.with_submitted(form),
+            FormInput { required: false, hint, max: 128, ..text_input(USER_NAME, "account-user-name") }.with_submitted(form),
         ]
         .into_iter()
         // Without email there is only one delivery method, so there is nothing to choose.
@@ -170,24 +170,24 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render(&visitor, FormErrors::empty()).await;
     }
-    let text = |name| trim(form.get(name).unwrap_or_default());
-    let errors = validate(lang, &[GIVEN, FAMILY, EMAIL, USER_NAME].map(|name| (name, text(name))));
+    let field_value = |name| trim(form.get(name).unwrap_or_default());
+    let errors = validate(lang, &[GIVEN, FAMILY, EMAIL, USER_NAME].map(|name| (name, field_value(name))));
     let Some(id) = form.get(ID).and_then(|id| UserId::parse(id).ok()).filter(|_| errors.is_empty()) else {
         return render(&visitor, errors).await;
     };
-    let full_name = trim(&format!("{} {}", text(GIVEN), text(FAMILY))).to_owned();
-    let email = Email { value: text(EMAIL).to_owned(), primary: true, verified: true, ..Email::default() };
+    let full_name = trim(&format!("{} {}", field_value(GIVEN), field_value(FAMILY))).to_owned();
+    let email = Email { value: field_value(EMAIL).to_owned(), primary: true, verified: true, ..Email::default() };
     let fields = UserPatch {
         name: Some(NameParts {
-            given: text(GIVEN).to_owned(),
-            family: text(FAMILY).to_owned(),
+            given: field_value(GIVEN).to_owned(),
+            family: field_value(FAMILY).to_owned(),
             ..NameParts::default()
         }),
         display_name: Some(full_name.clone()),
         emails: Some(vec![email]),
         ..UserPatch::default()
     };
-    match create_user(&visitor, id, text(USER_NAME), &fields).await? {
+    match create_user(&visitor, id, field_value(USER_NAME), &fields).await? {
         Ok(()) => {}
         // The form was submitted twice.
         Err(CreateUserError::IdInUse) => {

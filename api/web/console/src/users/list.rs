@@ -191,7 +191,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let paging = Pagination::from_cursor(call, next.as_deref());
     let paging = if is_selecting { paging } else { paging.with_sizes(call, page_rows.len()) };
     let sort = call.query.get("sort").unwrap_or_default();
-    let tab = |(name, .., key): (&str, ListField, bool, &str)| {
+    let sort_tab = |(name, .., key): (&str, ListField, bool, &str)| {
         (urls::with_parameters(call, &[("sort", name)]), lang.text(key), name == sort)
     };
     let preserved = ["only", "sort", "rows", "choose"].into_iter();
@@ -213,7 +213,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
                 (urls::with_parameters(call, &[("only", name)]), lang.text(key), category == filter.category)
             })
             .collect(),
-        orders: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(tab).collect(),
+        orders: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(sort_tab).collect(),
         count: filter.describe_count(lang, number),
         choose: (!is_selecting && !actions.is_empty() && !page_rows.is_empty())
             .then(|| urls::with_parameters(call, &[("choose", "true")])),

@@ -107,7 +107,7 @@ impl ProfileInput {
 
     /// Writes a new value into a patch. Returns `false` if the value is invalid.
     fn set(self, value: &str, user: &User, patch: &mut UserPatch) -> bool {
-        let text = || Some(value.to_owned());
+        let new_value = || Some(value.to_owned());
         match self {
             Self::GivenName | Self::FamilyName => {
                 let mut parts = patch.name.clone().or_else(|| user.name.clone()).unwrap_or_default();
@@ -116,12 +116,12 @@ impl ProfileInput {
                 value.clone_into(if self == Self::GivenName { &mut parts.given } else { &mut parts.family });
                 patch.name = Some(parts);
             }
-            Self::DisplayName => patch.display_name = text(),
+            Self::DisplayName => patch.display_name = new_value(),
             Self::Email => patch.emails = Some(with_primary_email(user, value)),
-            Self::UserName => patch.user_name = text(),
+            Self::UserName => patch.user_name = new_value(),
             Self::Extra(extra) => return ProfileFields::set(&extra.field(), value, patch).is_ok(),
-            Self::Language => patch.preferred_language = text(),
-            Self::ExternalId => patch.external_id = text(),
+            Self::Language => patch.preferred_language = new_value(),
+            Self::ExternalId => patch.external_id = new_value(),
             Self::ServiceAccount => patch.service_account = Some(!value.is_empty()),
         }
         true
@@ -203,7 +203,7 @@ async fn render(
     let lang = visitor.lang();
     let form = visitor.form();
     let shell = visitor.read(|view| visitor.layout(view, MenuSection::Users)).await?;
-    let inputs = |fields: &[(ProfileInput, &str, &str)]| {
+    let build_inputs = |fields: &[(ProfileInput, &str, &str)]| {
         fields
             .iter()
             .map(|&(field, id, key)| build_input(lang, field, id, key, &user.row, form, &errors))
@@ -215,8 +215,8 @@ async fn render(
         by: visitor.user_id().to_string(),
         name: user_label(user),
         href: href(user.key.1),
-        primary: inputs(&PRIMARY_FIELDS),
-        more: inputs(&COLLAPSED_FIELDS),
+        primary: build_inputs(&PRIMARY_FIELDS),
+        more: build_inputs(&COLLAPSED_FIELDS),
         opened: visitor.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
         shell: PageLayout { failed, ..shell },
         errors,

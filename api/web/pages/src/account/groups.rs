@@ -110,8 +110,8 @@ fn build_page(
 ) -> Result<OwnGroupsPage, AbortError> {
     let lang = visitor.lang();
     let call = &visitor.page.call;
-    let submitted = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
-    let request = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
+    let field_value = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
+    let request_row = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
         id: item.id.to_string(),
         group: item.group_name,
         since: time_format::format_date(lang, item.row.created_ms),
@@ -142,21 +142,21 @@ fn build_page(
         ending: groups.iter().any(|group| group.until.is_some()),
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),
-        alike: if errors.has(GROUP) { suggest_groups(visitor, view, &submitted(GROUP))? } else { Vec::new() },
+        alike: if errors.has(GROUP) { suggest_groups(visitor, view, &field_value(GROUP))? } else { Vec::new() },
         group: FormInput {
-            value: submitted(GROUP),
+            value: field_value(GROUP),
             hint: lang.text("groups-group-hint"),
             max: 512,
             ..FormInput::single_line(GROUP, lang.text("groups-group"), "off")
         },
         notes: FormInput {
-            value: submitted(NOTES),
+            value: field_value(NOTES),
             typed: InputKind::TextArea,
             hint: lang.text("groups-notes-hint"),
             max: MAX_NOTES,
             ..FormInput::single_line(NOTES, lang.text("groups-notes"), "off")
         },
-        requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request).collect(),
+        requests: requests.into_iter().take(MAX_LISTED_REQUESTS).map(request_row).collect(),
     })
 }
 

@@ -68,16 +68,16 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
         Some(_) => None,
     });
     // Use the slash-separated form that grid tools print.
-    let readable =
+    let format_dn =
         |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
-    let subject = readable(&identity.subject);
+    let subject = format_dn(&identity.subject);
     IdentityRow {
         kind: lang.text("account-identity-certificate"),
         name: label_or(&identity.label, subject.rsplit("/CN=").next().unwrap_or_default()),
         primary: has_several && identity.primary,
         facts: vec![
             (lang.text("certificate-subject"), subject),
-            (lang.text("certificate-issuer"), readable(&identity.issuer)),
+            (lang.text("certificate-issuer"), format_dn(&identity.issuer)),
         ],
         since: time_format::format_date(lang, identity.created_ms),
         ends: expires_at.map(|at| time_format::format_date(lang, at.saturating_mul(1000))),

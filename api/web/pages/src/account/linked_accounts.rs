@@ -88,9 +88,9 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
 /// to sign in.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let submitted = |name: &str| visitor.form().get(name).unwrap_or_default();
+    let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
     let is_selected =
-        |linked: &&LinkedIdentity| linked.issuer == submitted(ISSUER) && linked.subject == submitted(SUBJECT);
+        |linked: &&LinkedIdentity| linked.issuer == field_value(ISSUER) && linked.subject == field_value(SUBJECT);
     let Some(login) = visitor.session.user().row.linked.iter().find(is_selected) else {
         return Ok(page::see_other("/account"));
     };
@@ -102,7 +102,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
             text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &login.issuer)],
             submit: lang.text("account-identity-remove"),
             action: "/account/logins/remove".to_owned(),
-            fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), submitted(name).to_owned())).into(),
+            fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), field_value(name).to_owned())).into(),
             sure: fingerprint.to_owned(),
             back: "/account".to_owned(),
             ..ConfirmationPrompt::default()

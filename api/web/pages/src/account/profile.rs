@@ -37,12 +37,12 @@ impl ProfileFormField {
     fn list_editable(realm: &Realm) -> Vec<Self> {
         let editable = realm.editable_fields();
         let configured = realm.profile_fields();
-        let need = |field: &ProfileField| {
+        let requirement_for = |field: &ProfileField| {
             configured.iter().find(|(entry, _)| *entry == field).map_or(FieldRequirement::Optional, |entry| entry.1)
         };
         let names =
             if editable.contains(&EditableField::Name) { vec![Self::GivenName, Self::FamilyName] } else { Vec::new() };
-        let configured = editable.profile_fields().map(|field| Self::Configured(field.clone(), need(field)));
+        let configured = editable.profile_fields().map(|field| Self::Configured(field.clone(), requirement_for(field)));
         names.into_iter().chain(configured).collect()
     }
 
@@ -64,13 +64,13 @@ impl ProfileFormField {
     }
 
     fn input(&self, lang: Lang, value: String) -> FormInput {
-        let line = |id, key, complete| FormInput {
+        let text_input = |id, key, complete| FormInput {
             value: value.clone(),
             ..FormInput::single_line(id, lang.text(key), complete)
         };
         match self {
-            Self::GivenName => line(GIVEN_NAME, "register-given-name", "given-name"),
-            Self::FamilyName => line(FAMILY_NAME, "register-family-name", "family-name"),
+            Self::GivenName => text_input(GIVEN_NAME, "register-given-name", "given-name"),
+            Self::FamilyName => text_input(FAMILY_NAME, "register-family-name", "family-name"),
             Self::Configured(field, need) => profile_inputs::build_input(lang, field, *need, value),
         }
     }

@@ -27,10 +27,13 @@ const FINGERPRINT: &str = "fingerprint";
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let form = visitor.form();
-    let submitted = |name: &str| form.get(name).unwrap_or_default();
+    let field_value = |name: &str| form.get(name).unwrap_or_default();
     // A pasted private key must never be displayed again, not even on this page.
-    let key =
-        if SshPublicKey::parse_pasted(submitted(KEY)) == Err(SshKeyError::PrivateKey) { "" } else { submitted(KEY) };
+    let key = if SshPublicKey::parse_pasted(field_value(KEY)) == Err(SshKeyError::PrivateKey) {
+        ""
+    } else {
+        field_value(KEY)
+    };
     let inputs = vec![
         FormInput {
             typed: InputKind::TextArea,
@@ -40,7 +43,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             ..FormInput::single_line(KEY, lang.text("account-key-key"), "off")
         },
         FormInput {
-            value: submitted(NAME).to_owned(),
+            value: field_value(NAME).to_owned(),
             hint: lang.text("account-key-name-hint"),
             required: false,
             max: limits::IDENTITY_LABEL,
@@ -69,9 +72,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 /// Parses the pasted key. Its label is the name that the user entered or, if that is empty, the comment after the key.
 fn parse_key_form(visitor: &AuthenticatedRequest) -> Result<NewSshKey, SshKeyError> {
-    let submitted = |name: &str| trim(visitor.form().get(name).unwrap_or_default());
-    let (key, comment) = SshPublicKey::parse_pasted(submitted(KEY))?;
-    let name = if submitted(NAME).is_empty() { comment.as_str() } else { submitted(NAME) };
+    let field_value = |name: &str| trim(visitor.form().get(name).unwrap_or_default());
+    let (key, comment) = SshPublicKey::parse_pasted(field_value(KEY))?;
+    let name = if field_value(NAME).is_empty() { comment.as_str() } else { field_value(NAME) };
     let label: String = name.chars().take(limits::IDENTITY_LABEL).collect();
     Ok(NewSshKey { key, label: label.trim_end().to_owned(), primary: visitor.form().has(PRIMARY) })
 }

@@ -17,8 +17,8 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
-    let field = |name| visitor.form().get(name).unwrap_or_default();
-    let identity = CertificateIdentity::from_names(field("subject"), field("issuer"));
+    let field_value = |name| visitor.form().get(name).unwrap_or_default();
+    let identity = CertificateIdentity::from_names(field_value("subject"), field_value("issuer"));
     let identity = identity.map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
     let realm = visitor.realm();
     let user = visitor.user_id();

@@ -43,7 +43,7 @@ pub(crate) struct FactorRow {
 
 impl FactorsView {
     pub(crate) fn new(lang: Lang, factors: &UserFactors) -> Self {
-        let row = |id: String, kind: &str, created_ms: u64, used_ms: u64| FactorRow {
+        let factor_row = |id: String, kind: &str, created_ms: u64, used_ms: u64| FactorRow {
             id,
             kind: lang.text(kind),
             name: String::new(),
@@ -51,11 +51,16 @@ impl FactorsView {
             since: time_format::format_date(lang, created_ms),
             used: (used_ms != 0).then(|| time_format::format_date_time(lang, used_ms)),
         };
-        let app = factors.app.iter().map(|app| row(APP.to_owned(), "factor-app", app.created_ms, app.used_ms));
+        let app = factors.app.iter().map(|app| factor_row(APP.to_owned(), "factor-app", app.created_ms, app.used_ms));
         let passkeys = factors.passkeys.iter().map(|passkey| FactorRow {
             name: passkey.label.clone(),
             signs_in_alone: passkey.signs_in_alone,
-            ..row(BASE64_URL_SAFE_NO_PAD.encode(&passkey.id), "factor-passkey", passkey.created_ms, passkey.used_ms)
+            ..factor_row(
+                BASE64_URL_SAFE_NO_PAD.encode(&passkey.id),
+                "factor-passkey",
+                passkey.created_ms,
+                passkey.used_ms,
+            )
         });
         Self { lines: app.chain(passkeys).collect(), recovery_codes: factors.recovery_codes.len() }
     }

@@ -39,7 +39,7 @@ async fn render(
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let form = &visit.call.form;
-    let input = |field: &ProfileField| {
+    let build_field_input = |field: &ProfileField| {
         let value = form.get(field.name()).unwrap_or_default().to_owned();
         profile_inputs::build_input(lang, field, FieldRequirement::Mandatory, value)
     };
@@ -53,7 +53,7 @@ async fn render(
             "organisation",
             &layout::organisation_name(&visit.call.realm),
         ),
-        inputs: step.details.iter().map(input).collect(),
+        inputs: step.details.iter().map(build_field_input).collect(),
     };
     let binding = visit.bind_csrf_to(&step.token).await?;
     let redirects_to_client = request.is_some_and(|request| request.redirects_to_client);
@@ -82,12 +82,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let next_token = OpaqueToken::from_random(&visit.random()?);
     let caller = visit.call.caller(None);
-    let value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
+    let field_value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
     let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(required_action::InvalidPendingSignInError.into())));
         };
-        required_action::complete_profile(tx, &realm, &step.token, value, next_token.hash(), &caller)
+        required_action::complete_profile(tx, &realm, &step.token, field_value, next_token.hash(), &caller)
     });
     match result.await? {
         Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,

@@ -93,14 +93,14 @@ impl RegistrationForm {
     ) -> Result<Self, AbortError> {
         let lang = visit.lang;
         let form = &visit.call.form;
-        let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
+        let field_value = |name: &str| form.get(name).unwrap_or_default().to_owned();
         let certificate = attached_certificate(visit);
         Ok(Self {
             csrf,
             begun: bot_check::sealed_start_time(visit, read)?,
             inputs: build_inputs(lang, form, spec, prefill),
-            groups: group_options(lang, &spec.groups, &submitted(GROUP)),
-            notes: build_notes_input(lang, spec, submitted(NOTES)),
+            groups: group_options(lang, &spec.groups, &field_value(GROUP)),
+            notes: build_notes_input(lang, spec, field_value(NOTES)),
             show_certificate: match (&certificate, spec.fields.certificate()) {
                 (Some(_), _) | (None, FieldRequirement::Hidden) => None,
                 (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => {
@@ -132,31 +132,31 @@ pub(super) fn build_inputs(
     spec: &RegistrationFormSpec,
     prefill: &RegistrationPrefill,
 ) -> Vec<FormInput> {
-    let value = |name: &str, default: &str| form.get(name).unwrap_or(default).to_owned();
+    let field_value_or = |name: &str, default: &str| form.get(name).unwrap_or(default).to_owned();
     let (given_name, family_name) = prefill.name.rsplit_once(' ').unwrap_or((&prefill.name, ""));
     let mut form_inputs = vec![
         FormInput {
-            value: value(GIVEN_NAME, given_name),
+            value: field_value_or(GIVEN_NAME, given_name),
             ..FormInput::single_line(GIVEN_NAME, lang.text("register-given-name"), "given-name")
         },
         FormInput {
-            value: value(FAMILY_NAME, family_name),
+            value: field_value_or(FAMILY_NAME, family_name),
             ..FormInput::single_line(FAMILY_NAME, lang.text("register-family-name"), "family-name")
         },
         FormInput {
-            value: value(EMAIL, &prefill.email),
+            value: field_value_or(EMAIL, &prefill.email),
             typed: InputKind::SingleLine("email"),
             ..FormInput::single_line(EMAIL, lang.text("register-email"), "email")
         },
         FormInput {
-            value: value(USER_NAME, ""),
+            value: field_value_or(USER_NAME, ""),
             hint: lang.text("register-username-hint"),
             max: 128,
             ..FormInput::single_line(USER_NAME, lang.text("register-username"), "username")
         },
     ];
-    let submitted = |field: &ProfileField| form.get(field.name()).unwrap_or_default().to_owned();
-    form_inputs.extend(profile_inputs::build_inputs(lang, &spec.fields, submitted));
+    let profile_value = |field: &ProfileField| form.get(field.name()).unwrap_or_default().to_owned();
+    form_inputs.extend(profile_inputs::build_inputs(lang, &spec.fields, profile_value));
     form_inputs
 }
 

@@ -22,10 +22,10 @@ impl RegistrationSubmission {
     pub(crate) fn parse(visit: &PageRequest, form_spec: &RegistrationFormSpec) -> Result<Self, FormErrors> {
         let lang = visit.lang;
         let form = &visit.call.form;
-        let value = |name: &str| trim(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
+        let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
         let all_inputs = build_inputs(lang, form, form_spec, &RegistrationPrefill::default())
             .into_iter()
-            .chain(build_notes_input(lang, form_spec, value(NOTES)));
+            .chain(build_notes_input(lang, form_spec, field_value(NOTES)));
         let mut errors = FormErrors::empty();
         for input in all_inputs.filter(|input| input.required && trim(&input.value).is_empty()) {
             let message = lang.with("register-missing", "field", input.label);
@@ -34,13 +34,13 @@ impl RegistrationSubmission {
         if !errors.is_empty() {
             return Err(errors);
         }
-        let values = form_spec.fields.iter().map(|(field, _)| (field.name().to_owned(), value(field.name())));
+        let values = form_spec.fields.iter().map(|(field, _)| (field.name().to_owned(), field_value(field.name())));
         Ok(Self(NewRegistration {
-            given_name: value(GIVEN_NAME),
-            family_name: value(FAMILY_NAME),
-            email: value(EMAIL),
-            user_name: value(USER_NAME),
-            notes: if form_spec.notes == FieldRequirement::Hidden { String::new() } else { value(NOTES) },
+            given_name: field_value(GIVEN_NAME),
+            family_name: field_value(FAMILY_NAME),
+            email: field_value(EMAIL),
+            user_name: field_value(USER_NAME),
+            notes: if form_spec.notes == FieldRequirement::Hidden { String::new() } else { field_value(NOTES) },
             group: form.get(GROUP).and_then(|id| GroupId::parse(id).ok()),
             values: values.filter(|(_, value)| !value.is_empty()).collect(),
             certificate: attached_certificate(visit).and_then(Result::ok),
@@ -67,8 +67,8 @@ fn field_for_scim_attribute(form_spec: &RegistrationFormSpec, scim: &str) -> Opt
         ProfileField::Attribute(_) => scim.starts_with("attributes"),
         other => scim == other.name(),
     };
-    let form_spec = || form_spec.fields.iter().map(|(field, _)| field).find(|field| is_match(field));
-    standard.map(str::to_owned).or_else(|| form_spec().map(|field| field.name().to_owned()))
+    let find_field = || form_spec.fields.iter().map(|(field, _)| field).find(|field| is_match(field));
+    standard.map(str::to_owned).or_else(|| find_field().map(|field| field.name().to_owned()))
 }
 
 /// Converts a rejected registration to messages: one for the whole form, or one beside the invalid field.

@@ -59,9 +59,9 @@ fn affected_items(items: &[DesiredItem], steps: &[PlanStep]) -> Vec<DesiredItem>
     let planned: BTreeSet<_> = steps.iter().map(|step| (step.section, step.name.as_str())).collect();
     let has_step = |item: &DesiredItem| planned.contains(&(item.section, item.name.as_str()));
     let renames = items.iter().any(|item| has_step(item) && has_field(item, RENAMED_FROM));
-    let deletes = |section| steps.iter().any(|step| step.section == section && step.action == PlanAction::Delete);
+    let has_deletions = |section| steps.iter().any(|step| step.section == section && step.action == PlanAction::Delete);
     let deleted: Vec<ConfigSection> =
-        ConfigSection::ALL.iter().map(|(section, ..)| *section).filter(|section| deletes(*section)).collect();
+        ConfigSection::ALL.iter().map(|(section, ..)| *section).filter(|section| has_deletions(*section)).collect();
     let is_affected = |item: &DesiredItem| match item.section {
         ConfigSection::Realm | ConfigSection::Scopes | ConfigSection::Aup => false,
         ConfigSection::Groups => renames,
@@ -163,7 +163,7 @@ impl ConfigClient<'_> {
             return Ok(());
         }
         let request = ConfigItemsRequest { items: affected_items(items, &plan.steps), exported_at };
-        let too_large = |cause: String| {
+        let check_skippable = |cause: String| {
             if depends_on_order(&request.items, &plan.steps) {
                 let remedy = "apply it in parts, or pass --no-simulation";
                 return Err(CliError::Aborted(format!(
@@ -173,14 +173,16 @@ impl ConfigClient<'_> {
             Ok(cause)
         };
         let cause = if json!(request).to_string().len() > MAX_SIMULATION_BYTES {
-            too_large(format!("the change is larger than {} MiB", MAX_SIMULATION_BYTES >> 20))?
+            check_skippable(format!("the change is larger than {} MiB", MAX_SIMULATION_BYTES >> 20))?
         } else {
-            let call = || ApiCall::with_body(&SIMULATE, &[self.realm], &request).with_extra_time(SIMULATION_TIMEOUT);
-            match self.call::<ConfigPlan>(call).await {
+            let build_call =
+                || ApiCall::with_body(&SIMULATE, &[self.realm], &request).with_extra_time(SIMULATION_TIMEOUT);
+            match self.call::<ConfigPlan>(build_call).await {
                 Err(CliError::Rejected { status: 404, .. }) => "the node runs an older release".to_owned(),
-                Err(CliError::Rejected { status: SIMULATION_TIMEOUT_STATUS, .. }) => {
-                    too_large(format!("the change takes more than {} s to simulate", SIMULATION_TIMEOUT.as_secs()))?
-                }
+                Err(CliError::Rejected { status: SIMULATION_TIMEOUT_STATUS, .. }) => check_skippable(format!(
+                    "the change takes more than {} s to simulate",
+                    SIMULATION_TIMEOUT.as_secs()
+                ))?,
                 simulated => return simulated.map(|simulated| plan.steps = simulated.steps),
             }
         };

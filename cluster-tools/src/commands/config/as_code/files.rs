@@ -39,13 +39,15 @@ pub(super) fn to_yaml(document: &Value) -> Result<String, CliError> {
 
 /// Converts YAML to JSON. Keys such as `2027` or `true` become strings.
 fn yaml_to_json(yaml: Yaml) -> Result<Value, String> {
-    let entry = |(key, value): (Yaml, Yaml)| match yaml_to_json(key)? {
+    let convert_entry = |(key, value): (Yaml, Yaml)| match yaml_to_json(key)? {
         Value::String(name) => Ok((name, yaml_to_json(value)?)),
         name @ (Value::Number(_) | Value::Bool(_)) => Ok((name.to_string(), yaml_to_json(value)?)),
         _ => Err("a key is not a string, number or boolean".to_owned()),
     };
     match yaml {
-        Yaml::Mapping(entries) => entries.into_iter().map(entry).collect::<Result<ItemFields, _>>().map(Value::Object),
+        Yaml::Mapping(entries) => {
+            entries.into_iter().map(convert_entry).collect::<Result<ItemFields, _>>().map(Value::Object)
+        }
         Yaml::Sequence(items) => items.into_iter().map(yaml_to_json).collect(),
         Yaml::Tagged(tagged) => Err(format!("the tag {} is not supported", tagged.tag)),
         plain => serde_json::to_value(plain).map_err(|error| error.to_string()),
@@ -94,8 +96,8 @@ fn build_item(section: ConfigSection, name: &str, raw_fields: ItemFields, dir: &
 /// Returns the items of a section, with their names.
 fn parse_section(section: ConfigSection, value: Value) -> Result<Vec<(String, ItemFields)>, String> {
     let is_empty = value.as_array().is_some_and(Vec::is_empty) || value.as_object().is_some_and(ItemFields::is_empty);
-    let list = |entries| ItemFields::from_iter([(LIST.to_owned(), Value::Array(entries))]);
-    let named_item = |(name, fields): (String, Value)| match fields {
+    let list_fields = |entries| ItemFields::from_iter([(LIST.to_owned(), Value::Array(entries))]);
+    let to_named_item = |(name, fields): (String, Value)| match fields {
         Value::Object(fields) => Ok((name, fields)),
         Value::Null => Ok((name, ItemFields::new())),
         _ => Err(format!("{} must be a mapping of fields", format_item_name(section, &name))),
@@ -104,10 +106,10 @@ fn parse_section(section: ConfigSection, value: Value) -> Result<Vec<(String, It
         (_, Value::Null) => Err(format!("{}: write [] for none, or omit the section", section.name())),
         (SectionFormat::Named, _) if is_empty => Ok(Vec::new()),
         (SectionFormat::Single, _) if is_empty => Ok(vec![(String::new(), ItemFields::new())]),
-        (SectionFormat::List, _) if is_empty => Ok(vec![(String::new(), list(Vec::new()))]),
-        (SectionFormat::Named, Value::Object(items)) => items.into_iter().map(named_item).collect(),
+        (SectionFormat::List, _) if is_empty => Ok(vec![(String::new(), list_fields(Vec::new()))]),
+        (SectionFormat::Named, Value::Object(items)) => items.into_iter().map(to_named_item).collect(),
         (SectionFormat::Single, Value::Object(fields)) => Ok(vec![(String::new(), fields)]),
-        (SectionFormat::List, Value::Array(entries)) => Ok(vec![(String::new(), list(entries))]),
+        (SectionFormat::List, Value::Array(entries)) => Ok(vec![(String::new(), list_fields(entries))]),
         (SectionFormat::List, _) => Err(format!("{} must be a list", section.name())),
         (SectionFormat::Named | SectionFormat::Single, _) => Err(format!("{} must be a mapping", section.name())),
     }

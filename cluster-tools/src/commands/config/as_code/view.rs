@@ -21,17 +21,17 @@ pub(super) fn plan_id(steps: &[PlanStep]) -> String {
 }
 
 fn render_difference(form: SectionFormat, FieldDifference { field, from, to }: &FieldDifference) -> Vec<String> {
-    let lines = |value: &Value| value.as_str().unwrap_or_default().lines().map(str::to_owned).collect::<Vec<_>>();
-    let old = lines(from);
-    let new = lines(to);
-    let missing_from = |sign, source: &[String], other: &[String]| -> Vec<String> {
+    let to_lines = |value: &Value| value.as_str().unwrap_or_default().lines().map(str::to_owned).collect::<Vec<_>>();
+    let old = to_lines(from);
+    let new = to_lines(to);
+    let diff_lines = |sign, source: &[String], other: &[String]| -> Vec<String> {
         source.iter().filter(|line| !other.contains(line)).map(|line| format!("  {sign} {line}")).collect()
     };
     match (from, to) {
         (Value::Null, entry) if form == SectionFormat::List => vec![format!("+ {entry}")],
         (entry, _) if form == SectionFormat::List => vec![format!("- {entry}")],
         _ if old.len().max(new.len()) > 1 => {
-            [vec![format!("{field}:")], missing_from('-', &old, &new), missing_from('+', &new, &old)].concat()
+            [vec![format!("{field}:")], diff_lines('-', &old, &new), diff_lines('+', &new, &old)].concat()
         }
         (Value::Null, _) => vec![format!("{field}: {to}")],
         (_, Value::Null) => vec![format!("{field}: {from} -> unset")],
@@ -74,9 +74,9 @@ pub(super) fn render_step(step: &PlanStep) -> String {
 }
 
 pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> String {
-    let count = |action| steps.iter().filter(|step| step.action == action).count();
-    let created = count(PlanAction::Create);
-    let changed = count(PlanAction::Update);
+    let count_steps = |action| steps.iter().filter(|step| step.action == action).count();
+    let created = count_steps(PlanAction::Create);
+    let changed = count_steps(PlanAction::Update);
     let deleted = steps.iter().map(|step| step.deletions).sum::<usize>();
     let summary = if created + changed + deleted == 0 {
         "nothing to change\n".to_owned()

@@ -82,7 +82,7 @@ fn build_issued_response() -> Vec<u8> {
 
 /// Builds the arguments for a site whose directories are in `dir`.
 fn build_args(server: ServerAddress, dir: &Path, user: &str) -> CheckVomsArgs {
-    let file = |kind: &str| {
+    let copy_pem = |kind: &str| {
         let path = dir.join(format!("{user}.{kind}.pem"));
         private_file::replace(&path, &read_test_file(&format!("pki/{user}.{kind}.pem"))).unwrap();
         Some(path)
@@ -90,7 +90,7 @@ fn build_args(server: ServerAddress, dir: &Path, user: &str) -> CheckVomsArgs {
     CheckVomsArgs {
         server,
         fqans: vec!["/test.vo/Role=pilot".to_owned()],
-        credential: CredentialArgs { cert: file("cert"), key: file("key"), proxy: None },
+        credential: CredentialArgs { cert: copy_pem("cert"), key: copy_pem("key"), proxy: None },
         ca_dir: format!("{DATA}/pki/certificates").into(),
         vomsdir: dir.to_owned(),
         to: Some(dir.join("proxy.pem")),

@@ -75,10 +75,10 @@ pub(super) fn send_request(
     credential: &GridCredential,
     target: &str,
 ) -> Result<ServerExchange, CliError> {
-    let unreachable = |reason: String| CliError::Unreachable { endpoint: server.to_string(), reason };
-    let map_io_error = |error: io::Error| unreachable(crate::error::describe_io_error(&error));
+    let unreachable_error = |reason: String| CliError::Unreachable { endpoint: server.to_string(), reason };
+    let map_io_error = |error: io::Error| unreachable_error(crate::error::describe_io_error(&error));
     let addresses = (server.host.as_str(), server.port).to_socket_addrs().map_err(map_io_error)?;
-    let name = ServerName::try_from(server.host.clone()).map_err(|error| unreachable(error.to_string()))?;
+    let name = ServerName::try_from(server.host.clone()).map_err(|error| unreachable_error(error.to_string()))?;
     let config = build_tls_config(credential).map_err(|error| {
         CliError::Usage(format!("the certificate cannot be used for TLS client authentication: {error}"))
     })?;

@@ -65,18 +65,18 @@ impl CredentialArgs {
     /// Returns the certificate file, the key file, and the environment variable that points to them, if any.
     fn locate_files(&self) -> Result<(PathBuf, PathBuf, Option<&'static str>), CliError> {
         let path_from_env = |name| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
-        let same_file = |file: PathBuf| (file.clone(), file);
+        let to_path_pair = |file: PathBuf| (file.clone(), file);
         let from_variable = |name| move |(certificates, key)| (certificates, key, name);
         let default_proxy = PathBuf::from(format!("/tmp/x509up_u{}", rustix::process::getuid().as_raw()));
         let dir = std::env::home_dir().unwrap_or_default().join(".globus");
         let candidates = [
             self.cert.clone().zip(self.key.clone()).map(from_variable(None)),
-            self.proxy.clone().map(same_file).map(from_variable(None)),
-            path_from_env("X509_USER_PROXY").map(same_file).map(from_variable(Some("X509_USER_PROXY"))),
+            self.proxy.clone().map(to_path_pair).map(from_variable(None)),
+            path_from_env("X509_USER_PROXY").map(to_path_pair).map(from_variable(Some("X509_USER_PROXY"))),
             path_from_env("X509_USER_CERT")
                 .zip(path_from_env("X509_USER_KEY"))
                 .map(from_variable(Some("X509_USER_CERT"))),
-            default_proxy.exists().then(|| same_file(default_proxy)).map(from_variable(None)),
+            default_proxy.exists().then(|| to_path_pair(default_proxy)).map(from_variable(None)),
             Some((dir.join("usercert.pem"), dir.join("userkey.pem")))
                 .filter(|(certificate, _)| certificate.exists())
                 .map(from_variable(None)),

@@ -20,9 +20,9 @@ pub(super) enum VomsResponse {
 impl VomsResponse {
     pub(super) fn parse(bytes: &[u8]) -> Self {
         let text = String::from_utf8_lossy(bytes);
-        let unrecognised =
+        let unrecognised_response =
             || Self::Unrecognised(sanitise_text(text.lines().next().unwrap_or_default()).chars().take(80).collect());
-        let Some((_, body)) = text.split_once("\r\n\r\n") else { return unrecognised() };
+        let Some((_, body)) = text.split_once("\r\n\r\n") else { return unrecognised_response() };
         if let Some(message) = find_elements(body, "message").next() {
             let code = find_elements(body, "code").chain(find_elements(body, "number")).next().unwrap_or_default();
             return Self::Rejected { code, message: sanitise_text(&message) };
@@ -33,7 +33,7 @@ impl VomsResponse {
                 der,
                 warnings: find_elements(body, "warning").map(|text| sanitise_text(&text)).collect(),
             },
-            None => unrecognised(),
+            None => unrecognised_response(),
         }
     }
 }
@@ -58,27 +58,28 @@ mod tests {
 
     #[test]
     fn server_responses_are_classified() {
-        let http = |body: &str| format!("HTTP/1.1 200 OK\r\nContent-Type: text/xml\r\n\r\n{body}").into_bytes();
-        let texts = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect();
+        let http_response =
+            |body: &str| format!("HTTP/1.1 200 OK\r\nContent-Type: text/xml\r\n\r\n{body}").into_bytes();
+        let to_strings = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect();
         for (bytes, expected) in [
             (
-                http(
+                http_response(
                     "<?xml version=\"1.0\"?>\n<voms><ac>QU\nM=\n</ac><warning>a &lt; b</warning><warning>c</warning></voms>",
                 ),
-                VomsResponse::Certificate { der: b"AC".to_vec(), warnings: texts(&["a < b", "c"]) },
+                VomsResponse::Certificate { der: b"AC".to_vec(), warnings: to_strings(&["a < b", "c"]) },
             ),
             (
-                http("<voms><error><code>NoSuchUser</code><message>User &#269;</message></error></voms>"),
+                http_response("<voms><error><code>NoSuchUser</code><message>User &#269;</message></error></voms>"),
                 VomsResponse::Rejected { code: "NoSuchUser".to_owned(), message: "User č".to_owned() },
             ),
             (
-                http(
+                http_response(
                     "<vomsans><error><item><number>1001</number><message>x</message></item></error><ac>QQ==</ac></vomsans>",
                 ),
                 VomsResponse::Rejected { code: "1001".to_owned(), message: "x".to_owned() },
             ),
-            (http("<html>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
-            (http("<ac>?</ac>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
+            (http_response("<html>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
+            (http_response("<ac>?</ac>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
             (b"SSH-2.0".to_vec(), VomsResponse::Unrecognised("SSH-2.0".to_owned())),
             (Vec::new(), VomsResponse::Unrecognised(String::new())),
         ] {

@@ -53,10 +53,10 @@ fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
         waiting.iter().map(|message| Ok(outbox::load_entry(view, &message.key, &root())?.unwrap().content)).collect()
     });
     let contents: Vec<Option<MessageContent>> = contents.unwrap();
-    let logout = |content| {
+    let expect_logout = |content| {
         if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("expected a logout message") }
     };
-    let mut logouts: Vec<LogoutContent> = contents.into_iter().map(logout).collect();
+    let mut logouts: Vec<LogoutContent> = contents.into_iter().map(expect_logout).collect();
     logouts.sort_by(|message, other| (&message.client, &message.sid).cmp(&(&other.client, &other.sid)));
     logouts
 }
@@ -147,11 +147,11 @@ fn each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout() {
     sign_out(&flow);
     let message = enqueue_and_list_messages(&flow).remove(0);
     let fixture = &flow.fixture;
-    let attempt = |random| {
+    let sign_token = |random| {
         fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap()
     };
-    let logout_token = attempt(1).unwrap();
-    let other = attempt(2).unwrap();
+    let logout_token = sign_token(1).unwrap();
+    let other = sign_token(2).unwrap();
     let header = BASE64_URL_SAFE_NO_PAD.decode(logout_token.split('.').next().unwrap()).unwrap();
     assert_eq!(serde_json::from_slice::<Value>(&header).unwrap()["typ"], "logout+jwt");
     let claims = decode_claims(&logout_token);
@@ -168,7 +168,7 @@ fn each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout() {
     assert!(!fixture.is_active(&logout_token));
 
     flow.patch_client("web", &ClientPatch { backchannel_logout_uri: Some(String::new()), ..ClientPatch::default() });
-    assert_eq!(attempt(3), None);
+    assert_eq!(sign_token(3), None);
 }
 
 #[test]

@@ -55,9 +55,9 @@ fn a_recovery_code_is_accepted_once_and_is_not_stored() {
 fn codes_are_normalised_before_verification() {
     let fixture = setup();
     let app = enrol_app(&fixture, ANNA, None);
-    let wide = |digit: char| char::from_u32(u32::from(digit) + 0xfee0).unwrap();
+    let to_fullwidth = |digit: char| char::from_u32(u32::from(digit) + 0xfee0).unwrap();
     let forms: [&dyn Fn(String) -> String; 2] =
-        [&|code| format!(" {}\u{a0}{}\n", &code[..3], &code[3..]), &|code| code.chars().map(wide).collect()];
+        [&|code| format!(" {}\u{a0}{}\n", &code[..3], &code[3..]), &|code| code.chars().map(to_fullwidth).collect()];
     for form in forms {
         assert_eq!(enter_code(&fixture, &form(current_code(&fixture, &app))), Ok(()));
         fixture.advance_seconds(30);

@@ -25,21 +25,21 @@ impl PublicKey {
         else {
             return None;
         };
-        let value =
+        let key_param =
             |label| key.params.iter().find(|(candidate, _)| *candidate == Label::Int(label)).map(|(_, value)| value);
-        let bytes = |label| value(label)?.as_bytes().map(Vec::as_slice);
-        let has_curve = |curve: EllipticCurve| value(-1) == Some(&Value::from(curve as i64));
+        let bytes_param = |label| key_param(label)?.as_bytes().map(Vec::as_slice);
+        let has_curve = |curve: EllipticCurve| key_param(-1) == Some(&Value::from(curve as i64));
         match (kind, algorithm) {
             (iana::KeyType::EC2, Algorithm::ES256) if has_curve(EllipticCurve::P_256) => {
-                let point = [&[4], bytes(-2)?, bytes(-3)?].concat();
+                let point = [&[4], bytes_param(-2)?, bytes_param(-3)?].concat();
                 ParsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).ok().map(Self::Curve)
             }
             (iana::KeyType::OKP, Algorithm::EdDSA) if has_curve(EllipticCurve::Ed25519) => {
-                ParsedPublicKey::new(&ED25519, bytes(-2).filter(|point| point.len() == 32)?).ok().map(Self::Curve)
+                ParsedPublicKey::new(&ED25519, bytes_param(-2).filter(|point| point.len() == 32)?).ok().map(Self::Curve)
             }
             (iana::KeyType::RSA, Algorithm::RS256) => {
-                let n = bytes(-1)?.to_vec();
-                let e = bytes(-2)?.to_vec();
+                let n = bytes_param(-1)?.to_vec();
+                let e = bytes_param(-2)?.to_vec();
                 ((256..=1024).contains(&n.len()) && e == [1, 0, 1])
                     .then_some(Self::Rsa(RsaPublicKeyComponents { n, e }))
             }

@@ -59,12 +59,12 @@ impl ImportedFactors {
             last_step,
             failures: 0,
         });
-        let passkey = |imported: Passkey| Passkey {
+        let normalise_passkey = |imported: Passkey| Passkey {
             label: text::to_single_line(&imported.label, MAX_LABEL),
             created_ms: now.0,
             ..imported
         };
-        let passkeys = self.passkeys.into_iter().map(passkey).collect();
+        let passkeys = self.passkeys.into_iter().map(normalise_passkey).collect();
         put(tx, &realm.key, user, UserFactors { app, passkeys, recovery_codes: Vec::new() })
     }
 }

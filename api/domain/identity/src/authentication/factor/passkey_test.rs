@@ -64,13 +64,13 @@ fn challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
     let response = sign_challenge(&fixture, &mut passkey);
     let realm = fixture.realm();
-    let at = |tx: &mut raft_store_core::Tx<'_>, browser: TokenHash, session: &[u8]| {
+    let sign_in_from = |tx: &mut raft_store_core::Tx<'_>, browser: TokenHash, session: &[u8]| {
         with_passkey(tx, &realm, &response, &browser, &new_session(session), None, &root())
     };
     let gone = Err(PasskeyError::InvalidChallenge.into());
-    assert_eq!(fixture.transact(|tx| at(tx, TokenHash::digest(b"another"), b"1")), gone);
+    assert_eq!(fixture.transact(|tx| sign_in_from(tx, TokenHash::digest(b"another"), b"1")), gone);
     assert!(
-        fixture.has_conflict(|tx| at(tx, browser(), b"1"), |tx| at(tx, browser(), b"2")),
+        fixture.has_conflict(|tx| sign_in_from(tx, browser(), b"1"), |tx| sign_in_from(tx, browser(), b"2")),
         "two nodes cannot both accept the challenge"
     );
     assert!(sign_in(&fixture, &response).is_ok());
@@ -84,7 +84,7 @@ fn challenge_is_valid_once_for_ten_minutes_in_one_browser() {
 fn counter_regression_and_backup_flag_change_are_audited_but_accepted() {
     let fixture = setup();
     let mut passkey = enrol_passkey(&fixture, ANNA, PasskeyAlgorithm::Es256);
-    let mut changes = |change: fn(&mut Device)| {
+    let mut events_after = |change: fn(&mut Device)| {
         let event_count = fixture.events().len();
         change(&mut passkey);
         sign_in(&fixture, &sign_challenge(&fixture, &mut passkey)).unwrap();
@@ -92,12 +92,12 @@ fn counter_regression_and_backup_flag_change_are_audited_but_accepted() {
             fixture.events().into_iter().skip(event_count).filter(|event| event["what"] == "user.passkey_changed");
         events.map(|event| event["changes"]["kind"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
-    assert!(changes(|device| device.counter = 7).is_empty());
+    assert!(events_after(|device| device.counter = 7).is_empty());
     assert_eq!(
-        changes(|device| (device.counter, device.flags) = (2, device.flags | Device::BACKUP_ELIGIBLE)),
+        events_after(|device| (device.counter, device.flags) = (2, device.flags | Device::BACKUP_ELIGIBLE)),
         ["counter", "backup"]
     );
-    assert!(changes(|_| {}).is_empty());
+    assert!(events_after(|_| {}).is_empty());
 }
 
 #[test]

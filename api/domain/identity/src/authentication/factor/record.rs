@@ -97,8 +97,8 @@ impl UserFactors {
 
     /// Returns whether both records have the same app, passkeys and recovery codes, ignoring usage data.
     pub(crate) fn has_same_credentials(&self, other: &Self) -> bool {
-        let seed = |factors: &Self| factors.app.as_ref().map(|app| app.sealed_secret.clone());
-        seed(self) == seed(other)
+        let app_secret = |factors: &Self| factors.app.as_ref().map(|app| app.sealed_secret.clone());
+        app_secret(self) == app_secret(other)
             && self.passkeys.iter().map(|passkey| &passkey.key).eq(other.passkeys.iter().map(|passkey| &passkey.key))
             && self.recovery_codes == other.recovery_codes
     }

@@ -39,9 +39,9 @@ impl RecoveryCodes {
     /// Returns the codes formatted for display, in groups of four characters.
     #[must_use]
     pub fn reveal(&self) -> Vec<String> {
-        let grouped =
+        let format_code =
             |code: &String| code.as_bytes().chunks(4).map(String::from_utf8_lossy).collect::<Vec<_>>().join("-");
-        self.0.iter().map(grouped).collect()
+        self.0.iter().map(format_code).collect()
     }
 
     /// Returns the hashes of the codes, as they are stored.
@@ -53,12 +53,12 @@ impl RecoveryCodes {
 /// Returns the stored form of a code that is in lower case and has no hyphens. The HMAC key is sealed, so a copy of the
 /// data cannot be used to test guesses.
 pub(super) fn hash_code(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, AbortError> {
-    let canonical = |c| match c {
+    let to_canonical = |c| match c {
         'o' => '0',
         'i' | 'l' => '1',
         other => other,
     };
-    let code: String = code.chars().map(canonical).collect();
+    let code: String = code.chars().map(to_canonical).collect();
     let key = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
     Ok(hmac::sign(&key, &[PURPOSE, &user.0, code.as_bytes()].concat()).as_ref().to_vec())
 }

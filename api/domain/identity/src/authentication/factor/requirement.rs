@@ -17,15 +17,15 @@ use crate::users::user::{self, Users};
 /// When storage fails.
 pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users>) -> Result<bool, AbortError> {
     let (id, user_id) = &account.key;
-    let roles = || access::user_privileges(read, account);
+    let load_roles = || access::user_privileges(read, account);
     let is_admin_role =
         |role| matches!(role, Role::Administrator | Role::UserAdministrator | Role::ClientAdministrator);
     let by_role = match realm.second_factor_for()? {
         MfaRequirement::Optional => false,
-        MfaRequirement::Administrators => roles()?.into_iter().any(is_admin_role),
-        MfaRequirement::RoleHolders => !roles()?.is_empty(),
+        MfaRequirement::Administrators => load_roles()?.into_iter().any(is_admin_role),
+        MfaRequirement::RoleHolders => !load_roles()?.is_empty(),
         // A service account has no phone. With a role, however, it is as valuable as a human user's account.
-        MfaRequirement::AllUsers => !account.row.service_account || !roles()?.is_empty(),
+        MfaRequirement::AllUsers => !account.row.service_account || !load_roles()?.is_empty(),
     };
     if by_role {
         return Ok(true);

@@ -113,18 +113,22 @@ fn new_requirement_applies_at_the_next_authorization_and_keeps_refresh_tokens() 
 #[test]
 fn client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
     let flow = FlowFixture::new();
-    let steps_up =
+    let needs_step_up =
         |more: &str| matches!(flow.evaluate(&format!("{WEB_QUERY}&{more}")), AuthorizeDecision::SecondFactor);
-    let essential = |acr: &str| format!(r#"claims={{"id_token":{{"acr":{{"essential":true,"values":["{acr}"]}}}}}}"#);
-    for more in [format!("acr_values={MFA}"), format!("acr_values=gold+{MFA}+{PASSWORD}"), essential(MFA)] {
-        assert!(steps_up(&more), "{more}");
+    let essential_acr_param =
+        |acr: &str| format!(r#"claims={{"id_token":{{"acr":{{"essential":true,"values":["{acr}"]}}}}}}"#);
+    for more in [format!("acr_values={MFA}"), format!("acr_values=gold+{MFA}+{PASSWORD}"), essential_acr_param(MFA)] {
+        assert!(needs_step_up(&more), "{more}");
     }
     for more in [String::new(), "acr_values=gold".to_owned(), format!("acr_values={PASSWORD}+{MFA}")] {
-        assert!(!steps_up(&more), "{more}");
+        assert!(!needs_step_up(&more), "{more}");
     }
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{}", essential("gold"))), "unmet_authentication_requirements");
+    assert_eq!(
+        flow.outcome(&format!("{WEB_QUERY}&{}", essential_acr_param("gold"))),
+        "unmet_authentication_requirements"
+    );
     require_factor_for_client(&flow);
-    assert!(steps_up("") && steps_up(&format!("acr_values={PASSWORD}")));
+    assert!(needs_step_up("") && needs_step_up(&format!("acr_values={PASSWORD}")));
 
     sign_in_with_passkey(&flow);
     assert!(flow.refresh("web", &flow.issue_refresh_token("web")).is_ok());

@@ -44,12 +44,12 @@ impl TotpSecret {
     #[must_use]
     pub fn provisioning_uri(&self, issuer: &str, account: &str) -> String {
         // A colon separates the two names, even when it is encoded. Some apps show a `+` literally.
-        let encoded = |name: &str| {
+        let encode_name = |name: &str| {
             let name: String = name.chars().take(MAX_NAME_CHARS).map(|c| if c == ':' { ' ' } else { c }).collect();
             byte_serialize(name.as_bytes()).collect::<String>().replace('+', "%20")
         };
-        let issuer = encoded(issuer);
-        format!("otpauth://totp/{issuer}:{}?secret={}&issuer={issuer}", encoded(account), self.reveal())
+        let issuer = encode_name(issuer);
+        format!("otpauth://totp/{issuer}:{}?secret={}&issuer={issuer}", encode_name(account), self.reveal())
     }
 
     /// Computes the code of a time step (RFC 4226 §5.3).

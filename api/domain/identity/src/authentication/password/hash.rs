@@ -143,7 +143,7 @@ pub fn hash_in(
     password: &str,
 ) -> Result<PasswordHash, PasswordError> {
     let prepared = normalise(password)?;
-    let mut computed = || {
+    let mut compute_hash = || {
         let params = argon2::Params::new(params.memory_kib, params.passes, params.lanes, None).ok()?;
         let mut out = Zeroizing::new([0; argon2::Params::DEFAULT_OUTPUT_LEN]);
         let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params.clone());
@@ -157,7 +157,7 @@ pub fn hash_in(
         };
         Some(PasswordHash(Zeroizing::new(hash.to_string())))
     };
-    computed().ok_or(PasswordError::HashingFailed)
+    compute_hash().ok_or(PasswordError::HashingFailed)
 }
 
 /// Verifies `password` against the hash. Takes as long as [`hash_in`], except that a password which no user can have is

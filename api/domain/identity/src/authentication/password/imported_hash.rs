@@ -98,12 +98,12 @@ impl<'a> ImportedHash<'a> {
             _ => return None,
         };
         // OpenLDAP writes a dot for the plus sign.
-        let bytes = |text: &str| BASE64.decode(text.replace('.', "+")).ok();
-        let mut hash = bytes(hash).filter(|hash| hash.len() >= COMPARED_BYTES.0)?;
+        let decode_base64 = |text: &str| BASE64.decode(text.replace('.', "+")).ok();
+        let mut hash = decode_base64(hash).filter(|hash| hash.len() >= COMPARED_BYTES.0)?;
         hash.truncate(COMPARED_BYTES.1);
         let iterations =
             iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= max_iterations)?;
-        Some(Self::Pbkdf2 { algorithm, iterations, salt: bytes(salt)?, hash })
+        Some(Self::Pbkdf2 { algorithm, iterations, salt: decode_base64(salt)?, hash })
     }
 
     fn parse_digest(name: &str, combined: &str) -> Option<Self> {

@@ -180,21 +180,21 @@ fn a_field_that_became_mandatory_is_asked_for_at_the_next_sign_in() {
     );
 
     let next = TokenHash::digest(b"next");
-    let fill = |birthdate: &'static str| {
+    let submit_profile = |birthdate: &'static str| {
         let realm = fixture.realm();
-        let value = |field: &ProfileField| match field {
+        let field_value = |field: &ProfileField| match field {
             ProfileField::Birthdate => birthdate.to_owned(),
             _ => " 0000-0002 ".to_owned(),
         };
-        fixture.transact(|tx| complete_profile(tx, &realm, &token, value, next, &caller_from(HOME_IP)))
+        fixture.transact(|tx| complete_profile(tx, &realm, &token, field_value, next, &caller_from(HOME_IP)))
     };
-    let Err(CompleteProfileError::InvalidFields(errors)) = fill("") else { panic!("taken") };
+    let Err(CompleteProfileError::InvalidFields(errors)) = submit_profile("") else { panic!("taken") };
     assert_eq!(errors, [(ProfileField::Birthdate, None)]);
-    let Err(CompleteProfileError::InvalidFields(errors)) = fill("tomorrow") else { panic!("taken") };
+    let Err(CompleteProfileError::InvalidFields(errors)) = submit_profile("tomorrow") else { panic!("taken") };
     assert_eq!(errors[0].1.map(|invalid| invalid.field), Some("birthdate"));
-    fill("2000-12-31").unwrap();
+    submit_profile("2000-12-31").unwrap();
     assert_eq!(
-        fill("2000-12-31"),
+        submit_profile("2000-12-31"),
         Err(CompleteProfileError::InvalidSignIn(InvalidPendingSignInError)),
         "each step has a token of its own"
     );

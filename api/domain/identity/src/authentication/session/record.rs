@@ -35,10 +35,10 @@ impl Amr {
     /// Returns whether these methods together amount to two factors.
     #[must_use]
     pub fn is_multi_factor(methods: &[Self]) -> bool {
-        let has = |candidates: &[Self]| candidates.iter().any(|item| methods.contains(item));
-        let first = has(&[Self::Password, Self::Certificate, Self::UserVerified, Self::External]);
-        (first && has(&[Self::OneTimePassword, Self::Passkey]))
-            || (has(&[Self::External]) && has(&[Self::UserVerified]))
+        let has_any = |candidates: &[Self]| candidates.iter().any(|item| methods.contains(item));
+        let first = has_any(&[Self::Password, Self::Certificate, Self::UserVerified, Self::External]);
+        (first && has_any(&[Self::OneTimePassword, Self::Passkey]))
+            || (has_any(&[Self::External]) && has_any(&[Self::UserVerified]))
     }
 
     /// Returns the value used in the `amr` claim.

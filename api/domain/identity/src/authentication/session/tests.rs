@@ -230,8 +230,8 @@ fn sessions_of_a_deleted_user_are_purged_in_steps() {
     for number in 0..5 {
         begin_session(&fixture, ANNA, number, None);
     }
-    let step = || fixture.store.run(|tx| purge(tx, &vo(), ANNA, 3).map(TxDecision::Commit)).unwrap();
-    assert_eq!((step(), step(), step()), (3, 2, 0));
+    let purge_batch = || fixture.store.run(|tx| purge(tx, &vo(), ANNA, 3).map(TxDecision::Commit)).unwrap();
+    assert_eq!((purge_batch(), purge_batch(), purge_batch()), (3, 2, 0));
 }
 
 #[test]
@@ -254,14 +254,14 @@ fn session_token_is_not_stored() {
 #[test]
 fn session_reports_the_latest_authentication_and_keeps_all_evidence() {
     let mut row = Session::default();
-    let at = |seconds: u64| AuthenticationEvidence::new(Amr::Password, Timestamp(seconds * 1000));
-    row.set_evidence(vec![at(5)]);
+    let password_evidence = |seconds: u64| AuthenticationEvidence::new(Amr::Password, Timestamp(seconds * 1000));
+    row.set_evidence(vec![password_evidence(5)]);
     assert_eq!(
         (row.auth_time_ms, row.amr.len(), row.separate_evidence.len()),
         (5_000, 1, 0),
         "as release 0.2 writes it"
     );
-    let both = vec![at(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
+    let both = vec![password_evidence(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
     row.set_evidence(both.clone());
     assert_eq!((row.auth_time_ms, row.amr().unwrap()), (9_000, vec![Amr::Password, Amr::Certificate]));
     assert_eq!(row.evidence(), both);

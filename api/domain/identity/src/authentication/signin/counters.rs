@@ -204,10 +204,10 @@ mod tests {
 
     #[test]
     fn network_is_an_ipv4_address_or_an_ipv6_customer_prefix() {
-        let network = |text: &str| network_prefix(Some(text.parse().unwrap()));
-        assert_eq!(network("192.0.2.1"), network("::ffff:192.0.2.1"));
-        assert_ne!(network("192.0.2.1"), network("192.0.2.2"));
-        assert_eq!(network("2001:db8:0:1::1"), network("2001:db8:0:ff:ffff::2"));
-        assert_ne!(network("2001:db8:0:1::1"), network("2001:db8:0:101::1"));
+        let prefix_of = |text: &str| network_prefix(Some(text.parse().unwrap()));
+        assert_eq!(prefix_of("192.0.2.1"), prefix_of("::ffff:192.0.2.1"));
+        assert_ne!(prefix_of("192.0.2.1"), prefix_of("192.0.2.2"));
+        assert_eq!(prefix_of("2001:db8:0:1::1"), prefix_of("2001:db8:0:ff:ffff::2"));
+        assert_ne!(prefix_of("2001:db8:0:1::1"), prefix_of("2001:db8:0:101::1"));
     }
 }

@@ -177,8 +177,8 @@ fn typing_errors_from_a_shared_network_cause_no_delay() {
 #[test]
 fn unknown_names_are_throttled_like_existing_ones() {
     let fixture = setup();
-    let count = |login: &str| (0..100).take_while(|_| guess(&fixture, login, ATTACKER_IP)).count();
-    assert_eq!(count("anna"), count("missing"));
+    let count_guesses = |login: &str| (0..100).take_while(|_| guess(&fixture, login, ATTACKER_IP)).count();
+    assert_eq!(count_guesses("anna"), count_guesses("missing"));
     assert_eq!(delay_seconds(&fixture, "anna", ATTACKER_IP), delay_seconds(&fixture, "missing", ATTACKER_IP));
     // All spellings of a name share one counter.
     for same in ["ANNA", "\u{ff41}nna", "MISSING"] {
@@ -190,14 +190,14 @@ fn unknown_names_are_throttled_like_existing_ones() {
 #[test]
 fn delays_do_not_link_an_email_address_to_a_user_name() {
     for (first, second) in [("anna", "anna@example.org"), ("anna@example.org", "anna")] {
-        let counts = |second: &str| {
+        let measure_throttle = |second: &str| {
             let fixture = setup();
             while guess(&fixture, first, ATTACKER_IP) {}
             let accepted = (0..100).take_while(|_| guess(&fixture, second, ATTACKER_IP)).count();
             (accepted, delay_seconds(&fixture, second, ATTACKER_IP))
         };
-        assert_eq!(counts(second), counts("missing@example.org"), "{first}, then {second}");
-        assert_eq!(counts(second).0, usize::try_from(FREE_ATTEMPTS_PER_NAME_AND_NETWORK).unwrap() + 1);
+        assert_eq!(measure_throttle(second), measure_throttle("missing@example.org"), "{first}, then {second}");
+        assert_eq!(measure_throttle(second).0, usize::try_from(FREE_ATTEMPTS_PER_NAME_AND_NETWORK).unwrap() + 1);
     }
 }
 

@@ -50,16 +50,16 @@ fn jwks() -> Vec<Value> {
     let rsa = keys.rsa.public_key();
     let n = rsa.modulus();
     let e = rsa.exponent();
-    let ec = |crv: &str, pair: &EcdsaKeyPair| {
+    let ec_jwk = |crv: &str, pair: &EcdsaKeyPair| {
         let point = &pair.public_key().as_ref()[1..];
         let (x, y) = point.split_at(point.len() / 2);
         json!({"kty": "EC", "crv": crv, "x": base64url(x), "y": base64url(y)})
     };
     vec![
         json!({"kty": "RSA", "n": base64url(n.big_endian_without_leading_zero()), "e": base64url(e.big_endian_without_leading_zero())}),
-        ec("P-256", &keys.p256),
-        ec("P-384", &keys.p384),
-        ec("P-521", &keys.p521),
+        ec_jwk("P-256", &keys.p256),
+        ec_jwk("P-384", &keys.p384),
+        ec_jwk("P-521", &keys.p521),
         json!({"kty": "OKP", "crv": "Ed25519", "x": base64url(keys.ed25519.public_key().as_ref())}),
     ]
 }
@@ -71,26 +71,26 @@ pub(super) fn key_set_json() -> String {
 fn sign_message(alg: AssertionAlg, message: &[u8]) -> Vec<u8> {
     let keys = keys();
     let random = SystemRandom::new();
-    let rsa = |algorithm: &'static dyn signature::RsaEncoding| {
+    let sign_rsa = |algorithm: &'static dyn signature::RsaEncoding| {
         let mut out = vec![0; keys.rsa.public_modulus_len()];
         keys.rsa.sign(algorithm, &random, message, &mut out).unwrap();
         out
     };
-    let ec = |pair: &EcdsaKeyPair| pair.sign(&random, message).unwrap().as_ref().to_vec();
-    let mac = |algorithm| hmac::sign(&hmac::Key::new(algorithm, SECRET.as_bytes()), message).as_ref().to_vec();
+    let sign_ec = |pair: &EcdsaKeyPair| pair.sign(&random, message).unwrap().as_ref().to_vec();
+    let sign_hmac = |algorithm| hmac::sign(&hmac::Key::new(algorithm, SECRET.as_bytes()), message).as_ref().to_vec();
     match alg {
-        AssertionAlg::Hs256 => mac(hmac::HMAC_SHA256),
-        AssertionAlg::Hs384 => mac(hmac::HMAC_SHA384),
-        AssertionAlg::Hs512 => mac(hmac::HMAC_SHA512),
-        AssertionAlg::Rs256 => rsa(&signature::RSA_PKCS1_SHA256),
-        AssertionAlg::Rs384 => rsa(&signature::RSA_PKCS1_SHA384),
-        AssertionAlg::Rs512 => rsa(&signature::RSA_PKCS1_SHA512),
-        AssertionAlg::Ps256 => rsa(&signature::RSA_PSS_SHA256),
-        AssertionAlg::Ps384 => rsa(&signature::RSA_PSS_SHA384),
-        AssertionAlg::Ps512 => rsa(&signature::RSA_PSS_SHA512),
-        AssertionAlg::Es256 => ec(&keys.p256),
-        AssertionAlg::Es384 => ec(&keys.p384),
-        AssertionAlg::Es512 => ec(&keys.p521),
+        AssertionAlg::Hs256 => sign_hmac(hmac::HMAC_SHA256),
+        AssertionAlg::Hs384 => sign_hmac(hmac::HMAC_SHA384),
+        AssertionAlg::Hs512 => sign_hmac(hmac::HMAC_SHA512),
+        AssertionAlg::Rs256 => sign_rsa(&signature::RSA_PKCS1_SHA256),
+        AssertionAlg::Rs384 => sign_rsa(&signature::RSA_PKCS1_SHA384),
+        AssertionAlg::Rs512 => sign_rsa(&signature::RSA_PKCS1_SHA512),
+        AssertionAlg::Ps256 => sign_rsa(&signature::RSA_PSS_SHA256),
+        AssertionAlg::Ps384 => sign_rsa(&signature::RSA_PSS_SHA384),
+        AssertionAlg::Ps512 => sign_rsa(&signature::RSA_PSS_SHA512),
+        AssertionAlg::Es256 => sign_ec(&keys.p256),
+        AssertionAlg::Es384 => sign_ec(&keys.p384),
+        AssertionAlg::Es512 => sign_ec(&keys.p521),
         AssertionAlg::EdDsa | AssertionAlg::Ed25519 => keys.ed25519.sign(message).as_ref().to_vec(),
     }
 }
@@ -254,9 +254,9 @@ fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
     let fixture = TestRealm::with_keys(&json!({}));
     let good = es256(&json!({}));
     let (signing, signature) = good.rsplit_once('.').unwrap();
-    let header = |header: &str| jwt(AssertionAlg::Es256, header, &claims(&json!({})));
+    let jwt_with_header = |header: &str| jwt(AssertionAlg::Es256, header, &claims(&json!({})));
     let public = jwks()[1].to_string();
-    let forged = |key: &str| {
+    let forge_jwt = |key: &str| {
         let signing = format!("{}.{}", base64url(br#"{"alg":"HS256"}"#), base64url(claims(&json!({})).as_bytes()));
         let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), signing.as_bytes());
         format!("{signing}.{}", base64url(tag.as_ref()))
@@ -265,15 +265,15 @@ fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
         ("no signature", format!("{signing}."), ClientAuthError::WrongKey),
         ("zeros", format!("{signing}.{}", base64url(&[0; 64])), ClientAuthError::WrongKey),
         ("cut", format!("{signing}.{}", &signature[..84]), ClientAuthError::WrongKey),
-        ("another kind of key", header(r#"{"alg":"RS256"}"#), ClientAuthError::WrongKey),
-        ("another curve", header(r#"{"alg":"ES384"}"#), ClientAuthError::WrongKey),
-        ("the public key as a secret", forged(&public), ClientAuthError::WrongMethod),
-        ("none", header(r#"{"alg":"none"}"#), AssertionError::UnsupportedAlgorithm.into()),
-        ("nOnE", header(r#"{"alg":"nOnE"}"#), AssertionError::UnsupportedAlgorithm.into()),
-        ("no algorithm", header("{}"), AssertionError::Malformed.into()),
-        ("two algorithms", header(r#"{"alg":"RS256","alg":"ES256"}"#), AssertionError::Malformed.into()),
-        ("crit", header(r#"{"alg":"ES256","crit":["b64"],"b64":false}"#), AssertionError::Malformed.into()),
-        ("an access token", header(r#"{"alg":"ES256","typ":"at+jwt"}"#), AssertionError::Malformed.into()),
+        ("another kind of key", jwt_with_header(r#"{"alg":"RS256"}"#), ClientAuthError::WrongKey),
+        ("another curve", jwt_with_header(r#"{"alg":"ES384"}"#), ClientAuthError::WrongKey),
+        ("the public key as a secret", forge_jwt(&public), ClientAuthError::WrongMethod),
+        ("none", jwt_with_header(r#"{"alg":"none"}"#), AssertionError::UnsupportedAlgorithm.into()),
+        ("nOnE", jwt_with_header(r#"{"alg":"nOnE"}"#), AssertionError::UnsupportedAlgorithm.into()),
+        ("no algorithm", jwt_with_header("{}"), AssertionError::Malformed.into()),
+        ("two algorithms", jwt_with_header(r#"{"alg":"RS256","alg":"ES256"}"#), AssertionError::Malformed.into()),
+        ("crit", jwt_with_header(r#"{"alg":"ES256","crit":["b64"],"b64":false}"#), AssertionError::Malformed.into()),
+        ("an access token", jwt_with_header(r#"{"alg":"ES256","typ":"at+jwt"}"#), AssertionError::Malformed.into()),
         ("two parts", signing.to_owned(), AssertionError::Malformed.into()),
         ("five parts", format!("{good}.a.b"), AssertionError::Malformed.into()),
         ("padded", format!("{good}="), AssertionError::Malformed.into()),
@@ -337,9 +337,12 @@ fn only_one_of_two_replicas_accepts_an_assertion() {
     let assertion = Assertion::parse(&es256(&json!({}))).unwrap();
     let presented = PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, None) };
     let realm = fixture.realm();
-    let takes =
+    let use_assertion =
         |tx: &mut raft_store_core::Tx<'_>| Ok(TxDecision::Commit(authenticate_once(tx, &realm, &presented)?.unwrap()));
-    assert!(fixture.has_conflict(takes, takes), "the second transaction is retried and finds the assertion used");
+    assert!(
+        fixture.has_conflict(use_assertion, use_assertion),
+        "the second transaction is retried and finds the assertion used"
+    );
     let result = fixture.store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap();
     assert_eq!(
         result,
@@ -382,12 +385,12 @@ fn an_assertion_cannot_be_replayed_after_a_restore() {
 #[test]
 fn keys_are_accepted_in_pem_and_jwk_form() {
     let fixture = TestRealm::new();
-    let pem = |label: &str, der: &[u8]| {
+    let to_pem = |label: &str, der: &[u8]| {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", BASE64_STANDARD.encode(der))
     };
     let pair = KeyPair::generate().unwrap();
     let certificate = CertificateParams::default().self_signed(&pair).unwrap();
-    let public = pem("PUBLIC KEY", &pair.subject_public_key_info());
+    let public = to_pem("PUBLIC KEY", &pair.subject_public_key_info());
     for keys in [public.clone(), certificate.pem(), format!("{public}\n{}", certificate.pem()), key_set_json()] {
         fixture.add_client("robot", "openid", ClientPatch { jwk: Some(keys.clone()), ..ClientPatch::default() });
         let stored = fixture.update_robot(json!({"token_endpoint_auth_method": "private_key_jwt"})).unwrap().jwk;
@@ -396,8 +399,8 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
         fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
     }
     for (bad, reason) in [
-        (pem("PRIVATE KEY", &pair.serialize_der()), "must contain only public keys"),
-        (pem("RSA PUBLIC KEY", b"x"), "must be a JSON Web Key Set, or public keys or certificates in PEM"),
+        (to_pem("PRIVATE KEY", &pair.serialize_der()), "must contain only public keys"),
+        (to_pem("RSA PUBLIC KEY", b"x"), "must be a JSON Web Key Set, or public keys or certificates in PEM"),
         (
             "-----BEGIN PUBLIC KEY-----\n".to_owned(),
             "must be a JSON Web Key Set, or public keys or certificates in PEM",
@@ -416,13 +419,13 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
 /// Covers keys that are weak, oversized or missing.
 #[test]
 fn unusable_keys_are_rejected() {
-    let rsa = |bytes: usize, e: &[u8]| json!({"kty": "RSA", "n": base64url(&vec![0xff; bytes]), "e": base64url(e)});
+    let rsa_jwk = |bytes: usize, e: &[u8]| json!({"kty": "RSA", "n": base64url(&vec![0xff; bytes]), "e": base64url(e)});
     for key in [
-        rsa(128, &[1, 0, 1]),
-        rsa(2048, &[1, 0, 1]),
-        rsa(256, &[1]),
-        rsa(256, &[2]),
-        rsa(256, &[1, 0, 0, 0, 0, 0, 0, 0, 1]),
+        rsa_jwk(128, &[1, 0, 1]),
+        rsa_jwk(2048, &[1, 0, 1]),
+        rsa_jwk(256, &[1]),
+        rsa_jwk(256, &[2]),
+        rsa_jwk(256, &[1, 0, 0, 0, 0, 0, 0, 0, 1]),
         json!({"kty": "RSA", "n": 5, "e": "AQAB"}),
         json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[1; 32])}),
         json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 33]), "y": base64url(&[1; 32])}),
@@ -489,12 +492,12 @@ fn fetched_keys_are_valid_only_for_the_uri_they_came_from() {
     assert_eq!(auth_method.jwks_uri.as_deref(), Some("https://a.example/jwks"));
     let text = es256(&json!({}));
     let assertion = Assertion::parse(&text).unwrap();
-    let takes = |uri: Option<&str>| {
+    let is_accepted = |uri: Option<&str>| {
         let fetched = uri.map(|uri| FetchedKeys { uri: uri.into(), keys: Arc::clone(&keys) });
         let presented =
             PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, fetched.as_ref()) };
         fixture.transact(|tx| Ok(TxDecision::NoWrite(authenticate_once(tx, &realm, &presented)?))).is_ok()
     };
-    assert!(takes(Some("https://a.example/jwks")));
-    assert!(!takes(Some("https://b.example/jwks")) && !takes(None));
+    assert!(is_accepted(Some("https://a.example/jwks")));
+    assert!(!is_accepted(Some("https://b.example/jwks")) && !is_accepted(None));
 }

@@ -29,8 +29,8 @@ impl ClientPatch {
 
     /// A client's keys are either inline or fetched: setting one source clears the other.
     pub(super) fn replace_keys(&self, row: &mut Client) {
-        let provided = |field: &Option<String>| field.as_ref().is_some_and(|value| !value.is_empty());
-        match (provided(&self.jwk), provided(&self.jwks_uri)) {
+        let is_provided = |field: &Option<String>| field.as_ref().is_some_and(|value| !value.is_empty());
+        match (is_provided(&self.jwk), is_provided(&self.jwks_uri)) {
             (true, false) => row.jwks_uri.clear(),
             (false, true) => row.jwk.clear(),
             _ => {}

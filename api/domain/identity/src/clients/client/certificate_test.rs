@@ -64,14 +64,14 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
     assert!(fixture.authenticate_client("robot", None, AuthMethod::None).is_err());
 
     let self_signed = ClientCertificate::from_self_signed(&der).unwrap();
-    let by_key = |keys: String| {
+    let authenticate_with_keys = |keys: String| {
         let method = "self_signed_tls_client_auth";
         fixture.update_robot(json!({"token_endpoint_auth_method": method, "jwk": keys})).unwrap();
         fixture.authenticate_with_certificate(&self_signed)
     };
-    assert_eq!(by_key(key_set_json()), Err(ClientAuthError::WrongKey));
+    assert_eq!(authenticate_with_keys(key_set_json()), Err(ClientAuthError::WrongKey));
     let pem = der_to_pem(&der);
-    assert_eq!(by_key(pem), Ok(AuthMethod::SelfSignedTlsClientAuth));
+    assert_eq!(authenticate_with_keys(pem), Ok(AuthMethod::SelfSignedTlsClientAuth));
     assert!(fixture.authenticate_with_certificate(&ca_issued).is_err());
 }
 

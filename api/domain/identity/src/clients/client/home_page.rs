@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn the_organisations_clients_with_a_home_page_are_listed() {
         let fixture = TestRealm::from_realm(&new_realm("vo"));
-        let page = |name: &str, grant: GrantType| ClientPatch {
+        let client_patch = |name: &str, grant: GrantType| ClientPatch {
             client_name: Some(name.into()),
             scope: Some("openid".into()),
             client_uri: Some("https://a.example/".into()),
@@ -76,10 +76,10 @@ mod tests {
             redirect_uris: Some(vec!["https://a.example/cb".into()]),
             ..ClientPatch::default()
         };
-        fixture.create_client("b", page("Ünal", GrantType::AuthorizationCode)).unwrap();
-        fixture.create_client("a", page("sky", GrantType::AuthorizationCode)).unwrap();
-        fixture.create_client("c", page("Robot", GrantType::ClientCredentials)).unwrap();
-        fixture.create_client("d", page("Data", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("b", client_patch("Ünal", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("a", client_patch("sky", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("c", client_patch("Robot", GrantType::ClientCredentials)).unwrap();
+        fixture.create_client("d", client_patch("Data", GrantType::AuthorizationCode)).unwrap();
         let list_after = |after: Option<&str>| {
             let after = after.map(id);
             let clients = fixture.store.with_view(|view| list_with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();

@@ -97,25 +97,25 @@ fn parse_jwks(json: &str) -> Result<Vec<Map<String, Value>>, KeySetError> {
     if keys.len() > MAX_KEYS {
         return Err(KeySetError::TooManyKeys);
     }
-    let key = |key| match key {
+    let parse_key = |key| match key {
         Value::Object(key) if is_private(&key) => Err(KeySetError::PrivateKey),
         Value::Object(key) if key.get("kty").is_some_and(Value::is_string) => Ok(key),
         _ => Err(KeySetError::Malformed),
     };
-    keys.into_iter().map(key).collect()
+    keys.into_iter().map(parse_key).collect()
 }
 
 fn parse_entry(jwk: &Map<String, Value>) -> Option<KeyEntry> {
-    let text = |member| jwk.get(member).and_then(Value::as_str);
+    let string_member = |member| jwk.get(member).and_then(Value::as_str);
     let operations = jwk.get("key_ops").and_then(Value::as_array);
-    let verifies = text("use").is_none_or(|purpose| purpose == "sig")
+    let verifies = string_member("use").is_none_or(|purpose| purpose == "sig")
         && operations.is_none_or(|items| items.iter().any(|operation| operation == "verify"));
-    let alg = match text("alg") {
+    let alg = match string_member("alg") {
         Some(name) => Some(AssertionAlg::from_name(name)?),
         None => None,
     };
     let key = PublicKey::from_jwk(jwk).ok().filter(|_| verifies)?;
-    Some(KeyEntry { kid: text("kid").map(str::to_owned), alg, key })
+    Some(KeyEntry { kid: string_member("kid").map(str::to_owned), alg, key })
 }
 
 /// Checks that the text is a set of public keys, whatever their purpose.

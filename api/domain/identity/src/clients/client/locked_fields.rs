@@ -71,8 +71,8 @@ pub(super) fn lock_changes(old: &Client, new: &mut Client) {
     let has_lost_scope =
         old.scope.split_whitespace().any(|scope| !new.scope.split_whitespace().any(|item| item == scope));
     changed.extend(has_lost_scope.then_some(SCOPE));
-    let grants = |client: &Client| client.grant_types.iter().copied().collect::<BTreeSet<_>>();
-    changed.extend((grants(old) != grants(new)).then_some(GRANT_TYPES));
+    let grant_set = |client: &Client| client.grant_types.iter().copied().collect::<BTreeSet<_>>();
+    changed.extend((grant_set(old) != grant_set(new)).then_some(GRANT_TYPES));
     changed.retain(|name| !new.locked_fields.iter().any(|locked| locked == name));
     new.locked_fields.extend(changed.into_iter().map(str::to_owned));
 }

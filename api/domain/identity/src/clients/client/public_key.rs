@@ -85,8 +85,8 @@ fn strip_leading_zeros(bytes: &[u8]) -> Vec<u8> {
 impl PublicKey {
     /// Parses a JSON Web Key (RFC 7518 §6).
     pub(super) fn from_jwk(key: &Map<String, Value>) -> Result<Self, PublicKeyError> {
-        let text = |member| key.get(member).and_then(Value::as_str);
-        let parsed = match (text("kty"), text("crv")) {
+        let string_member = |member| key.get(member).and_then(Value::as_str);
+        let parsed = match (string_member("kty"), string_member("crv")) {
             (Some("RSA"), _) => Self::Rsa {
                 modulus: strip_leading_zeros(&decode_member(key, "n")?),
                 exponent: strip_leading_zeros(&decode_member(key, "e")?),
@@ -142,9 +142,11 @@ impl PublicKey {
                 if !MODULUS_BYTES.contains(&modulus.len()) {
                     return Err(PublicKeyError::UnsupportedSize);
                 }
-                let odd = |number: &[u8]| number.last().is_some_and(|last| last % 2 == 1);
-                let usable =
-                    odd(modulus) && odd(exponent) && exponent.len() <= MAX_EXPONENT_BYTES && exponent.as_slice() != [1];
+                let is_odd = |number: &[u8]| number.last().is_some_and(|last| last % 2 == 1);
+                let usable = is_odd(modulus)
+                    && is_odd(exponent)
+                    && exponent.len() <= MAX_EXPONENT_BYTES
+                    && exponent.as_slice() != [1];
                 usable.then_some(()).ok_or(PublicKeyError::Malformed)?;
             }
             Self::Ec(curve, point) => {
@@ -159,16 +161,18 @@ impl PublicKey {
 
     /// Converts the key to a JSON Web Key.
     pub(super) fn to_jwk(&self) -> Value {
-        let text = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+        let encode_base64 = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
         match self {
-            Self::Rsa { modulus, exponent } => json!({"kty": "RSA", "n": text(modulus), "e": text(exponent)}),
+            Self::Rsa { modulus, exponent } => {
+                json!({"kty": "RSA", "n": encode_base64(modulus), "e": encode_base64(exponent)})
+            }
             Self::Ec(curve, point) => {
                 let name =
                     Curve::ALL.iter().find(|candidate| candidate.0 == *curve).map_or("", |candidate| candidate.1);
                 let (x, y) = point.get(1..).unwrap_or_default().split_at(point.len() / 2);
-                json!({"kty": "EC", "crv": name, "x": text(x), "y": text(y)})
+                json!({"kty": "EC", "crv": name, "x": encode_base64(x), "y": encode_base64(y)})
             }
-            Self::Ed25519(point) => json!({"kty": "OKP", "crv": "Ed25519", "x": text(point)}),
+            Self::Ed25519(point) => json!({"kty": "OKP", "crv": "Ed25519", "x": encode_base64(point)}),
         }
     }
 

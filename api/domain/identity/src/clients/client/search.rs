@@ -89,19 +89,19 @@ impl ClientSearch {
 
     fn matches_text(&self, id: &ClientId, client: &Client) -> bool {
         let needle = self.text.to_lowercase();
-        let contains = |text: &str| needle.is_empty() || text.to_lowercase().contains(&needle);
-        let in_redirect_uri = || client.redirect_uris.iter().any(|uri| contains(uri));
+        let contains_needle = |text: &str| needle.is_empty() || text.to_lowercase().contains(&needle);
+        let matches_redirect_uri = || client.redirect_uris.iter().any(|uri| contains_needle(uri));
         match self.field {
-            SearchField::Name => contains(id.as_str()) || contains(&client.client_name),
+            SearchField::Name => contains_needle(id.as_str()) || contains_needle(&client.client_name),
             SearchField::NameOrRedirectUri => {
-                contains(id.as_str()) || contains(&client.client_name) || in_redirect_uri()
+                contains_needle(id.as_str()) || contains_needle(&client.client_name) || matches_redirect_uri()
             }
-            SearchField::Contacts => client.contacts.iter().any(|contact| contains(contact)),
-            SearchField::Scope => client.scope.split_whitespace().any(contains),
+            SearchField::Contacts => client.contacts.iter().any(|contact| contains_needle(contact)),
+            SearchField::Scope => client.scope.split_whitespace().any(contains_needle),
             SearchField::GrantType => {
-                GrantType::ALL.iter().any(|grant| client.allows_grant(*grant) && contains(grant.name()))
+                GrantType::ALL.iter().any(|grant| client.allows_grant(*grant) && contains_needle(grant.name()))
             }
-            SearchField::RedirectUri => in_redirect_uri(),
+            SearchField::RedirectUri => matches_redirect_uri(),
         }
     }
 

@@ -162,12 +162,12 @@ fn a_method_without_secret_drops_it() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
     let realm = fixture.realm();
-    let method = |name: &str| {
+    let set_auth_method = |name: &str| {
         let change = patch(json!({"token_endpoint_auth_method": name}));
         fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap()
     };
-    assert!(method("none").secrets.is_empty());
-    method("client_secret_basic");
+    assert!(set_auth_method("none").secrets.is_empty());
+    set_auth_method("client_secret_basic");
     assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
 }
 
@@ -259,13 +259,13 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
     let again =
         fixture.create_client("a", patch(json!({"client_name": "Again", "grant_types": ["client_credentials"]})));
     assert_eq!(again.unwrap_err(), CreateClientError::AlreadyExists);
-    let page = |after: Option<&str>| -> Vec<String> {
+    let list_page = |after: Option<&str>| -> Vec<String> {
         let after = after.map(id);
         let page = fixture.store.with_view(|view| list(view, &vo(), after.as_ref(), 2)).unwrap();
         page.iter().map(|client| client.key.1.to_string()).collect()
     };
-    assert_eq!(page(None), ["a", "b"]);
-    assert_eq!(page(Some("b")), ["c"]);
+    assert_eq!(list_page(None), ["a", "b"]);
+    assert_eq!(list_page(Some("b")), ["c"]);
 }
 
 /// OpenID Connect Dynamic Client Registration §2. A record from before this setting existed keeps the realm's
@@ -274,19 +274,19 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
 fn id_tokens_are_signed_with_rs256_by_default() {
     let fixture = TestRealm::new();
     let realm = fixture.realm();
-    let signs = |row: &Client| row.id_token_alg(&realm.row).unwrap().name();
+    let signing_alg = |row: &Client| row.id_token_alg(&realm.row).unwrap().name();
     let row = fixture.add_client("web", "openid", ClientPatch::default());
-    assert_eq!(signs(&row), "RS256");
-    let set = |alg: &str| {
+    assert_eq!(signing_alg(&row), "RS256");
+    let set_alg = |alg: &str| {
         let patch = ClientPatch { id_token_signed_response_alg: Some(alg.into()), ..ClientPatch::default() };
         fixture.transact(|tx| update(tx, &realm, &id("web"), &patch, &root()))
     };
-    assert_eq!(signs(&set("ES256").unwrap()), "ES256");
-    assert_eq!(signs(&set("").unwrap()), "RS256");
-    let error = set("none").unwrap_err().to_string();
+    assert_eq!(signing_alg(&set_alg("ES256").unwrap()), "ES256");
+    assert_eq!(signing_alg(&set_alg("").unwrap()), "RS256");
+    let error = set_alg("none").unwrap_err().to_string();
     assert!(error.starts_with("invalid id_token_signed_response_alg: must be one of RS256, RS384, "), "{error}");
     let old = Client { id_token_signed_response_alg: 0, ..row };
-    assert_eq!((signs(&old), to_object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
+    assert_eq!((signing_alg(&old), to_object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
 }
 
 #[test]
@@ -362,9 +362,9 @@ fn new_fields_can_be_set_only_after_the_upgrade_is_finalised() {
         [("requests_per_minute", json!(60), 2), ("userinfo_signed_response_alg", json!("ES256"), 3)]
     {
         let patch = patch(json!({ field: value }));
-        let at = |level| {
+        let apply_at_level = |level| {
             patch.apply(&mut row.clone(), &realm, ClusterLevel(level)).unwrap().map_err(|invalid| invalid.field)
         };
-        assert_eq!((at(since - 1), at(since)), (Err(field), Ok(())));
+        assert_eq!((apply_at_level(since - 1), apply_at_level(since)), (Err(field), Ok(())));
     }
 }

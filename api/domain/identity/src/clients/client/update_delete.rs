@@ -229,12 +229,12 @@ pub(crate) fn delete_unchecked(
 
 /// Returns the fields that differ, with their new values (null if unset). The object contains no secret.
 pub(super) fn diff_fields(id: &ClientId, old: &Client, new: &Client) -> Result<Value, AbortError> {
-    let fields = |row: &Client| match serde_json::to_value(to_object(id, row)?) {
+    let to_fields = |row: &Client| match serde_json::to_value(to_object(id, row)?) {
         Ok(Value::Object(fields)) => Ok(fields),
         _ => Err(AbortError::corrupt("client")),
     };
-    let old = fields(old)?;
-    let new = fields(new)?;
+    let old = to_fields(old)?;
+    let new = to_fields(new)?;
     let mut changes: serde_json::Map<String, Value> =
         old.keys().filter(|name| !new.contains_key(*name)).map(|name| (name.clone(), Value::Null)).collect();
     changes.extend(new.into_iter().filter(|(name, value)| old.get(name) != Some(value)));

@@ -71,14 +71,14 @@ pub fn load_verification_info(read: &impl Read, chain: &AuditChain) -> Result<Ch
 pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<CheckpointTask>, AbortError> {
     let now = view.now();
     let name = chain.name().to_owned();
-    let task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, due_at: now });
+    let build_task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, due_at: now });
     let head = view.audit_head(chain.name())?;
     let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();
     let new_events = head.count.saturating_sub(last.count);
     if new_events >= CHECKPOINT_AFTER_EVENTS
         || (new_events > 0 && now.0 >= last.at_ms.saturating_add(CHECKPOINT_AFTER_MS))
     {
-        return Ok(task(CheckpointAction::Checkpoint, head));
+        return Ok(build_task(CheckpointAction::Checkpoint, head));
     }
     let Some(retention) = view.get::<Retentions>(&name)? else { return Ok(None) };
     let cutoff = now.0.saturating_sub(u64::from(retention.row.keep_days).saturating_mul(DAY_MS));
@@ -86,7 +86,7 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     let oldest = view.audit_events(chain.name(), from, usize::try_from(MAX_PRUNED).unwrap_or(usize::MAX))?;
     let last = oldest.iter().take_while(|event| event.timestamp.0 < cutoff).last();
     Ok(last.and_then(|last| {
-        task(CheckpointAction::Prune { first_event: from }, ChainHead { count: last.number, digest: last.head })
+        build_task(CheckpointAction::Prune { first_event: from }, ChainHead { count: last.number, digest: last.head })
     }))
 }
 

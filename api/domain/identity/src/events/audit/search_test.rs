@@ -49,10 +49,10 @@ fn run_search(fixture: &TestRealm, search: &AuditFilter<'_>) -> AuditSearchPage 
 fn found_names(fixture: &TestRealm, filter: AuditFilter<'_>) -> Vec<String> {
     let page = run_search(fixture, &AuditFilter { limit: 100, ..filter });
     assert_eq!(page.next, None);
-    let name = |body: &[u8]| {
+    let event_name = |body: &[u8]| {
         serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |item| item.what.into_owned())
     };
-    page.events.iter().map(|event| name(&event.body)).collect()
+    page.events.iter().map(|event| event_name(&event.body)).collect()
 }
 
 fn filter_by_event(name: &str) -> AuditFilter<'static> {
@@ -62,28 +62,40 @@ fn filter_by_event(name: &str) -> AuditFilter<'static> {
 #[test]
 fn events_are_found_by_user_actor_name_time_and_ip_address() {
     let fixture = setup();
-    let at = |seconds: u64| Some(START.plus_ms(seconds * 1000));
+    let after_seconds = |seconds: u64| Some(START.plus_ms(seconds * 1000));
     let all_events = ["user.suspend", "group.add_member", "group.create", "user.create", "user.create", "realm.create"];
-    let for_user = |user| AuditFilter { user: Some(user), ..AuditFilter::default() };
-    let by = |name: &str| AuditFilter { actor: Some(name.to_owned()), ..AuditFilter::default() };
+    let user_filter = |user| AuditFilter { user: Some(user), ..AuditFilter::default() };
+    let actor_filter = |name: &str| AuditFilter { actor: Some(name.to_owned()), ..AuditFilter::default() };
     assert_eq!(found_names(&fixture, AuditFilter::default()), all_events);
-    assert_eq!(found_names(&fixture, for_user(ALICE)), ["group.add_member", "user.create"]);
-    assert_eq!(found_names(&fixture, by("ann")), all_events[..3]);
-    assert_eq!(found_names(&fixture, by("an")), [""; 0]);
+    assert_eq!(found_names(&fixture, user_filter(ALICE)), ["group.add_member", "user.create"]);
+    assert_eq!(found_names(&fixture, actor_filter("ann")), all_events[..3]);
+    assert_eq!(found_names(&fixture, actor_filter("an")), [""; 0]);
     assert_eq!(found_names(&fixture, filter_by_event("user.")), [all_events[0], all_events[3], all_events[4]]);
     assert_eq!(
         found_names(&fixture, AuditFilter { user: Some(BOB), ..filter_by_event("user.create") }),
         ["user.create"]
     );
-    assert_eq!(found_names(&fixture, AuditFilter { since: at(2), ..AuditFilter::default() }), all_events[..3]);
-    assert_eq!(found_names(&fixture, AuditFilter { until: at(2), ..AuditFilter::default() }), all_events[3..]);
     assert_eq!(
-        found_names(&fixture, AuditFilter { since: at(1), until: at(2), ..AuditFilter::default() }),
+        found_names(&fixture, AuditFilter { since: after_seconds(2), ..AuditFilter::default() }),
+        all_events[..3]
+    );
+    assert_eq!(
+        found_names(&fixture, AuditFilter { until: after_seconds(2), ..AuditFilter::default() }),
+        all_events[3..]
+    );
+    assert_eq!(
+        found_names(
+            &fixture,
+            AuditFilter { since: after_seconds(1), until: after_seconds(2), ..AuditFilter::default() }
+        ),
         all_events[3..5]
     );
-    assert_eq!(found_names(&fixture, AuditFilter { since: at(9), ..AuditFilter::default() }), [""; 0]);
-    let from = |address: IpAddr| address == "10.0.0.7".parse::<IpAddr>().unwrap();
-    assert_eq!(found_names(&fixture, AuditFilter { ip_filter: Some(&from), ..for_user(BOB) }), ["user.suspend"]);
+    assert_eq!(found_names(&fixture, AuditFilter { since: after_seconds(9), ..AuditFilter::default() }), [""; 0]);
+    let matches_ip = |address: IpAddr| address == "10.0.0.7".parse::<IpAddr>().unwrap();
+    assert_eq!(
+        found_names(&fixture, AuditFilter { ip_filter: Some(&matches_ip), ..user_filter(BOB) }),
+        ["user.suspend"]
+    );
     for wrong in ["user", "user.suspended", "users.", "", "."] {
         assert!(EventName::parse(wrong).is_err(), "{wrong}");
     }
@@ -130,10 +142,10 @@ fn a_search_resumes_where_it_stopped_and_scans_a_bounded_number_of_events() {
             }
         });
     }
-    let filter = |before| AuditFilter { user: Some(BOB), limit: 10, before, ..AuditFilter::default() };
-    let first = run_search(&fixture, &filter(None));
+    let page_filter = |before| AuditFilter { user: Some(BOB), limit: 10, before, ..AuditFilter::default() };
+    let first = run_search(&fixture, &page_filter(None));
     assert_eq!((first.events.len(), first.next), (0, Some(107)), "the search has more events to scan");
-    let rest = run_search(&fixture, &filter(first.next));
+    let rest = run_search(&fixture, &page_filter(first.next));
     assert_eq!((rest.events.len(), rest.next), (2, None));
 }
 
@@ -159,12 +171,12 @@ fn erased_events_match_only_by_time_and_pruned_ones_never() {
 fn searching_requires_permission_to_read_the_realm() {
     let fixture = setup();
     let anonymous = Caller::anonymous(None, "r3");
-    let denied = |result: Result<AuditSearchPage, StoreError>| matches!(result, Err(StoreError::Denied(_)));
+    let is_denied = |result: Result<AuditSearchPage, StoreError>| matches!(result, Err(StoreError::Denied(_)));
     let filter = AuditFilter { limit: 1, ..AuditFilter::default() };
-    let see =
+    let read_events =
         |view: &View<'_>| access::authorize_read(view, &vo(), &anonymous, Permission::ReadRealm)?.audit_events(&filter);
-    assert!(denied(fixture.store.with_view(see)));
-    assert!(denied(fixture.store.with_view(|view| search_cluster(view, &filter, &anonymous))));
+    assert!(is_denied(fixture.store.with_view(read_events)));
+    assert!(is_denied(fixture.store.with_view(|view| search_cluster(view, &filter, &anonymous))));
     assert_eq!(
         fixture.store.with_view(|view| search_cluster(view, &filter, &root())).unwrap(),
         AuditSearchPage::default()

@@ -116,7 +116,7 @@ pub struct OutboxCounts {
 /// # Errors
 /// When storage fails.
 pub fn count_by_kind(view: &View<'_>) -> Result<BTreeMap<MessageKind, OutboxCounts>, AbortError> {
-    let count = |kind: &MessageKind| -> Result<(MessageKind, OutboxCounts), AbortError> {
+    let count_messages = |kind: &MessageKind| -> Result<(MessageKind, OutboxCounts), AbortError> {
         if !is_available(view) {
             return Ok((*kind, OutboxCounts::default()));
         }
@@ -124,7 +124,7 @@ pub fn count_by_kind(view: &View<'_>) -> Result<BTreeMap<MessageKind, OutboxCoun
         let in_doubt = view.count_bound::<UnsettledMessages>(&(MessageState::InDoubt.stored(), kind.stored()))?;
         Ok((*kind, OutboxCounts { waiting, in_doubt }))
     };
-    MessageKind::ALL.iter().map(count).collect()
+    MessageKind::ALL.iter().map(count_messages).collect()
 }
 
 /// Whether email delivery is stuck and needs attention: the emails at the head of the queue have waited longer than an

@@ -61,8 +61,8 @@ impl Index for MessagesByQueue {
     const UNIQUE: bool = false;
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
     fn keys((realm, _): &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
-        let key = |rank| ((realm.clone(), row.kind_byte(), row.host().to_owned()), rank, row.next_ms);
-        rank(row).map(key).into_iter().collect()
+        let index_key = |rank| ((realm.clone(), row.kind_byte(), row.host().to_owned()), rank, row.next_ms);
+        rank(row).map(index_key).into_iter().collect()
     }
 }
 

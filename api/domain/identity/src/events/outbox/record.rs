@@ -246,8 +246,8 @@ impl Index for MessagesByDueTime {
     const NAME: &'static str = "messages by turn";
     const UNIQUE: bool = false;
     fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
-        let key = || (row.kind_byte(), row.host().to_owned(), row.next_ms);
-        row.has_state(MessageState::Waiting).then(key).into_iter().collect()
+        let index_key = || (row.kind_byte(), row.host().to_owned(), row.next_ms);
+        row.has_state(MessageState::Waiting).then(index_key).into_iter().collect()
     }
 }
 

@@ -102,12 +102,17 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     for key in [&email, &webhook] {
         assert!(try_claim(&fixture, key, &FIRST));
     }
-    let interrupted = |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
-    assert_eq!((interrupted(FIRST), interrupted(OTHER)), (vec![], vec![]), "the senders may still be sending");
+    let interrupted_messages =
+        |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
+    assert_eq!(
+        (interrupted_messages(FIRST), interrupted_messages(OTHER)),
+        (vec![], vec![]),
+        "the senders may still be sending"
+    );
     // The node has restarted as a new process.
     let restarted = SenderProcess { process: 2, ..FIRST };
-    assert_eq!(interrupted(restarted), [email.clone(), webhook.clone()]);
-    for key in interrupted(restarted) {
+    assert_eq!(interrupted_messages(restarted), [email.clone(), webhook.clone()]);
+    for key in interrupted_messages(restarted) {
         fixture.store.run(|tx| resolve_interrupted(tx, &key, &restarted)).unwrap();
     }
     assert_eq!((state(&fixture, &email), state(&fixture, &webhook)), (MessageState::InDoubt, MessageState::Waiting));
@@ -115,7 +120,11 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     assert_eq!(due_keys(&fixture), std::slice::from_ref(&webhook), "the webhook is retried with the same id");
     assert!(try_claim(&fixture, &webhook, &OTHER));
     fixture.advance_seconds(30);
-    assert_eq!(interrupted(restarted), [webhook], "the sender has been silent for longer than an attempt may take");
+    assert_eq!(
+        interrupted_messages(restarted),
+        [webhook],
+        "the sender has been silent for longer than an attempt may take"
+    );
     fixture.advance_seconds(400 * 86_400);
     assert_eq!(
         state_and_content(&fixture, &email),
@@ -209,14 +218,14 @@ fn stuck_emails_are_detected() {
     fixture.advance_seconds(3_600);
     assert!(!is_stuck(), "one unreachable webhook endpoint does not make the outbox stuck");
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
-    let later =
+    let finish_with =
         |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
     fixture.advance_seconds(299);
-    later(DeliveryOutcome::Unreachable("no connection".into()));
+    finish_with(DeliveryOutcome::Unreachable("no connection".into()));
     assert!(!is_stuck());
     fixture.advance_seconds(1);
     assert!(is_stuck());
-    later(DeliveryOutcome::Deferred("451 come back later".into()));
+    finish_with(DeliveryOutcome::Deferred("451 come back later".into()));
     assert!(!is_stuck(), "a deferral by the SMTP server does not make the outbox stuck");
     fixture.advance_seconds(3_600);
     assert!(is_stuck());
@@ -302,16 +311,16 @@ fn messages_waiting_in_a_backup_are_in_doubt_after_a_restore() {
 #[test]
 fn invalid_messages_are_rejected() {
     let fixture = TestRealm::new();
-    let with = |subject: &str, text: String| {
+    let build_email = |subject: &str, text: String| {
         let to = "ann@example.org".into();
         MessageContent::Email(EmailContent { to, subject: subject.into(), text, html: String::new() })
     };
     for (content, reason) in [
         (email_to("ann"), OutboxError::InvalidEmailAddress),
         (email_to("ann@example.org\r\nbcc: b@example.org"), OutboxError::InvalidEmailAddress),
-        (with("", String::new()), OutboxError::InvalidSubject),
-        (with("a\r\nbcc: b@example.org", String::new()), OutboxError::InvalidSubject),
-        (with("a", "x".repeat(MAX_CONTENT_BYTES + 1)), OutboxError::TooLarge),
+        (build_email("", String::new()), OutboxError::InvalidSubject),
+        (build_email("a\r\nbcc: b@example.org", String::new()), OutboxError::InvalidSubject),
+        (build_email("a", "x".repeat(MAX_CONTENT_BYTES + 1)), OutboxError::TooLarge),
         (webhook_to("http://a.example.org/"), OutboxError::InvalidUrl),
         (webhook_to("https://me:s3cret@a.example.org/"), OutboxError::InvalidUrl),
         (webhook_to("hooks"), OutboxError::InvalidUrl),

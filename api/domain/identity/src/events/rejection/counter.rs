@@ -218,8 +218,8 @@ mod tests {
         let batches = rejections.pending_batches(false);
         let counted = &batches[0].1.by_origin;
         let networks: Vec<_> = counted.iter().map(|(origin, count)| (origin.network.unwrap(), *count)).collect();
-        let network = |text: &str| text.parse::<IpAddr>().unwrap();
-        assert_eq!(networks, [(network("10.0.0.1"), 2), (network("2001:db8:1:200::"), 2)]);
+        let parse_ip = |text: &str| text.parse::<IpAddr>().unwrap();
+        assert_eq!(networks, [(parse_ip("10.0.0.1"), 2), (parse_ip("2001:db8:1:200::"), 2)]);
         assert!(counted.keys().all(|origin| origin.subject == "x".repeat(MAX_SUBJECT_CHARS)));
     }
 

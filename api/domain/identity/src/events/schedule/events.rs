@@ -66,17 +66,17 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
     let has_role = |role: &RoleName| {
         CatalogueCache::new(read, realm).find_live_role(role, created_revision).map(|role| role.is_some())
     };
-    let membership = |user, group| read.get::<Memberships>(&(realm.clone(), user, group));
-    let assignment = |role: &RoleName| read.get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()));
+    let load_membership = |user, group| read.get::<Memberships>(&(realm.clone(), user, group));
+    let load_assignment = |role: &RoleName| read.get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()));
     Ok(match (transition, *holder) {
         (Transition::AccountEnd, RoleHolder::User(id)) => {
             user::get(read, realm, id)?.is_some_and(|user| user.row.end_time_ms == due_ms)
         }
         (Transition::MembershipStart(group), RoleHolder::User(id)) => {
-            membership(id, *group)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
+            load_membership(id, *group)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
         (Transition::MembershipEnd(group), RoleHolder::User(id)) => {
-            has_group(*group)? && membership(id, *group)?.is_none()
+            has_group(*group)? && load_membership(id, *group)?.is_none()
         }
         // Some permanent roles are stored outside `RoleGrants`.
         (Transition::RoleEnd(role), RoleHolder::User(id)) if admin_role::has_permanently(read, realm, *role, id)? => {
@@ -87,9 +87,9 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
                 && read.get::<RoleGrants>(&(realm.clone(), *holder, *role))?.is_none()
         }
         (Transition::AppRoleStart(role), _) => {
-            has_role(role)? && assignment(role)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
+            has_role(role)? && load_assignment(role)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
-        (Transition::AppRoleEnd(role), _) => has_role(role)? && assignment(role)?.is_none(),
+        (Transition::AppRoleEnd(role), _) => has_role(role)? && load_assignment(role)?.is_none(),
         (_, RoleHolder::Group(_)) => false,
     })
 }
@@ -102,7 +102,7 @@ pub(super) fn record_transition(
 ) -> Result<(), AbortError> {
     let (_, holder, transition) = &event.key;
     let due_ms = event.row.due_ms;
-    let by_holder =
+    let select_event =
         |user_event, group_event| if matches!(holder, RoleHolder::User(_)) { user_event } else { group_event };
     let id = holder.to_string();
     let (name, object, details) = match transition {
@@ -114,17 +114,17 @@ pub(super) fn record_transition(
             ("group.expire_member", group.to_string(), json!({ "user": id, "ends_ms": due_ms }))
         }
         Transition::RoleEnd(role) => (
-            by_holder("user.expire_role", "group.expire_role"),
+            select_event("user.expire_role", "group.expire_role"),
             id,
             json!({ "role": role.to_string(), "ends_ms": due_ms }),
         ),
         Transition::AppRoleStart(role) => (
-            by_holder("user.start_app_role", "group.start_app_role"),
+            select_event("user.start_app_role", "group.start_app_role"),
             id,
             json!({ "role": role.to_string(), "starts_ms": due_ms }),
         ),
         Transition::AppRoleEnd(role) => (
-            by_holder("user.expire_app_role", "group.expire_app_role"),
+            select_event("user.expire_app_role", "group.expire_app_role"),
             id,
             json!({ "role": role.to_string(), "ends_ms": due_ms }),
         ),

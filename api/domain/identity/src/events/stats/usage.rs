@@ -55,17 +55,17 @@ pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<U
     let oldest = view.scan::<DailyStats>(realm, None, 1)?;
     let has_previous_window = oldest.first().is_some_and(|oldest| oldest.key.1 <= first);
     let (previous, last) = days.split_at(WINDOW_DAYS);
-    let series = |daily_value: fn(&UsageCounts) -> u64, window_total: fn(&[UsageCounts]) -> u64| DailySeries {
+    let build_series = |daily_value: fn(&UsageCounts) -> u64, window_total: fn(&[UsageCounts]) -> u64| DailySeries {
         days: last.iter().map(daily_value).collect(),
         total: window_total(last),
         previous_total: has_previous_window.then(|| window_total(previous)),
     };
     Ok(UsageStats {
         sign_ins: can_read_users
-            .then(|| series(|counts| counts.sign_ins, |days| days.iter().map(|counts| counts.sign_ins).sum())),
-        users: can_read_users.then(|| series(|counts| counts.users.iter().sum(), count_distinct_users)),
+            .then(|| build_series(|counts| counts.sign_ins, |days| days.iter().map(|counts| counts.sign_ins).sum())),
+        users: can_read_users.then(|| build_series(|counts| counts.users.iter().sum(), count_distinct_users)),
         tokens: can_read_clients
-            .then(|| series(|counts| counts.tokens, |days| days.iter().map(|counts| counts.tokens).sum())),
+            .then(|| build_series(|counts| counts.tokens, |days| days.iter().map(|counts| counts.tokens).sum())),
     })
 }
 

@@ -105,12 +105,12 @@ fn signatures_expire_and_can_be_renewed_early() {
     let aup = set_aup(fixture, &yearly).unwrap();
     assert_eq!(aup.document.reminder_days, [30, 15, 1]);
     sign_as(fixture, ANNA).unwrap();
-    let ends = |fixture: &TestRealm| aup.terms.blocked_from_ms(&load_user(fixture, ANNA)).unwrap();
-    assert_eq!(ends(fixture), START.0 + 365 * DAY_MS);
+    let blocked_from = |fixture: &TestRealm| aup.terms.blocked_from_ms(&load_user(fixture, ANNA)).unwrap();
+    assert_eq!(blocked_from(fixture), START.0 + 365 * DAY_MS);
     fixture.advance_seconds(364 * DAY);
     assert!(!is_blocked(fixture, ANNA));
     sign_as(fixture, ANNA).unwrap();
-    assert_eq!(ends(fixture), START.0 + 729 * DAY_MS);
+    assert_eq!(blocked_from(fixture), START.0 + 729 * DAY_MS);
     fixture.advance_seconds(2 * DAY);
     assert!(!is_blocked(fixture, ANNA));
 
@@ -149,19 +149,25 @@ fn typo_is_fixed_without_new_signatures() {
 #[test]
 fn invalid_aup_is_rejected() {
     let fixture = TestRealm::new();
-    let base = || patch(SignatureRenewal::IfChanged);
+    let base_patch = || patch(SignatureRenewal::IfChanged);
     for (patch, error) in [
         (AupPatch::default(), InvalidAupError::MissingContent),
-        (AupPatch { url: Some("vo.example.org".into()), ..base() }, InvalidAupError::BadUrl),
-        (AupPatch { text: Some("a\u{202e}b".into()), ..base() }, InvalidAupError::BadText),
-        (AupPatch { text: Some("x".repeat(50_000)), ..base() }, InvalidAupError::BadText),
-        (AupPatch { description: Some("x".repeat(129)), ..base() }, InvalidAupError::BadDescription),
-        (AupPatch { validity_days: Some(40_000), ..base() }, InvalidAupError::ValidityTooLong),
-        (AupPatch { reminder_days: Some(vec![1]), ..base() }, InvalidAupError::RemindersWithoutExpiry),
-        (AupPatch { validity_days: Some(10), reminder_days: Some(vec![10]), ..base() }, InvalidAupError::BadReminders),
-        (AupPatch { validity_days: Some(10), reminder_days: Some(vec![0]), ..base() }, InvalidAupError::BadReminders),
+        (AupPatch { url: Some("vo.example.org".into()), ..base_patch() }, InvalidAupError::BadUrl),
+        (AupPatch { text: Some("a\u{202e}b".into()), ..base_patch() }, InvalidAupError::BadText),
+        (AupPatch { text: Some("x".repeat(50_000)), ..base_patch() }, InvalidAupError::BadText),
+        (AupPatch { description: Some("x".repeat(129)), ..base_patch() }, InvalidAupError::BadDescription),
+        (AupPatch { validity_days: Some(40_000), ..base_patch() }, InvalidAupError::ValidityTooLong),
+        (AupPatch { reminder_days: Some(vec![1]), ..base_patch() }, InvalidAupError::RemindersWithoutExpiry),
         (
-            AupPatch { validity_days: Some(10), reminder_days: Some(vec![2, 2]), ..base() },
+            AupPatch { validity_days: Some(10), reminder_days: Some(vec![10]), ..base_patch() },
+            InvalidAupError::BadReminders,
+        ),
+        (
+            AupPatch { validity_days: Some(10), reminder_days: Some(vec![0]), ..base_patch() },
+            InvalidAupError::BadReminders,
+        ),
+        (
+            AupPatch { validity_days: Some(10), reminder_days: Some(vec![2, 2]), ..base_patch() },
             InvalidAupError::BadReminders,
         ),
         (patch(SignatureRenewal::Deadline(START.0)), InvalidAupError::DeadlinePassed),
@@ -171,21 +177,25 @@ fn invalid_aup_is_rejected() {
     assert_eq!(fixture.transact(|tx| remove(tx, &vo(), &root())), Err(AupError::NotFound));
     let second = ApplyPosition { level: ClusterLevel(2), ..ApplyPosition::default() };
     fixture.store.kv().write(Batch { writes: vec![second.to_write_op()] }).unwrap();
-    assert_eq!(set_aup(&fixture, &base()), Err(AupError::UpgradeNotFinalised));
+    assert_eq!(set_aup(&fixture, &base_patch()), Err(AupError::UpgradeNotFinalised));
 }
 
 #[test]
 fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
     let flow = FlowFixture::new();
     let fixture = &flow.fixture;
-    let for_anna =
+    let sign_for_anna =
         |at: Option<u64>| fixture.transact(|tx| sign_on_behalf(tx, &vo(), ANNA, at, &root())).map(|anna| anna.row);
-    assert_eq!(for_anna(None).unwrap_err(), SignAupError::AupNotFound);
+    assert_eq!(sign_for_anna(None).unwrap_err(), SignAupError::AupNotFound);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
-    assert_eq!(for_anna(Some(START.0 + DAY_MS)).unwrap_err(), SignAupError::TimestampInFuture);
-    assert_eq!(signed_ms(&for_anna(Some(START.0 + 1000)).unwrap()), Some(START.0), "a small clock skew is tolerated");
-    assert_eq!(signed_ms(&for_anna(Some(5)).unwrap()), Some(5));
-    for_anna(None).unwrap();
+    assert_eq!(sign_for_anna(Some(START.0 + DAY_MS)).unwrap_err(), SignAupError::TimestampInFuture);
+    assert_eq!(
+        signed_ms(&sign_for_anna(Some(START.0 + 1000)).unwrap()),
+        Some(START.0),
+        "a small clock skew is tolerated"
+    );
+    assert_eq!(signed_ms(&sign_for_anna(Some(5)).unwrap()), Some(5));
+    sign_for_anna(None).unwrap();
     assert!(!is_blocked(fixture, ANNA));
     // A new signature can also be required before the deadline for all users.
     let updated = fixture.transact(|tx| require_new_signature(tx, &vo(), ANNA, &root())).unwrap();
@@ -209,19 +219,19 @@ fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
 fn new_user_has_signed_the_version_they_registered_with() {
     let flow = FlowFixture::new();
     let fixture = &flow.fixture;
-    let joins = |user: UserId, sent_ms: u64| {
+    let register = |user: UserId, sent_ms: u64| {
         let realm = fixture.realm();
         fixture.commit(|tx| sign_at_registration(tx, &realm, user, sent_ms).unwrap());
         signed_ms(&load_user(fixture, user))
     };
-    assert_eq!(joins(ANNA, START.0), None, "there was no AUP to sign");
+    assert_eq!(register(ANNA, START.0), None, "there was no AUP to sign");
     fixture.advance_seconds(60);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
     fixture.advance_seconds(15 * DAY);
     let now = START.0 + 60_000 + 15 * DAY_MS;
-    assert_eq!((joins(ANNA, now - 5), is_blocked(fixture, ANNA)), (Some(now - 5), false));
+    assert_eq!((register(ANNA, now - 5), is_blocked(fixture, ANNA)), (Some(now - 5), false));
     assert_eq!(
-        (joins(BEN, START.0), is_blocked(fixture, BEN)),
+        (register(BEN, START.0), is_blocked(fixture, BEN)),
         (Some(START.0), true),
         "the signature predates the AUP"
     );
@@ -290,14 +300,16 @@ fn aup_adds_no_read_to_a_token_request() {
 #[test]
 fn terms_determine_who_is_blocked_and_when() {
     let terms = AupTerms { effective_at_ms: 100, grace_until_ms: 200, invalid_before_ms: 50, validity_days: 0 };
-    let user = |signed| User { aup_signed_ms: signed, ..User::default() };
+    let user_signed_at = |signed| User { aup_signed_ms: signed, ..User::default() };
     for (signed, stop) in [(0, Some(0)), (SIGNATURE_REQUESTED, Some(0)), (49, Some(0)), (50, Some(200)), (100, None)] {
-        assert_eq!(terms.blocked_from_ms(&user(signed)), stop, "{signed}");
+        assert_eq!(terms.blocked_from_ms(&user_signed_at(signed)), stop, "{signed}");
     }
-    assert!(!terms.is_blocked(&user(50), Timestamp(199)) && terms.is_blocked(&user(50), Timestamp(200)));
+    assert!(
+        !terms.is_blocked(&user_signed_at(50), Timestamp(199)) && terms.is_blocked(&user_signed_at(50), Timestamp(200))
+    );
     let ending = AupTerms { validity_days: 1, ..terms };
-    assert_eq!(ending.blocked_from_ms(&user(100)), Some(100 + DAY_MS));
-    assert_eq!(ending.blocked_from_ms(&User { service_account: true, ..user(0) }), None);
+    assert_eq!(ending.blocked_from_ms(&user_signed_at(100)), Some(100 + DAY_MS));
+    assert_eq!(ending.blocked_from_ms(&User { service_account: true, ..user_signed_at(0) }), None);
 }
 
 /// A difference means that the on-disk format has changed.

@@ -82,12 +82,12 @@ fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
         create_user(&fixture, user_id, name, None);
     }
     let before = fork_restore_point(&fixture);
-    let events = || fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
-    let first = events() + 1;
+    let count_events = || fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    let first = count_events() + 1;
     erase_completely(&fixture, MIRA, PSEUDONYM);
     fixture.transact(|tx| user::delete(tx, &vo(), BERT, &root())).unwrap();
     while fixture.store.run(|tx| user::purge_step(tx, &vo(), BERT)).unwrap() == user::PurgeProgress::More {}
-    for number in first..=events() {
+    for number in first..=count_events() {
         fixture.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
     }
     let revocations = find_revocations(&before, &fixture);

@@ -50,17 +50,17 @@ impl UserIdentifiers {
     /// Returns the identifiers of an erasure in progress, or `None` if it is complete.
     pub(super) fn from_erasure(erased: &StoredRecord<ErasedUsers>) -> Result<Option<Self>, AbortError> {
         let Some(traces) = &erased.row.traces else { return Ok(None) };
-        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("erased user"));
+        let parse_id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("erased user"));
         let author = Some(&traces.user_name).filter(|name| !name.is_empty()).map(|name| format!("user {name}"));
         let exclusive = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
         Ok(Some(Self {
-            id: UserId(id(&traces.id)?),
+            id: UserId(parse_id(&traces.id)?),
             pseudonym: erased.key.1,
             user_name: traces.user_name.clone(),
             registration_requests: traces
                 .registration_requests
                 .iter()
-                .map(|request_id| id(request_id).map(RequestId))
+                .map(|request_id| parse_id(request_id).map(RequestId))
                 .collect::<Result<_, _>>()?,
             ips: traces.ips.iter().filter_map(|position| position.parse().ok()).collect(),
             patterns: exclusive.chain(&author).map(|text| TextPattern::new(text)).collect(),
@@ -79,8 +79,8 @@ impl UserIdentifiers {
     /// Whether the bytes contain an address that only this user has.
     pub(super) fn is_email_or_author_in(&self, bytes: &[u8]) -> bool {
         let lower_case = bytes.to_ascii_lowercase();
-        let has = |part: &[u8]| memmem::find(&lower_case, part).is_some();
-        self.patterns.iter().any(|address| has(&address.in_field) || has(&address.in_key))
+        let contains_bytes = |part: &[u8]| memmem::find(&lower_case, part).is_some();
+        self.patterns.iter().any(|address| contains_bytes(&address.in_field) || contains_bytes(&address.in_key))
     }
 
     /// Returns the bytes with the ID replaced by the pseudonym and addresses masked: `mira@lab.example` becomes

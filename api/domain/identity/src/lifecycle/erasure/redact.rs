@@ -34,10 +34,10 @@ pub(super) fn redact_body(body: &[u8], identifiers: &UserIdentifiers) -> Option<
     let original: Value = serde_json::from_slice(body).ok()?;
     let mut redacted = original.clone();
     let event = redacted.as_object_mut()?;
-    let text = |pointer: &str| original.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let is_about = identifiers.is_id(text("/object"));
-    let is_own = identifiers.is_actor(text("/actor/kind"), text("/actor/id"), text("/object"));
-    if is_own || text("/address").parse().is_ok_and(|ip| identifiers.ips.contains(&ip)) {
+    let string_at = |pointer: &str| original.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+    let is_about = identifiers.is_id(string_at("/object"));
+    let is_own = identifiers.is_actor(string_at("/actor/kind"), string_at("/actor/id"), string_at("/object"));
+    if is_own || string_at("/address").parse().is_ok_and(|ip| identifiers.ips.contains(&ip)) {
         event.shift_remove("address");
         event.shift_remove("request");
     }
@@ -54,9 +54,9 @@ pub(super) fn redact_body(body: &[u8], identifiers: &UserIdentifiers) -> Option<
 /// Removes the user's subject and network from a count of rejected attempts, leaving the kind and the number.
 fn redact_rejection(rejections: &mut Value, identifiers: &UserIdentifiers) {
     let Some(rejections) = rejections.as_object_mut() else { return };
-    let text = |name: &str| rejections.get(name).and_then(Value::as_str);
-    let is_subject = text("subject").is_some_and(|subject| identifiers.is_id(subject));
-    let source_network = text("network").and_then(|network| network.parse::<IpAddr>().ok());
+    let string_field = |name: &str| rejections.get(name).and_then(Value::as_str);
+    let is_subject = string_field("subject").is_some_and(|subject| identifiers.is_id(subject));
+    let source_network = string_field("network").and_then(|network| network.parse::<IpAddr>().ok());
     if is_subject
         || source_network.is_some_and(|network| identifiers.networks().any(|own_network| own_network == network))
     {

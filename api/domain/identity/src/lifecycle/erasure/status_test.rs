@@ -14,10 +14,10 @@ use crate::users::user::{
 };
 
 fn user_fields(name: &str, emails: &[&str]) -> UserPatch {
-    let email = |value: &&str| Email { value: (*value).to_owned(), ..Email::default() };
+    let to_email = |value: &&str| Email { value: (*value).to_owned(), ..Email::default() };
     UserPatch {
         user_name: Some(name.to_owned()),
-        emails: Some(emails.iter().map(email).collect()),
+        emails: Some(emails.iter().map(to_email).collect()),
         ..UserPatch::default()
     }
 }
@@ -57,8 +57,9 @@ fn an_erased_user_cannot_return_until_readmitted() {
     let by = Provenance::Provisioning;
     let update = || fixture.transact(|tx| user::update(tx, &realm, other, &renamed, None, by, &root())).map(drop);
     assert_eq!(update(), Err(UpdateUserError::Erased));
-    let link = || fixture.transact(|tx| user::add_certificate(tx, &vo(), other, &certificate(), by, &root())).map(drop);
-    assert_eq!(link(), Err(LinkIdentityError::Erased(user::IdentityKind::Certificate)));
+    let link_certificate =
+        || fixture.transact(|tx| user::add_certificate(tx, &vo(), other, &certificate(), by, &root())).map(drop);
+    assert_eq!(link_certificate(), Err(LinkIdentityError::Erased(user::IdentityKind::Certificate)));
     assert_eq!(
         remaining_traces(&fixture, &traces()[..1]),
         Vec::<&str>::new(),
@@ -73,7 +74,7 @@ fn an_erased_user_cannot_return_until_readmitted() {
     assert_eq!(try_import(&fixture, MIRA, "mvogt", &["mvogt@example.org"]), Ok(()));
     let ended = fixture.store.with_view(|view| view.marker::<user::UserNotBefore>(&(vo(), MIRA))).unwrap();
     assert!(ended > Some(before), "tokens issued before the erasure stay revoked");
-    assert_eq!(link(), Ok(()));
+    assert_eq!(link_certificate(), Ok(()));
 }
 
 #[test]

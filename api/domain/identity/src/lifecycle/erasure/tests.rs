@@ -72,15 +72,15 @@ pub(super) fn remaining_traces<'a>(fixture: &TestRealm, traces: &[(&'a str, Vec<
 }
 
 pub(super) fn traces() -> Vec<(&'static str, Vec<u8>)> {
-    let text = |text: &str| text.as_bytes().to_vec();
+    let to_bytes = |text: &str| text.as_bytes().to_vec();
     vec![
-        ("name", text("mvogt")),
-        ("certificate", text("CN=Mira Vogt")),
+        ("name", to_bytes("mvogt")),
+        ("certificate", to_bytes("CN=Mira Vogt")),
         ("id", MIRA.0.to_vec()),
-        ("id as text", text(&MIRA.to_string())),
-        ("place", text(HOME_IP)),
-        ("browser", text("Browser/1")),
-        ("application", text(&RequestId([0x5c; 16]).to_string())),
+        ("id as text", to_bytes(&MIRA.to_string())),
+        ("place", to_bytes(HOME_IP)),
+        ("browser", to_bytes("Browser/1")),
+        ("application", to_bytes(&RequestId([0x5c; 16]).to_string())),
         ("hash of the address", user::email_key("mvogt@example.org").to_vec()),
     ]
 }
@@ -200,16 +200,16 @@ fn an_erased_users_ip_and_user_agent_are_removed_and_the_administrators_are_kept
         sign_in_from(&fixture, user_id, ip, browser);
     }
     fixture.transact(|tx| user::set_authority(tx, &vo(), BERT, Authority::Administrator, true, &root())).unwrap();
-    let left = || {
+    let remaining_origins = || {
         mira_origin
             .into_iter()
             .chain(bert_origin)
             .filter(|trace| fixture.state_contains(trace.as_bytes()))
             .collect::<Vec<_>>()
     };
-    assert_eq!(left(), [mira_origin, bert_origin].concat());
+    assert_eq!(remaining_origins(), [mira_origin, bert_origin].concat());
     erase_completely(&fixture, MIRA, PSEUDONYM);
-    assert_eq!(left(), bert_origin);
+    assert_eq!(remaining_origins(), bert_origin);
 }
 
 #[test]
@@ -273,16 +273,16 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert_eq!(events_mentioning(&fixture, MIRA), []);
     let logged = events_mentioning(&fixture, PSEUDONYM);
-    let event = |item: &str| logged.iter().find(|(name, _)| name == item).map(|(_, event)| event.clone()).unwrap();
-    let suspended = event("user.suspend");
+    let find_event = |item: &str| logged.iter().find(|(name, _)| name == item).map(|(_, event)| event.clone()).unwrap();
+    let suspended = find_event("user.suspend");
     assert_eq!((&suspended["actor"]["id"], &suspended["address"]), (&json!("ada"), &json!(OFFICE)));
-    let signed_in = event("session.start");
+    let signed_in = find_event("session.start");
     let left = json!({
         "what": "session.start", "actor": { "kind": "user", "id": PSEUDONYM.to_string() }, "realm": "vo",
         "object": PSEUDONYM.to_string(),
     });
     assert_eq!(signed_in, left);
-    let removed_counts = event("user.erased");
+    let removed_counts = find_event("user.erased");
     assert!(removed_counts["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{removed_counts}");
     for identifier in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
         assert!(fixture.state_contains(identifier.as_bytes()), "{identifier} belongs to another user");

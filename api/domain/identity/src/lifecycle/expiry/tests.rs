@@ -127,16 +127,16 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     let message = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [0; 10])).unwrap();
     let until = START.0 + 2 * DAY_MS;
     let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0);
-    let due = |expiry: &ExpiryState, at: u64| {
+    let is_due_at = |expiry: &ExpiryState, at: u64| {
         fixture.store.set_now(Timestamp(at));
         fixture.store.with_view(|view| is_due(view, &vo(), expiry)).unwrap()
     };
     let silent = state.clone().with_notice(until, None);
-    assert_eq!([until - 1, until].map(|at| due(&silent, at)), [false, true]);
-    assert!(!due(&state.clone().with_notice(0, None), u64::MAX / 2), "there is no next stage");
+    assert_eq!([until - 1, until].map(|at| is_due_at(&silent, at)), [false, true]);
+    assert!(!is_due_at(&state.clone().with_notice(0, None), u64::MAX / 2), "there is no next stage");
 
     let notified = state.with_notice(until, Some(message));
-    assert!(!due(&notified, until), "the email has not been delivered yet");
+    assert!(!is_due_at(&notified, until), "the email has not been delivered yet");
     fixture.commit(|tx| {
         let at = ("vo".to_owned(), message);
         let row = tx.get::<Outbox>(&at).unwrap().unwrap().row;
@@ -144,8 +144,8 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
         assert_eq!(sent.state().unwrap(), MessageState::Sent);
         tx.put::<Outbox>(at, sent).unwrap().unwrap();
     });
-    assert!(!due(&notified, until + 22 * HOUR_MS), "a notice sent a day late delays the next stage");
-    assert!(due(&notified, until + DAY_MS));
+    assert!(!is_due_at(&notified, until + 22 * HOUR_MS), "a notice sent a day late delays the next stage");
+    assert!(is_due_at(&notified, until + DAY_MS));
 
     // The delay is still known after the outbox has deleted the email.
     let subject = LifecycleSubject::User(MIRA);
@@ -157,8 +157,8 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     let later = later.unwrap();
     assert_eq!((later.since_ms, later.until_ms), (START.0 + 23 * HOUR_MS, until + 23 * HOUR_MS));
     assert_eq!(later.message(), None);
-    let late = |expiry: &ExpiryState| fixture.store.with_view(|view| is_late(view, &vo(), expiry)).unwrap();
-    assert_eq!((late(&notified), late(&later)), (true, false));
+    let is_expiry_late = |expiry: &ExpiryState| fixture.store.with_view(|view| is_late(view, &vo(), expiry)).unwrap();
+    assert_eq!((is_expiry_late(&notified), is_expiry_late(&later)), (true, false));
 }
 
 /// A difference means that the format on disk has changed.

@@ -26,7 +26,7 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
     if claim == "email" && claims.get("email_verified") != Some(&Value::Bool(true)) {
         return Vec::new();
     }
-    let text = |value: &Value| match value {
+    let to_text = |value: &Value| match value {
         Value::String(text) => Some(text.clone()),
         Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
         _ => None,
@@ -35,8 +35,8 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
         .get(claim)
         .or_else(|| claim.split_once('.').and_then(|(parent, member)| claims.get(parent)?.get(member)))
     {
-        Some(Value::Array(values)) => values.iter().filter_map(text).collect(),
-        value => value.and_then(text).into_iter().collect(),
+        Some(Value::Array(values)) => values.iter().filter_map(to_text).collect(),
+        value => value.and_then(to_text).into_iter().collect(),
     }
 }
 

@@ -89,32 +89,32 @@ pub fn resolve_attributes(
     request: &FqanRequest,
 ) -> Result<Result<VomsAttributes, VomsDenial>, AbortError> {
     let (realm, name) = &vo.key;
-    let names = || (certificate.subject.as_str().to_owned(), certificate.issuer.as_str().to_owned());
-    let unknown = || {
-        let (subject, issuer) = names();
+    let subject_and_issuer = || (certificate.subject.as_str().to_owned(), certificate.issuer.as_str().to_owned());
+    let unknown_user = || {
+        let (subject, issuer) = subject_and_issuer();
         Ok(Err(VomsDenial::UnknownUser { subject, issuer }))
     };
-    let Some(user) = user::find_by_certificate(read, realm, certificate)? else { return unknown() };
+    let Some(user) = user::find_by_certificate(read, realm, certificate)? else { return unknown_user() };
     match access_blocker::find(read, &user, AccessMethod::VomsProxy)? {
         None => {}
         Some(AccessBlocker::AupUnsigned) => {
             return Ok(Err(VomsDenial::AupUnsigned(UserBlockedError::new(&user, AccessBlocker::AupUnsigned))));
         }
         Some(_) => {
-            let (subject, issuer) = names();
+            let (subject, issuer) = subject_and_issuer();
             return Ok(Err(VomsDenial::Suspended { subject, issuer }));
         }
     }
     let groups = group::effective_groups(read, realm, user.key.1)?;
     // Members of a group are members of all its ancestors.
-    let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown() };
+    let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown_user() };
     let user_fqans: Vec<_> = groups.iter().filter_map(|group| Fqan::from_group(name, &vo.row, group).ok()).collect();
     let mut selected = match select(&user_fqans, request) {
         Ok(selected) => selected,
         Err(text) => return Ok(Err(VomsDenial::FqanNotHeld(text))),
     };
     if selected.is_empty() {
-        return unknown();
+        return unknown_user();
     }
     let selected_count = selected.len();
     if let Some(held) = request.proxy_fqans.as_ref().filter(|_| !vo.row.extendable_proxies) {

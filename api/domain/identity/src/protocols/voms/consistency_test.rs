@@ -47,9 +47,11 @@ const fn group_number(group: u8) -> u8 {
 fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
     match *operation {
         Operation::Join { user, group, span: period } => {
-            let at = |seconds| START.0 + (*clock + seconds) * 1000;
-            let period =
-                period.map(|(from, duration)| MembershipPeriod { starts_ms: at(from), ends_ms: at(from + duration) });
+            let after_seconds = |seconds| START.0 + (*clock + seconds) * 1000;
+            let period = period.map(|(from, duration)| MembershipPeriod {
+                starts_ms: after_seconds(from),
+                ends_ms: after_seconds(from + duration),
+            });
             let by = Provenance::Administrator;
             // A membership that could never be in effect is rejected.
             let _ = fixture.transact(|tx| {
@@ -69,7 +71,7 @@ fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
 
 /// Returns the groups that a token can contain: those included by default, and those that must be requested.
 fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
-    let groups = |scopes: &str| {
+    let groups_for = |scopes: &str| {
         let reported = fixture.explain("app", user, scopes);
         reported.outcome.is_ok().then(|| reported.groups.into_iter().collect::<BTreeSet<_>>())
     };
@@ -81,15 +83,15 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
             .unwrap();
         format!(" wlcg.groups:/{name}")
     });
-    let plain = groups("openid wlcg.groups")?;
-    let all_groups = groups(&format!("openid{}", by_name.collect::<String>()))?;
+    let plain = groups_for("openid wlcg.groups")?;
+    let all_groups = groups_for(&format!("openid{}", by_name.collect::<String>()))?;
     Some((plain.clone(), all_groups.difference(&plain).cloned().collect()))
 }
 
 /// Returns the same two sets from an attribute certificate, with roles under the names of their groups.
 fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
     let subject = format!("CN=User {user}");
-    let reported = |all| {
+    let issued_groups = |all| {
         let reported = fixture.request_attributes(&subject, &FqanRequest { all, ..FqanRequest::default() });
         let reported = match reported {
             Ok(reported) => reported.fqans,
@@ -99,8 +101,8 @@ fn certificate_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>
         let full_names = reported.iter().map(|fqan| format!("/{}", Fqan::parse(fqan).unwrap().full_name().unwrap()));
         Some(full_names.collect::<BTreeSet<_>>())
     };
-    let plain = reported(false)?;
-    let all = reported(true)?;
+    let plain = issued_groups(false)?;
+    let all = issued_groups(true)?;
     Some((plain.clone(), all.difference(&plain).cloned().collect()))
 }
 
@@ -109,13 +111,13 @@ fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
         let token = token_groups(fixture, user);
         let certificate = certificate_groups(fixture, user);
         // Tokens have no roles: a role that is not optional is a group that they always include.
-        let reported = |group_sets: Option<(BTreeSet<String>, BTreeSet<String>)>| {
+        let normalise_groups = |group_sets: Option<(BTreeSet<String>, BTreeSet<String>)>| {
             group_sets.map(|(plain, requested)| {
                 let without_roles: BTreeSet<_> = plain.difference(roles).cloned().collect();
                 (without_roles, plain.union(&requested).cloned().collect::<BTreeSet<_>>())
             })
         };
-        assert_eq!(reported(token), reported(certificate), "user {user}");
+        assert_eq!(normalise_groups(token), normalise_groups(certificate), "user {user}");
     }
     let vo = fixture.vo();
     for group in 0..=GROUPS {

@@ -23,8 +23,8 @@ pub fn proxy_fqans(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTre
         // An unparseable certificate contains no FQANs and belongs to no VO.
         let relevant: Vec<_> =
             read.filter(|item| vo.is_none_or(|vo| item.as_ref().is_some_and(|item| belongs_to_vo(item, vo)))).collect();
-        let fqans = || relevant.iter().flatten().flat_map(|item| &item.fqans);
-        (!relevant.is_empty()).then(|| fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
+        let raw_fqans = || relevant.iter().flatten().flat_map(|item| &item.fqans);
+        (!relevant.is_empty()).then(|| raw_fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
     };
     proxies.iter().filter_map(fqans_of_proxy).reduce(|common, next| common.intersection(&next).cloned().collect())
 }

@@ -26,10 +26,10 @@ impl VoSigner {
         let Some(der) = self.certificates.first() else { return Ok(None) };
         let corrupt = || AbortError::corrupt("certificate of a VO");
         let (_, certificate) = X509Certificate::from_der(der).map_err(|_| corrupt())?;
-        let name = |der| X500Name::from_der(der).map_err(|_| corrupt());
+        let parse_name = |der| X500Name::from_der(der).map_err(|_| corrupt());
         Ok(Some(SignerInfo {
-            subject: name(certificate.subject().as_raw())?,
-            issuer: name(certificate.issuer().as_raw())?,
+            subject: parse_name(certificate.subject().as_raw())?,
+            issuer: parse_name(certificate.issuer().as_raw())?,
             not_after_ms: u64::try_from(certificate.validity().not_after.timestamp())
                 .unwrap_or_default()
                 .saturating_mul(1000),

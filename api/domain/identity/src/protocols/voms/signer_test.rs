@@ -139,12 +139,12 @@ fn signer_with_another_issuer_waits_for_the_switch() {
 fn cached_signer_matches_the_stored_one() {
     let cms = VoFixture::migrated();
     let cache = SignerCache::default();
-    let current = || cms.0.store.with_view(|view| cache.current(view, &cms.vo())).unwrap().unwrap();
-    let first = current();
-    assert!(std::sync::Arc::ptr_eq(&first, &current()));
+    let cached_signer = || cms.0.store.with_view(|view| cache.current(view, &cms.vo())).unwrap().unwrap();
+    let first = cached_signer();
+    assert!(std::sync::Arc::ptr_eq(&first, &cached_signer()));
     cms.import(&issue_certificate(1, "CA 2", HOST), None).unwrap();
     cms.switch().unwrap();
-    assert_eq!(current().issuer().to_openssl(), "/CN=CA 2");
+    assert_eq!(cached_signer().issuer().to_openssl(), "/CN=CA 2");
 }
 
 #[test]
@@ -201,14 +201,14 @@ fn restored_cluster_uses_the_signer_that_sites_know() {
     let last = VoFixture::migrated();
     last.import(&issue_certificate(1, "CA 2", HOST), None).unwrap();
     last.switch().unwrap();
-    let take = || {
-        let taken = |last: &raft_store_core::View<'_>| {
+    let copy_signers = || {
+        let copy_from = |last: &raft_store_core::View<'_>| {
             Ok(new.0.store.run(|tx| copy_latest_signers(tx, last, &realm()).map(TxDecision::Commit)).unwrap())
         };
-        last.0.store.with_view(taken).unwrap()
+        last.0.store.with_view(copy_from).unwrap()
     };
-    assert_eq!((take(), new.current_signer()), (vec![vo_name("cms")], signer_issued_by("CA 2")));
-    assert!(take().is_empty());
+    assert_eq!((copy_signers(), new.current_signer()), (vec![vo_name("cms")], signer_issued_by("CA 2")));
+    assert!(copy_signers().is_empty());
 }
 
 #[test]

@@ -50,11 +50,11 @@ impl VoFixture {
     }
 
     pub(super) fn add_labelled_group(&self, n: u8, name: &str, parent: Option<u8>, labels: &[&str]) {
-        let label = |name: &&str| Label { name: (*name).to_owned(), ..Label::default() };
+        let to_label = |name: &&str| Label { name: (*name).to_owned(), ..Label::default() };
         let name = name.to_owned();
         let parent = parent.map(gid);
         let new =
-            NewGroup { id: gid(n), name, parent, labels: labels.iter().map(label).collect(), ..NewGroup::default() };
+            NewGroup { id: gid(n), name, parent, labels: labels.iter().map(to_label).collect(), ..NewGroup::default() };
         self.transact(|tx| group::create(tx, &realm(), &new, &root())).unwrap();
     }
 
@@ -201,26 +201,29 @@ fn proxy_gets_no_fqan_that_it_does_not_already_have() {
         let mut vo = fixture.vo();
         vo.row.short_fqans = true;
         vo.row.extendable_proxies = extendable;
-        let texts = |list: &[&str]| list.iter().map(|text| (*text).to_owned()).collect();
+        let to_strings = |list: &[&str]| list.iter().map(|text| (*text).to_owned()).collect();
         let held = Some(held.iter().map(|text| Fqan::parse(text).unwrap()).collect());
-        let request = FqanRequest { fqans: texts(fqans), order: texts(order), proxy_fqans: held, all: false };
+        let request = FqanRequest { fqans: to_strings(fqans), order: to_strings(order), proxy_fqans: held, all: false };
         let issued = fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap();
         issued.map(|issued| (issued.fqans.join(" "), issued.omitted_count, issued.is_order_satisfied))
     };
-    let issued = |fqans: &str, left_out, in_order| Ok((fqans.to_owned(), left_out, in_order));
+    let expected_fqans = |fqans: &str, left_out, in_order| Ok((fqans.to_owned(), left_out, in_order));
     let long = "/cms/prod/Role=pilot/Capability=NULL";
     let pilot = "/cms/prod/Role=pilot";
-    assert_eq!(fetch(false, &["/cms", "/cms/prod"], &[], &[]), issued("/cms /cms/prod", 0, true));
-    assert_eq!(fetch(false, &["/cms/Role=NULL/Capability=NULL"], &[], &[]), issued("/cms", 1, true));
-    assert_eq!(fetch(false, &["/cms"], &[pilot], &[pilot]), issued("/cms", 2, false));
-    assert_eq!(fetch(false, &["/cms", long], &[pilot], &[pilot]), issued("/cms/prod/Role=pilot /cms", 1, true));
-    assert_eq!(fetch(false, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), issued("/cms/uscms /cms", 1, true));
+    assert_eq!(fetch(false, &["/cms", "/cms/prod"], &[], &[]), expected_fqans("/cms /cms/prod", 0, true));
+    assert_eq!(fetch(false, &["/cms/Role=NULL/Capability=NULL"], &[], &[]), expected_fqans("/cms", 1, true));
+    assert_eq!(fetch(false, &["/cms"], &[pilot], &[pilot]), expected_fqans("/cms", 2, false));
+    assert_eq!(fetch(false, &["/cms", long], &[pilot], &[pilot]), expected_fqans("/cms/prod/Role=pilot /cms", 1, true));
+    assert_eq!(fetch(false, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), expected_fqans("/cms/uscms /cms", 1, true));
     // An FQAN that the proxy contains, but that the user has lost, is not issued again.
     let lost = "/cms/Role=VO-Admin";
     assert_eq!(fetch(false, &["/cms", lost], &[lost], &[]), Err(VomsDenial::FqanNotHeld(lost.to_owned())));
     assert_eq!(fetch(false, &[lost], &[], &[]), Err(VomsDenial::NotInProxy));
     assert_eq!(fetch(false, &[], &[pilot], &[]), Err(VomsDenial::NotInProxy));
-    assert_eq!(fetch(true, &["/cms"], &[pilot], &[pilot]), issued("/cms/prod/Role=pilot /cms /cms/prod", 0, true));
+    assert_eq!(
+        fetch(true, &["/cms"], &[pilot], &[pilot]),
+        expected_fqans("/cms/prod/Role=pilot /cms /cms/prod", 0, true)
+    );
 }
 
 #[test]
@@ -231,9 +234,9 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
     let fetch = |subject: &str| {
         fixture.request_attributes(subject, &FqanRequest::default()).map_err(|denial| denial.to_string())
     };
-    let unknown = |subject: &str| Err(format!("User unknown to this VO: '{subject}' (issued by 'CN=CA')"));
-    assert_eq!(fetch("CN=Unknown").map(drop), unknown("CN=Unknown"));
-    assert_eq!(fetch("CN=Ben").map(drop), unknown("CN=Ben"), "in the realm, but not in the VO");
+    let unknown_user = |subject: &str| Err(format!("User unknown to this VO: '{subject}' (issued by 'CN=CA')"));
+    assert_eq!(fetch("CN=Unknown").map(drop), unknown_user("CN=Unknown"));
+    assert_eq!(fetch("CN=Ben").map(drop), unknown_user("CN=Ben"), "in the realm, but not in the VO");
     let other = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=Other CA").unwrap();
     let denial = fixture
         .store
@@ -266,16 +269,23 @@ fn memberships_apply_from_start_to_expiry() {
 #[test]
 fn user_attributes_are_included() {
     let fixture = VoFixture::new();
-    let issued = || fixture.request_attributes("CN=Alice,O=Lab", &FqanRequest::default()).unwrap();
+    let issue_attributes = || fixture.request_attributes("CN=Alice,O=Lab", &FqanRequest::default()).unwrap();
     let pair = |name: &str, value: &str| (name.to_owned(), value.to_owned());
-    assert_eq!(issued().generic_attributes, [pair("nickname", &issued().user_name), pair("nick", "ally")]);
+    assert_eq!(
+        issue_attributes().generic_attributes,
+        [pair("nickname", &issue_attributes().user_name), pair("nick", "ally")]
+    );
     let user_attributes = vec![Attribute { name: "nickname".into(), value: "al".into(), ..Attribute::default() }];
     let patch = UserPatch { attributes: Some(user_attributes), ..UserPatch::default() };
     let realm_record = fixture.0.realm();
     fixture
         .transact(|tx| user::update(tx, &realm_record, uid(1), &patch, None, Provenance::Administrator, &root()))
         .unwrap();
-    assert_eq!(issued().generic_attributes, [pair("nickname", "al")], "an attribute set by an administrator is issued");
+    assert_eq!(
+        issue_attributes().generic_attributes,
+        [pair("nickname", "al")],
+        "an attribute set by an administrator is issued"
+    );
 }
 
 #[test]
@@ -312,24 +322,30 @@ fn names_and_ports_are_unique_in_the_cluster() {
     let create_vo = |realm_id: &RealmId, vo: &str, settings: &VoSettings| {
         fixture.transact(|tx| create(tx, realm_id, &vo_name(vo), settings, &root())).map(drop)
     };
-    let at = |port| VoSettings::new(HOST, port);
-    assert_eq!(create_vo(&other.id, "cms", &at(15001)), Err(CreateVoError::AlreadyExists));
-    assert_eq!(create_vo(&other.id, "atlas", &at(15000)), Err(CreateVoError::PortTaken));
-    assert_eq!(create_vo(&RealmId::parse("none").unwrap(), "atlas", &at(1)), Err(CreateVoError::RealmNotFound));
+    let settings_with_port = |port| VoSettings::new(HOST, port);
+    assert_eq!(create_vo(&other.id, "cms", &settings_with_port(15001)), Err(CreateVoError::AlreadyExists));
+    assert_eq!(create_vo(&other.id, "atlas", &settings_with_port(15000)), Err(CreateVoError::PortTaken));
+    assert_eq!(
+        create_vo(&RealmId::parse("none").unwrap(), "atlas", &settings_with_port(1)),
+        Err(CreateVoError::RealmNotFound)
+    );
     for (error, settings) in [
-        ("host", VoSettings { host: "voms.example.org:15001".into(), ..at(1) }),
-        ("host", VoSettings { host: "a b".into(), ..at(1) }),
-        ("host", VoSettings { host: "[::1]".into(), ..at(1) }),
-        ("port", at(0)),
-        ("lifetime", VoSettings { max_lifetime_seconds: 0, ..at(1) }),
-        ("lifetime", VoSettings { max_lifetime_seconds: u32::MAX, ..at(1) }),
-        ("role label", VoSettings { role_label: String::new(), ..at(1) }),
-        ("role label", VoSettings { role_label: "wlcg.optional-group".into(), ..at(1) }),
+        ("host", VoSettings { host: "voms.example.org:15001".into(), ..settings_with_port(1) }),
+        ("host", VoSettings { host: "a b".into(), ..settings_with_port(1) }),
+        ("host", VoSettings { host: "[::1]".into(), ..settings_with_port(1) }),
+        ("port", settings_with_port(0)),
+        ("lifetime", VoSettings { max_lifetime_seconds: 0, ..settings_with_port(1) }),
+        ("lifetime", VoSettings { max_lifetime_seconds: u32::MAX, ..settings_with_port(1) }),
+        ("role label", VoSettings { role_label: String::new(), ..settings_with_port(1) }),
+        ("role label", VoSettings { role_label: "wlcg.optional-group".into(), ..settings_with_port(1) }),
     ] {
         let denial = create_vo(&other.id, "atlas", &settings).unwrap_err();
         assert!(matches!(&denial, CreateVoError::InvalidSettings(invalid) if invalid.field == error), "{denial}");
     }
-    assert_eq!(create_vo(&other.id, "atlas", &VoSettings { host: "VOMS.Example.org".into(), ..at(15001) }), Ok(()));
+    assert_eq!(
+        create_vo(&other.id, "atlas", &VoSettings { host: "VOMS.Example.org".into(), ..settings_with_port(15001) }),
+        Ok(())
+    );
     let names: Vec<_> =
         fixture.store.with_view(|view| list(view)).unwrap().into_iter().map(|vo| vo.key.1.to_string()).collect();
     assert_eq!(names, ["atlas", "cms"]);
@@ -401,30 +417,30 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
     fixture.add_certificate(1, r"CN=Jana Nov\C3\A1kov\C3\A1,STREET=Dlouh\C3\A1 15/3,ST=Praha\, venkov,C=CZ");
     fixture.add_user(2, "ben");
     fixture.join(2, 5);
-    let page = |fqan_filter: &str, after, limit| {
+    let list_page = |fqan_filter: &str, after, limit| {
         let vo = fixture.vo();
         let fqan_filter = Fqan::parse(fqan_filter).ok();
         fixture.store.with_view(|view| list_members(view, &vo, fqan_filter.as_ref(), after, limit)).unwrap()
     };
-    let first = page("", None, 1).unwrap();
+    let first = list_page("", None, 1).unwrap();
     assert_eq!(
         first.members[0].subjects,
         [r"/C=CZ/ST=Praha, venkov/street=Dlouh\xC3\xA1 15\/3/CN=Jana Nov\xC3\xA1kov\xC3\xA1", "/O=Lab/CN=Alice"]
     );
-    let second = page("", first.next, 1).unwrap();
+    let second = list_page("", first.next, 1).unwrap();
     assert_eq!((second.members[0].user_name.as_str(), second.members[0].subjects.len()), ("ben", 0));
-    assert!(page("", second.next, 1).unwrap().members.is_empty());
-    assert_eq!(page("/cms/prod/Role=pilot", None, 9).unwrap().members.len(), 1);
+    assert!(list_page("", second.next, 1).unwrap().members.is_empty());
+    assert_eq!(list_page("/cms/prod/Role=pilot", None, 9).unwrap().members.len(), 1);
     for none in ["/cms/prod/pilot", "/cms/prod/Role=unknown", "/Role=pilot", "/CMS", "/cms/none", "/atlas"] {
-        assert_eq!(page(none, None, 9), Err(MemberListError::FqanNotFound), "{none}");
+        assert_eq!(list_page(none, None, 9), Err(MemberListError::FqanNotFound), "{none}");
     }
     let mut vo = fixture.vo();
-    let list = |vo: &StoredRecord<Vos>| {
+    let list_published = |vo: &StoredRecord<Vos>| {
         fixture.store.with_view(|view| list_published_members(view, vo, None, None, 9)).unwrap().map(drop)
     };
-    assert_eq!(list(&vo), Err(MemberListError::NotPublished));
+    assert_eq!(list_published(&vo), Err(MemberListError::NotPublished));
     vo.row.member_list = true;
-    assert_eq!(list(&vo), Ok(()));
+    assert_eq!(list_published(&vo), Ok(()));
 }
 
 #[test]

@@ -87,10 +87,10 @@ impl EditableFields {
             [] => Ok(Self::default()),
             [name] if name.eq_ignore_ascii_case(NONE_KEYWORD) => Ok(Self(Vec::new())),
             names => {
-                let field = |name: &&str| {
+                let parse_field = |name: &&str| {
                     EditableField::parse(name).ok_or_else(|| InvalidEditableFieldError((*name).to_owned()))
                 };
-                names.iter().map(field).collect::<Result<_, _>>().map(Self)
+                names.iter().map(parse_field).collect::<Result<_, _>>().map(Self)
             }
         }
     }
@@ -127,10 +127,11 @@ impl EditableFields {
     /// differ.
     fn allows_attribute_changes(&self, old: &[Attribute], new: &[Attribute]) -> bool {
         let editable_names: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
-        let same = |wanted: &Attribute, candidates: &[Attribute]| {
+        let is_among = |wanted: &Attribute, candidates: &[Attribute]| {
             candidates.iter().any(|item| item.name == wanted.name && item.value == wanted.value)
         };
-        let changed = old.iter().filter(|item| !same(item, new)).chain(new.iter().filter(|item| !same(item, old)));
+        let changed =
+            old.iter().filter(|item| !is_among(item, new)).chain(new.iter().filter(|item| !is_among(item, old)));
         !editable_names.is_empty() && changed.into_iter().all(|item| editable_names.contains(&item.name.as_str()))
     }
 }
@@ -219,14 +220,15 @@ mod tests {
     fn attributes_are_editable_individually() {
         let attribute = |name: &str, value: &str| Attribute { name: name.into(), value: value.into(), provenance: 1 };
         let before = User { attributes: vec![attribute("quota", "1")], ..User::default() };
-        let with =
+        let attributes_patch =
             |attributes: &[Attribute]| UserPatch { attributes: Some(attributes.to_vec()), ..UserPatch::default() };
-        let attribute_patch = with(&[attribute("quota", "1"), attribute("orcid", "0000")]);
+        let attribute_patch = attributes_patch(&[attribute("quota", "1"), attribute("orcid", "0000")]);
         assert_eq!(restricted("attribute:orcid", &attribute_patch, &before), UserPatch::default());
         assert_eq!(restricted("", &attribute_patch, &before), attribute_patch);
-        for others in
-            [with(&[attribute("quota", "2"), attribute("orcid", "0000")]), with(&[attribute("orcid", "0000")])]
-        {
+        for others in [
+            attributes_patch(&[attribute("quota", "2"), attribute("orcid", "0000")]),
+            attributes_patch(&[attribute("orcid", "0000")]),
+        ] {
             assert_eq!(restricted("attribute:orcid", &others, &before), others);
         }
     }

@@ -25,9 +25,9 @@ impl HostName {
         }
         let text = text.to_ascii_lowercase();
         let (name, port) = split_port(&text).ok_or(InvalidHostError)?;
-        let plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'.');
+        let is_host_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'.');
         let bracketed = name.starts_with('[');
-        if !bracketed && (!name.bytes().all(plain) || name.split('.').any(is_invalid_label)) {
+        if !bracketed && (!name.bytes().all(is_host_byte) || name.split('.').any(is_invalid_label)) {
             return Err(InvalidHostError);
         }
         let host = Host::parse(name).map_err(|_| InvalidHostError)?.to_string();

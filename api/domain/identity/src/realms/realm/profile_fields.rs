@@ -85,14 +85,14 @@ impl ProfileField {
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
         let standard = Self::STANDARD.iter().find(|field| field.name().eq_ignore_ascii_case(name));
-        let attribute = || {
+        let parse_attribute = || {
             let (kind, name) = name.split_at_checked(ATTRIBUTE_PREFIX.len())?;
             let attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
             let valid = crate::users::user::check_attributes(&[attribute]).is_ok();
             (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid)
                 .then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
         };
-        standard.cloned().or_else(attribute)
+        standard.cloned().or_else(parse_attribute)
     }
 
     /// Returns the attribute's name without the prefix, such as `orcid`, if the field is a custom attribute.

@@ -154,11 +154,11 @@ pub(super) fn editable_fields(list: &str, _: &Settings) -> ValidationResult {
 
 /// Accepts a URN (RFC 8141) to which parts can be appended after a colon.
 pub(super) fn urn(text: &str, _: &Settings) -> ValidationResult {
-    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b":-._~".contains(&byte);
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b":-._~".contains(&byte);
     let mut parts = text.split(':');
     let is_valid = text.len() <= 255
         && text.starts_with("urn:")
-        && text.bytes().all(allowed)
+        && text.bytes().all(is_allowed)
         && parts.clone().count() >= 3
         && parts.all(|part| !part.is_empty());
     require(text.is_empty() || is_valid, "a URN such as urn:geant:example.org")
@@ -175,7 +175,7 @@ pub(crate) fn compile_pattern(text: &str) -> Option<regex::Regex> {
     if text.len() > MAX_PATTERN_BYTES {
         return None;
     }
-    let compiled = |text: &str| {
+    let compile = |text: &str| {
         RegexBuilder::new(text)
             .size_limit(MAX_COMPILED_PATTERN_BYTES)
             .dfa_size_limit(MAX_COMPILED_PATTERN_BYTES)
@@ -183,6 +183,6 @@ pub(crate) fn compile_pattern(text: &str) -> Option<regex::Regex> {
             .ok()
     };
     // Compile it without the anchors first: `a)|(b` is not a valid expression, but would become one between them.
-    compiled(text)?;
-    compiled(&format!(r"\A(?:{text})\z"))
+    compile(text)?;
+    compile(&format!(r"\A(?:{text})\z"))
 }

@@ -151,15 +151,15 @@ impl Settings {
             let expected = "iam or wlcg until the cluster's upgrade is finalised".to_owned();
             return Some(SettingError { name: "default_profile", expected });
         }
-        let expected = || "left out until the cluster's upgrade is finalised".to_owned();
-        self.find_too_new(level).map(|name| SettingError { name, expected: expected() })
+        let describe_expected = || "left out until the cluster's upgrade is finalised".to_owned();
+        self.find_too_new(level).map(|name| SettingError { name, expected: describe_expected() })
     }
 
     /// Returns the error of the first setting that does not match the realm's host names.
     pub(super) fn find_host_error(&self, hosts: &[String]) -> Option<SettingError> {
         let is_valid = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
-        let expected = || format!("one of the realm's host names: {}", hosts.join(", "));
-        (!is_valid).then(|| SettingError { name: "certificate_host", expected: expected() })
+        let describe_expected = || format!("one of the realm's host names: {}", hosts.join(", "));
+        (!is_valid).then(|| SettingError { name: "certificate_host", expected: describe_expected() })
     }
 }
 

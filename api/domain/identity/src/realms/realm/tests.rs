@@ -21,7 +21,7 @@ fn a_realm_is_found_by_id_and_by_host() {
 
 #[test]
 fn new_realm_signs_with_an_algorithm_that_its_verifiers_support() {
-    let alg = |access_token_alg: Option<&str>, default_profile: Option<&str>| {
+    let resolve_alg = |access_token_alg: Option<&str>, default_profile: Option<&str>| {
         let patch = SettingsPatch {
             access_token_alg: access_token_alg.map(str::to_owned),
             default_profile: default_profile.map(str::to_owned),
@@ -31,10 +31,10 @@ fn new_realm_signs_with_an_algorithm_that_its_verifiers_support() {
             .map(|settings| settings.access_token_alg.name())
             .map_err(|error| error.to_string())
     };
-    assert_eq!((alg(None, None), alg(None, Some("iam"))), (Ok("ES256"), Ok("ES256")));
-    assert_eq!(alg(None, Some("wlcg")), Ok("RS256"));
-    assert_eq!(alg(Some("ES256"), Some("wlcg")), Ok("ES256"));
-    assert_eq!(alg(None, Some("jwt")), Err("default_profile must be iam, wlcg, aarc or kc".to_owned()));
+    assert_eq!((resolve_alg(None, None), resolve_alg(None, Some("iam"))), (Ok("ES256"), Ok("ES256")));
+    assert_eq!(resolve_alg(None, Some("wlcg")), Ok("RS256"));
+    assert_eq!(resolve_alg(Some("ES256"), Some("wlcg")), Ok("ES256"));
+    assert_eq!(resolve_alg(None, Some("jwt")), Err("default_profile must be iam, wlcg, aarc or kc".to_owned()));
 }
 
 #[test]

@@ -180,16 +180,16 @@ fn settings_outside_their_limits_are_rejected() {
 #[test]
 fn a_logo_is_a_small_png() {
     let fixture = TestRealm::new();
-    let stored = || fixture.store.with_view(|view| get_logo(view, &vo())).unwrap().map(|stored| stored.row.png);
-    let with = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
+    let read_logo = || fixture.store.with_view(|view| get_logo(view, &vo())).unwrap().map(|stored| stored.row.png);
+    let logo_patch = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
     let picture = png(64, 64);
     let realm = fixture.realm();
     let before = fixture.revision();
-    assert_eq!(patch_realm(&fixture, &with(&picture)).unwrap(), realm, "the realm record is unchanged");
-    assert_eq!(stored().as_ref(), Some(&picture));
+    assert_eq!(patch_realm(&fixture, &logo_patch(&picture)).unwrap(), realm, "the realm record is unchanged");
+    assert_eq!(read_logo().as_ref(), Some(&picture));
     assert_ne!(fixture.revision(), before);
     let before = fixture.revision();
-    patch_realm(&fixture, &with(&picture)).unwrap();
+    patch_realm(&fixture, &logo_patch(&picture)).unwrap();
     assert_eq!(fixture.revision(), before, "nothing to do");
     let mut large = png(64, 64);
     let short = &picture[..20];
@@ -202,45 +202,46 @@ fn a_logo_is_a_small_png() {
         (&png(0, 64), LogoError::InvalidDimensions),
         (&png(64, MAX_LOGO_SIDE + 1), LogoError::InvalidDimensions),
     ] {
-        assert_eq!(patch_realm(&fixture, &with(bad)), Err(UpdateRealmError::InvalidLogo(reason)));
+        assert_eq!(patch_realm(&fixture, &logo_patch(bad)), Err(UpdateRealmError::InvalidLogo(reason)));
     }
-    patch_realm(&fixture, &with(b"")).unwrap();
-    assert_eq!(stored(), None);
+    patch_realm(&fixture, &logo_patch(b"")).unwrap();
+    assert_eq!(read_logo(), None);
 }
 
 #[test]
 fn stale_revision_is_reported() {
     let fixture = TestRealm::new();
     let realm = fixture.realm();
-    let patch = |name: &str| RealmPatch { display_name: Some(name.into()), ..RealmPatch::default() };
-    let at = |name: &str| fixture.transact(|tx| update(tx, &vo(), &patch(name), Some(realm.revision), &root()));
-    at("one").unwrap();
-    assert_eq!(at("two"), Err(UpdateRealmError::RevisionMismatch));
+    let name_patch = |name: &str| RealmPatch { display_name: Some(name.into()), ..RealmPatch::default() };
+    let rename_at_revision =
+        |name: &str| fixture.transact(|tx| update(tx, &vo(), &name_patch(name), Some(realm.revision), &root()));
+    rename_at_revision("one").unwrap();
+    assert_eq!(rename_at_revision("two"), Err(UpdateRealmError::RevisionMismatch));
     let nowhere = crate::ids::RealmId::parse("nowhere").unwrap();
-    let missing = fixture.transact(|tx| update(tx, &nowhere, &patch("x"), None, &root()));
+    let missing = fixture.transact(|tx| update(tx, &nowhere, &name_patch("x"), None, &root()));
     assert_eq!(missing, Err(UpdateRealmError::NotFound));
 }
 
 #[test]
 fn host_names_can_be_replaced_but_must_include_the_issuer_host() {
     let fixture = TestRealm::new();
-    let hosts = |names: &[&str]| {
+    let hosts_patch = |names: &[&str]| {
         let hosts = names.iter().map(|name| HostName::parse(name).unwrap()).collect();
         RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }
     };
     let realm_host = fixture.realm().row.hosts[0].clone();
     let with_port = format!("{realm_host}:8444");
-    let changed = patch_realm(&fixture, &hosts(&[&realm_host, &with_port])).unwrap();
+    let changed = patch_realm(&fixture, &hosts_patch(&[&realm_host, &with_port])).unwrap();
     assert_eq!(changed.row.hosts, [realm_host.clone(), with_port.clone()]);
     let lookup =
         |host: &str| fixture.store.with_view(|view| find_by_host(view, &HostName::parse(host).unwrap())).unwrap();
     assert_eq!(lookup(&with_port).unwrap().key, vo());
-    assert_eq!(patch_realm(&fixture, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
+    assert_eq!(patch_realm(&fixture, &hosts_patch(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
     for bad in [&[][..], &[&realm_host, &realm_host]] {
         let bad: Vec<&str> = bad.iter().map(|host: &&String| host.as_str()).collect();
-        assert_eq!(patch_realm(&fixture, &hosts(&bad)), Err(UpdateRealmError::InvalidHosts));
+        assert_eq!(patch_realm(&fixture, &hosts_patch(&bad)), Err(UpdateRealmError::InvalidHosts));
     }
-    patch_realm(&fixture, &hosts(&[&realm_host])).unwrap();
+    patch_realm(&fixture, &hosts_patch(&[&realm_host])).unwrap();
     assert!(lookup(&with_port).is_none());
 }
 

@@ -91,8 +91,8 @@ fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Re
 pub(in crate::restore) fn has_lost_identity(before: &User, now: &User) -> bool {
     let mut retained_user = before.clone();
     retain_identities(&mut retained_user, Some(now));
-    let count = |row: &User| row.certificates.len() + row.ssh_keys.len() + row.linked.len();
-    count(&retained_user) < count(before)
+    let count_credentials = |row: &User| row.certificates.len() + row.ssh_keys.len() + row.linked.len();
+    count_credentials(&retained_user) < count_credentials(before)
 }
 
 /// Removes the certificates, SSH keys and linked accounts that the user no longer has in the last state, or all of them

@@ -74,11 +74,11 @@ pub(super) fn repeat_revocation_with(
             "at_ms": revocation.timestamp.0,
         });
         let end = (revocation.end_ms != 0).then(|| ("ends_ms", json!(revocation.end_ms)));
-        let role = |name: String| [("role", json!(name))].into_iter().chain(end).collect();
+        let role_fields = |name: String| [("role", json!(name))].into_iter().chain(end).collect();
         let extra_fields = match &revocation.target {
             RevocationTarget::Consent(target) => vec![("client", json!(target.1.as_str()))],
-            RevocationTarget::Role(target) => role(target.1.to_string()),
-            RevocationTarget::AppRole(target) => role(target.1.to_string()),
+            RevocationTarget::Role(target) => role_fields(target.1.to_string()),
+            RevocationTarget::AppRole(target) => role_fields(target.1.to_string()),
             RevocationTarget::Member(target) => {
                 let left: Vec<String> = target.1.iter().map(ToString::to_string).collect();
                 vec![("user", json!(target.0.to_string())), ("left", json!(left))]

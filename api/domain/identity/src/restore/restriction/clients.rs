@@ -36,7 +36,7 @@ fn redirect_uris(client: &Client) -> Vec<&str> {
 
 fn describe_changes(before: &Client, after: &Client) -> Option<String> {
     let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|entry| !after.contains(entry));
-    let anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
+    let trust_anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
     let mut fields = changed_fields(before, after);
     fields.extend([
         (has_lost(&before.grant_types, &after.grant_types), "grant_types"),
@@ -51,7 +51,7 @@ fn describe_changes(before: &Client, after: &Client) -> Option<String> {
             "role_audiences",
         ),
         (before.saml != after.saml, "SAML settings"),
-        (anchor(before) != anchor(after), "trust anchor"),
+        (trust_anchor(before) != trust_anchor(after), "trust anchor"),
     ]);
     fields.retain(|(differs, name)| *differs && !NOT_COMPARED.contains(name));
     let names: Vec<&str> = fields.iter().map(|(_, name)| *name).collect();

@@ -94,9 +94,9 @@ pub(crate) fn compare_organisation(
     states: &StateComparison<'_>,
     change: &RowChange<Organisations>,
 ) -> ComparisonResult {
-    let routing = |row: &Organisation| (row.domains.clone(), row.source.clone());
-    let before = change.before.as_ref().map(routing);
-    let after = change.after.as_ref().map(routing);
+    let routing_fields = |row: &Organisation| (row.domains.clone(), row.source.clone());
+    let before = change.before.as_ref().map(routing_fields);
+    let after = change.after.as_ref().map(routing_fields);
     let Some(verb) = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
     Ok(Some(AccessReduction::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }

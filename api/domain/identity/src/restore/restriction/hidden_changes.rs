@@ -82,25 +82,27 @@ impl AuditedChange {
         realm: &RealmId,
         event: &AuditEventBody<'_>,
     ) -> Result<Option<Self>, AbortError> {
-        let user = |id: &str| UserId::parse(id).ok().map(RevocationTarget::User);
-        let client = |id: &str| ClientId::parse(id).ok().map(RevocationTarget::Client);
+        let user_target = |id: &str| UserId::parse(id).ok().map(RevocationTarget::User);
+        let client_target = |id: &str| ClientId::parse(id).ok().map(RevocationTarget::Client);
         let object = &*event.object;
         let (subject, topic, description) = match &*event.what {
-            "client.update" => (client(object), "record", describe_changed_fields(event)),
-            "policy_set.save" => (client(object), "policies", "Cedar policies changed".to_owned()),
+            "client.update" => (client_target(object), "record", describe_changed_fields(event)),
+            "policy_set.save" => (client_target(object), "policies", "Cedar policies changed".to_owned()),
             "app_role.define" => {
-                let owner = RoleName::parse(object).ok().and_then(|role| client(role.application()));
+                let owner = RoleName::parse(object).ok().and_then(|role| client_target(role.application()));
                 (owner.or(Some(RevocationTarget::Realm)), "roles", format!("role {object} changed"))
             }
-            "user.update" => (user(object), "record", describe_changed_fields(event)),
-            "user.set_manager" => (user(object), "record", "the identity source changed".to_owned()),
-            "user.link_identity" | "user.unlink_identity" => (user(object), "record", IDENTITIES_CHANGED.to_owned()),
+            "user.update" => (user_target(object), "record", describe_changed_fields(event)),
+            "user.set_manager" => (user_target(object), "record", "the identity source changed".to_owned()),
+            "user.link_identity" | "user.unlink_identity" => {
+                (user_target(object), "record", IDENTITIES_CHANGED.to_owned())
+            }
             "user.add_factor" | "user.remove_factor" | "user.use_recovery_code" => {
-                (user(object), FACTORS_TOPIC, "second factors changed".to_owned())
+                (user_target(object), FACTORS_TOPIC, "second factors changed".to_owned())
             }
             // One topic for all groups: a change in one group also changes memberships above or below it.
             event_name @ ("group.add_member" | "group.remove_member") => {
-                let member = event.changes.get("user").and_then(Value::as_str).and_then(user);
+                let member = event.changes.get("user").and_then(Value::as_str).and_then(user_target);
                 let name = GroupId::parse(object).ok().map(|id| group::full_name(past, realm, id)).transpose()?;
                 let name = name.flatten().unwrap_or_else(|| "a later group".to_owned());
                 let verb = if event_name == "group.remove_member" {

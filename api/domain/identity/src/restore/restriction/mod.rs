@@ -113,7 +113,7 @@ pub(super) fn list_excluded(
     for revocation in revocations.excluded() {
         let realm = RealmId::parse(&revocation.realm).ok();
         let kind = revocation.kind.name();
-        let for_holder = |holder: RoleHolder, role: String| match holder {
+        let build_reduction = |holder: RoleHolder, role: String| match holder {
             RoleHolder::User(id) => AccessReduction::for_user(id, format!("{kind} {role}")),
             RoleHolder::Group(id) => AccessReduction::new(format!("{kind} {role} of group {id}")),
         };
@@ -122,8 +122,8 @@ pub(super) fn list_excluded(
             RevocationTarget::Consent(target) | RevocationTarget::Owner(target) => {
                 AccessReduction::for_user(target.0, format!("{kind} {}", target.1))
             }
-            RevocationTarget::Role(target) => for_holder(target.0, target.1.to_string()),
-            RevocationTarget::AppRole(target) => for_holder(target.0, target.1.to_string()),
+            RevocationTarget::Role(target) => build_reduction(target.0, target.1.to_string()),
+            RevocationTarget::AppRole(target) => build_reduction(target.0, target.1.to_string()),
             RevocationTarget::Member(target) => {
                 let names =
                     realm.iter().flat_map(|realm| target.1.iter().map(move |group| states.group_name(realm, *group)));

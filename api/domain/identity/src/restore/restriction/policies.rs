@@ -10,9 +10,10 @@ use crate::tokens::realm_scope::{RealmScope, RealmScopes};
 use crate::tokens::scope_policy::{PolicyRule, ScopePolicies, ScopePolicy};
 
 pub(crate) fn compare_scope_policy(_: &StateComparison<'_>, change: &RowChange<ScopePolicies>) -> ComparisonResult {
-    let effect = |row: &ScopePolicy| ScopePolicy { description: String::new(), modified_ms: 0, ..row.clone() };
-    let before = change.before.as_ref().map(effect);
-    let after = change.after.as_ref().map(effect);
+    let without_metadata =
+        |row: &ScopePolicy| ScopePolicy { description: String::new(), modified_ms: 0, ..row.clone() };
+    let before = change.before.as_ref().map(without_metadata);
+    let after = change.after.as_ref().map(without_metadata);
     let has_rule =
         |policy: &Option<ScopePolicy>, rule: PolicyRule| policy.as_ref().is_some_and(|row| row.rule == rule.stored());
     let verb = change_verb(before.as_ref(), after.as_ref())
@@ -31,9 +32,9 @@ pub(crate) fn compare_exchange_policy(
 }
 
 pub(crate) fn compare_realm_scope(_: &StateComparison<'_>, change: &RowChange<RealmScopes>) -> ComparisonResult {
-    let effect = |row: &RealmScope| RealmScope { description: String::new(), ..row.clone() };
-    let before = change.before.as_ref().map(effect);
-    let after = change.after.as_ref().map(effect);
+    let without_metadata = |row: &RealmScope| RealmScope { description: String::new(), ..row.clone() };
+    let before = change.before.as_ref().map(without_metadata);
+    let after = change.after.as_ref().map(without_metadata);
     Ok(match (&before, &after) {
         // A new scope can get the ID of a deleted one.
         (Some(old), Some(new)) if old.value != new.value => {

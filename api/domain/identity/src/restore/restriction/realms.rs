@@ -39,13 +39,15 @@ pub(crate) fn compare_cluster_settings(
     _: &StateComparison<'_>,
     change: &RowChange<LatestSettings>,
 ) -> ComparisonResult {
-    let schedule = |row: &Option<SettingsVersion>| {
+    let backup_schedule = |row: &Option<SettingsVersion>| {
         row.as_ref()
             .map(SettingsVersion::settings)
             .transpose()
             .map(|settings| settings.and_then(|settings| settings.backup))
     };
-    let (Some(before), after) = (schedule(&change.before)?, schedule(&change.after)?) else { return Ok(None) };
+    let (Some(before), after) = (backup_schedule(&change.before)?, backup_schedule(&change.after)?) else {
+        return Ok(None);
+    };
     let after = after.unwrap_or_default();
     let parts = [
         (before.to != after.to, "backup.to was changed"),
@@ -61,9 +63,9 @@ pub(crate) fn compare_identity_source(
     _: &StateComparison<'_>,
     change: &RowChange<IdentitySources>,
 ) -> ComparisonResult {
-    let effect = |row: &IdentitySource| IdentitySource { modified_ms: 0, ..row.clone() };
-    let before = change.before.as_ref().map(effect);
-    let after = change.after.as_ref().map(effect);
+    let without_metadata = |row: &IdentitySource| IdentitySource { modified_ms: 0, ..row.clone() };
+    let before = change.before.as_ref().map(without_metadata);
+    let after = change.after.as_ref().map(without_metadata);
     let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
     Ok(verb.map(|verb| AccessReduction::new(format!("identity source {}: {verb}", change.key.1))))
 }
@@ -83,9 +85,9 @@ pub(crate) fn compare_saml_idp(_: &StateComparison<'_>, change: &RowChange<SamlI
 }
 
 pub(crate) fn compare_vo(_: &StateComparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {
-    let effect = |row: &Vo| Vo { modified_ms: 0, ..row.clone() };
-    let before = change.before.as_ref().map(effect);
-    let after = change.after.as_ref().map(effect);
+    let without_metadata = |row: &Vo| Vo { modified_ms: 0, ..row.clone() };
+    let before = change.before.as_ref().map(without_metadata);
+    let after = change.after.as_ref().map(without_metadata);
     let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
     Ok(verb.map(|verb| AccessReduction::new(format!("VO {}: {verb}", change.key.1))))
 }

@@ -58,12 +58,12 @@ impl Table for RevertedRestrictions {
 
 /// Returns the steps that store the list for the restore that begins incarnation `incarnation`.
 pub(in crate::restore) fn store_steps(incarnation: u64, reverted: &[Restriction]) -> Vec<RestoreStep<'static>> {
-    let record = |(number, restriction): (u64, &Restriction)| {
+    let to_record = |(number, restriction): (u64, &Restriction)| {
         let user = restriction.user.as_ref().map(|(id, _)| id.0.to_vec()).unwrap_or_default();
         let row = RevertedRestriction { table: restriction.table.to_owned(), user, change: restriction.change.clone() };
         ((restriction.realm.clone(), incarnation, number), row)
     };
-    put_steps::<RevertedRestrictions>(&(0..).zip(reverted).map(record).collect::<Vec<_>>())
+    put_steps::<RevertedRestrictions>(&(0..).zip(reverted).map(to_record).collect::<Vec<_>>())
 }
 
 /// Counts the reverted restrictions, up to `limit`.

@@ -76,10 +76,10 @@ pub(crate) fn compare_consent(states: &StateComparison<'_>, change: &RowChange<C
     let (realm, id, client) = &change.key;
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let is_covered = |old: &ConsentEntry| {
-        let same_uri = || after.approvals.iter().filter(|new| new.redirect_uri == old.redirect_uri);
+        let approvals_for_uri = || after.approvals.iter().filter(|new| new.redirect_uri == old.redirect_uri);
         old.scope
             .split_whitespace()
-            .all(|scope| same_uri().any(|new| new.scope.split_whitespace().any(|entry| entry == scope)))
+            .all(|scope| approvals_for_uri().any(|new| new.scope.split_whitespace().any(|entry| entry == scope)))
     };
     let is_live = |old: &&ConsentEntry| old.expires_ms == 0 || old.expires_ms > states.last_state.now().0;
     let is_reverted = !before.approvals.iter().filter(is_live).all(is_covered)

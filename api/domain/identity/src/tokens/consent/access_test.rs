@@ -14,8 +14,9 @@ fn list_access(flow: &FlowFixture, user: UserId) -> Vec<ClientAccess> {
 
 /// Returns the list that Anna sees: the client, whether consent is remembered, and the scopes.
 fn summarise_access(flow: &FlowFixture) -> Vec<(String, bool, String)> {
-    let line = |access: &ClientAccess| (access.client.key.1.to_string(), access.remembered, access.scopes.to_string());
-    list_access(flow, ANNA).iter().map(line).collect()
+    let summarize =
+        |access: &ClientAccess| (access.client.key.1.to_string(), access.remembered, access.scopes.to_string());
+    list_access(flow, ANNA).iter().map(summarize).collect()
 }
 
 fn revoke_access(flow: &FlowFixture, client: &str) -> Result<(), AccessNotFoundError> {

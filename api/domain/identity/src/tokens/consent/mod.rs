@@ -151,13 +151,13 @@ fn is_entry_valid(entry: &ConsentEntry, client: &StoredRecord<Clients>, now: Tim
 fn merge_scopes(now: &ScopeList, before: &ScopeList) -> ScopeList {
     let combined: ScopeList = now.iter().chain(before).cloned().collect();
     let mut earlier_bytes = 0;
-    let mut fits = |(index, scope): &(usize, &Scope)| {
+    let mut fits_limit = |(index, scope): &(usize, &Scope)| {
         if *index >= now.len() {
             earlier_bytes += scope.as_str().len() + 1;
         }
         earlier_bytes <= MAX_EARLIER_SCOPE_BYTES
     };
-    combined.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits).map(|(_, scope)| scope.clone()).collect()
+    combined.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits_limit).map(|(_, scope)| scope.clone()).collect()
 }
 
 /// Returns the newly consented audiences and the earlier ones, as far as they fit. The user is prompted again for the

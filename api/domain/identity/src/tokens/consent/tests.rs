@@ -76,12 +76,13 @@ fn consent_record_stays_readable_after_many_consents() {
         let paths = (0..100).map(|part| format!("storage.read:/job{job}/part{part}"));
         paths.collect::<Vec<_>>().join(" ")
     };
-    let query = |scopes: &str| WEB_QUERY.replace("openid%20profile%20offline_access", &scopes.replace(' ', "%20"));
+    let build_query =
+        |scopes: &str| WEB_QUERY.replace("openid%20profile%20offline_access", &scopes.replace(' ', "%20"));
     for job in 0..12 {
-        flow.approve(&query(&job_scopes(job)), Some((&job_scopes(job), ConsentDuration::UntilRevoked))).unwrap();
-        assert_eq!(flow.outcome(&query(&job_scopes(job))), "grant", "the latest consent is always remembered");
+        flow.approve(&build_query(&job_scopes(job)), Some((&job_scopes(job), ConsentDuration::UntilRevoked))).unwrap();
+        assert_eq!(flow.outcome(&build_query(&job_scopes(job))), "grant", "the latest consent is always remembered");
     }
-    assert_eq!(flow.outcome(&query(&job_scopes(0))), "consent", "the earliest consent is dropped");
+    assert_eq!(flow.outcome(&build_query(&job_scopes(0))), "consent", "the earliest consent is dropped");
     let [(_, scope)] = &list_entries(&flow)[..] else { panic!("expected exactly one consent entry") };
     assert!(scope.len() <= MAX_EARLIER_SCOPE_BYTES + job_scopes(11).len() + 1, "{}", scope.len());
 }
@@ -124,9 +125,9 @@ fn revoking_consent_takes_effect_immediately() {
 fn consents_of_a_deleted_user_are_purged() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
-    let step =
+    let run_purge_step =
         || flow.fixture.store.run(|tx| purge(tx, &vo(), ANNA, 5).map(raft_store_core::TxDecision::Commit)).unwrap();
-    assert_eq!((step(), step()), (1, 0));
+    assert_eq!((run_purge_step(), run_purge_step()), (1, 0));
 }
 
 #[test]

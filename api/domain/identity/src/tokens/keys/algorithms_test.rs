@@ -77,9 +77,9 @@ fn verify_like_a_client(fixture: &TokenFixture, token: &str, alg: Algorithm) -> 
 #[test]
 fn each_client_gets_its_configured_algorithm() {
     let fixture = TokenFixture::with_default_realm(SCOPE);
-    let count =
+    let read_jwks =
         || serde_json::from_str::<Value>(&fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap()).unwrap();
-    assert_eq!(count()["keys"].as_array().unwrap().len(), 2, "no more keys until one is requested");
+    assert_eq!(read_jwks()["keys"].as_array().unwrap().len(), 2, "no more keys until one is requested");
     for alg in [
         Algorithm::RS256,
         Algorithm::ES256,
@@ -120,7 +120,7 @@ fn each_client_gets_its_configured_algorithm() {
             fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &turned)).unwrap().is_err()
         );
     }
-    assert_eq!(count()["keys"].as_array().unwrap().len(), 7);
+    assert_eq!(read_jwks()["keys"].as_array().unwrap().len(), 7);
 }
 
 #[test]
@@ -148,18 +148,18 @@ fn before_an_upgrade_is_finalised_no_algorithms_are_listed_for_userinfo() {
 #[test]
 fn eddsa_is_available_only_while_an_operator_allows_it() {
     let fixture = TokenFixture::with_default_realm(SCOPE);
-    let listed = || {
+    let is_eddsa_listed = || {
         let document = discovery::build_document(&fixture.realm().row, raft_store_core::ClusterLevel::SUPPORTED, &[]);
         document["id_token_signing_alg_values_supported"].as_array().unwrap().contains(&"EdDSA".into())
     };
-    assert!(create_client(&fixture, "a", "EdDSA", "client_secret_basic").is_err() && !listed());
+    assert!(create_client(&fixture, "a", "EdDSA", "client_secret_basic").is_err() && !is_eddsa_listed());
     let generated = generate(SigningAlg::EdDsa, Kid::parse("ed1").unwrap()).unwrap();
     fixture.transact(|tx| allow_eddsa(tx, &vo(), &generated, &root())).unwrap();
     create_client(&fixture, "a", "EdDSA", "client_secret_basic").unwrap();
-    assert!(listed());
+    assert!(is_eddsa_listed());
     assert_eq!(verify_like_a_client(&fixture, &issue_id_token(&fixture, "a").unwrap(), Algorithm::EdDSA)["kid"], "ed1");
     fixture.transact(|tx| revoke(tx, &vo(), &generated.kid, &root())).unwrap();
-    assert!(!listed());
+    assert!(!is_eddsa_listed());
     assert_eq!(issue_id_token(&fixture, "a"), Err(KeyUnavailableError::NoActiveKey(SigningAlg::EdDsa)));
     assert!(IdTokenAlg::ALL.len() == 11, "every algorithm needs a case above");
 }

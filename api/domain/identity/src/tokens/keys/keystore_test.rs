@@ -47,19 +47,19 @@ fn imported_key_becomes_the_active_key() {
 
 #[test]
 fn rejected_file_reports_the_reason() {
-    let with = |member: &str, value: Value| {
+    let error_with_member = |member: &str, value: Value| {
         let mut set = keystore();
         set["keys"][0][member] = value;
         read_keystore(&set.to_string()).unwrap_err()
     };
-    let old = || Kid::parse("old").unwrap();
+    let old_kid = || Kid::parse("old").unwrap();
     assert_eq!(read_keystore("-----BEGIN PRIVATE KEY-----").unwrap_err(), KeystoreError::NotAKeySet);
     assert_eq!(read_keystore(r#"{"keys":[]}"#).unwrap_err(), KeystoreError::InvalidKeyCount);
-    assert_eq!(with("kid", json!("a key")), KeystoreError::InvalidKid);
-    assert_eq!(with("kid", json!("ec1")), KeystoreError::DuplicateKid(Kid::parse("ec1").unwrap()));
-    assert_eq!(with("kty", json!("oct")), KeystoreError::UnsupportedKeyType(old()));
-    assert_eq!(with("d", json!("")), KeystoreError::MissingPrivateKey(old()));
+    assert_eq!(error_with_member("kid", json!("a key")), KeystoreError::InvalidKid);
+    assert_eq!(error_with_member("kid", json!("ec1")), KeystoreError::DuplicateKid(Kid::parse("ec1").unwrap()));
+    assert_eq!(error_with_member("kty", json!("oct")), KeystoreError::UnsupportedKeyType(old_kid()));
+    assert_eq!(error_with_member("d", json!("")), KeystoreError::MissingPrivateKey(old_kid()));
     for broken in [json!("AQAB"), json!("%"), json!("")] {
-        assert_eq!(with("p", broken), KeystoreError::Unusable(old()));
+        assert_eq!(error_with_member("p", broken), KeystoreError::Unusable(old_kid()));
     }
 }

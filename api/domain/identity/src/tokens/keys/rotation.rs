@@ -65,8 +65,8 @@ fn list_due_steps(read: &impl Read, realm: &RealmId) -> Result<Vec<RotationStep>
 /// When storage fails.
 pub fn find_due_algorithms(read: &impl Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>, AbortError> {
     let steps = list_due_steps(read, realm)?;
-    let publish = |step: &RotationStep| if let RotationStep::Publish(alg) = step { Some(*alg) } else { None };
-    Ok((!steps.is_empty()).then(|| steps.iter().filter_map(publish).collect()))
+    let alg_to_publish = |step: &RotationStep| if let RotationStep::Publish(alg) = step { Some(*alg) } else { None };
+    Ok((!steps.is_empty()).then(|| steps.iter().filter_map(alg_to_publish).collect()))
 }
 
 /// Applies the rotation steps that are due. `generated` holds new keys, of which only those still needed are used.

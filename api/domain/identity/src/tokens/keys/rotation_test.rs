@@ -84,13 +84,13 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
 fn pending_key_is_used_for_an_emergency_rotation() {
     let fixture = TestRealm::new();
     fixture.add_client("robot", "openid", ClientPatch::default());
-    let rotated = |n: u64, immediately: bool| {
+    let rotate_key = |n: u64, immediately: bool| {
         let key = generate_keys(n).remove(0);
         fixture.transact(|tx| rotate(tx, &vo(), &key, immediately, &root()))
     };
-    assert_eq!(rotated(0, false), Ok(()));
+    assert_eq!(rotate_key(0, false), Ok(()));
     assert_eq!(token_kid(&fixture.issue_token("robot")), "es1", "the new key becomes active only after two days");
-    assert_eq!(rotated(1, false), Err(RotateError::NextKeyPending));
-    assert_eq!(rotated(2, true), Ok(()));
+    assert_eq!(rotate_key(1, false), Err(RotateError::NextKeyPending));
+    assert_eq!(rotate_key(2, true), Ok(()));
     assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
 }

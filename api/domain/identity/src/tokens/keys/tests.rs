@@ -29,9 +29,9 @@ fn published_keys(fixture: &TestRealm) -> Vec<Value> {
 fn key_set_contains_only_public_keys() {
     let fixture = TestRealm::new();
     let keys = published_keys(&fixture);
-    let members = |key: &Value| key.as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ");
-    assert_eq!(members(&keys[0]), "kty use crv kid x y alg");
-    assert_eq!(members(&keys[1]), "kty use kid e n alg");
+    let member_names = |key: &Value| key.as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ");
+    assert_eq!(member_names(&keys[0]), "kty use crv kid x y alg");
+    assert_eq!(member_names(&keys[1]), "kty use kid e n alg");
     assert_eq!((keys[0]["kid"].as_str(), keys[1]["kid"].as_str()), (Some("es1"), Some("rsa1")));
     for key in key_pair() {
         assert!(!fixture.state_contains(&key.private_key), "{:?}", key.kid);
@@ -67,12 +67,12 @@ fn there_is_never_a_second_active_key_of_an_algorithm() {
 #[test]
 fn a_signer_is_parsed_once_for_each_revision_of_its_key() {
     let fixture = TestRealm::new();
-    let signer =
+    let get_signer =
         || fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
-    let first = signer();
-    assert!(Arc::ptr_eq(&first, &signer()));
+    let first = get_signer();
+    assert!(Arc::ptr_eq(&first, &get_signer()));
     set_state(&fixture, "es1", KeyState::Active);
-    assert!(!Arc::ptr_eq(&first, &signer()));
+    assert!(!Arc::ptr_eq(&first, &get_signer()));
 }
 
 #[test]
@@ -93,8 +93,8 @@ fn cached_token_is_verified_as_strictly() {
     let token = fixture.issue_token("robot");
     let issuer = fixture.realm().row.issuer;
     let es = Kid::parse("es1").unwrap();
-    let verifier = || fixture.store.with_view(|view| fixture.keys.verifier(view, &vo(), &es)).unwrap();
-    let verify = |token: &str, issuer: &str| verifier().unwrap().verify::<Value>(token, issuer);
+    let get_verifier = || fixture.store.with_view(|view| fixture.keys.verifier(view, &vo(), &es)).unwrap();
+    let verify = |token: &str, issuer: &str| get_verifier().unwrap().verify::<Value>(token, issuer);
     let first = verify(&token, &issuer).unwrap();
     for _ in 0..2 {
         assert_eq!(verify(&token, &issuer).unwrap(), first);
@@ -107,5 +107,5 @@ fn cached_token_is_verified_as_strictly() {
         assert!(verify(&format!("{header}.{}.{signature}", &body[..body.len() - 4]), &issuer).is_err());
     }
     set_state(&fixture, "es1", KeyState::Retired);
-    assert_eq!(verifier().unwrap_err(), KeyUnavailableError::NotPublished, "a retired key cannot verify tokens");
+    assert_eq!(get_verifier().unwrap_err(), KeyUnavailableError::NotPublished, "a retired key cannot verify tokens");
 }

@@ -24,19 +24,20 @@ fn discovery_scopes(fixture: &TestRealm) -> String {
 fn path_scope_allows_subpaths() {
     let fixture = TestRealm::new();
     fixture.add_client("early", "jobs:/a", ClientPatch::default());
-    let below = |client: &str| fixture.prepare_token(&fixture.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
+    let request_subpath =
+        |client: &str| fixture.prepare_token(&fixture.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
     assert!(
-        matches!(below("early"), Err(IssueTokenError::Scope(_))),
+        matches!(request_subpath("early"), Err(IssueTokenError::Scope(_))),
         "compared exactly until the scope is declared to have paths"
     );
     let id = add_scope(&fixture, &NewRealmScope { path: true, ..new_scope("jobs") }).unwrap();
-    assert_eq!(below("early").unwrap().scopes.to_string(), "jobs:/a/b");
+    assert_eq!(request_subpath("early").unwrap().scopes.to_string(), "jobs:/a/b");
     for outside in ["jobs:/ab", "jobs:/a/../b", "jobs:/", "jobs"] {
         let result = fixture.prepare_token(&fixture.login("early").unwrap(), Some(outside), &[], None);
         assert!(matches!(result, Err(IssueTokenError::Scope(_))), "{outside}");
     }
     fixture.transact(|tx| delete(tx, &vo(), id, &root())).unwrap();
-    assert!(below("early").is_err());
+    assert!(request_subpath("early").is_err());
 }
 
 #[test]

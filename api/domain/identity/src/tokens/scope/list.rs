@@ -42,8 +42,8 @@ impl Scope {
         if text.len() > MAX_SCOPE_LEN {
             return Err(InvalidScopeError::TooLong);
         }
-        let allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'"' && byte != b'\\';
-        if text.is_empty() || !text.bytes().all(allowed) {
+        let is_scope_byte = |byte: u8| byte.is_ascii_graphic() && byte != b'"' && byte != b'\\';
+        if text.is_empty() || !text.bytes().all(is_scope_byte) {
             return Err(InvalidScopeError::Character);
         }
         Ok(Self(text.to_owned()))
@@ -156,9 +156,9 @@ mod tests {
 
     #[test]
     fn limits_are_enforced() {
-        let text = |n: usize| (0..n).map(|i| i.to_string()).collect::<Vec<_>>().join(" ");
-        assert_eq!(ScopeList::parse(&text(MAX_SCOPES)).unwrap().len(), MAX_SCOPES);
-        assert_eq!(ScopeList::parse(&text(MAX_SCOPES + 1)), Err(InvalidScopeError::TooMany));
+        let numbered_scopes = |n: usize| (0..n).map(|i| i.to_string()).collect::<Vec<_>>().join(" ");
+        assert_eq!(ScopeList::parse(&numbered_scopes(MAX_SCOPES)).unwrap().len(), MAX_SCOPES);
+        assert_eq!(ScopeList::parse(&numbered_scopes(MAX_SCOPES + 1)), Err(InvalidScopeError::TooMany));
         assert!(ScopeList::parse(&"a".repeat(MAX_SCOPE_LEN)).is_ok());
         assert_eq!(ScopeList::parse(&"a".repeat(MAX_SCOPE_LEN + 1)), Err(InvalidScopeError::TooLong));
     }

@@ -170,16 +170,16 @@ mod tests {
 
     #[test]
     fn path_contains_itself_and_its_subpaths() {
-        let holds = |a: &str, b: &str| ScopePath::parse(a).unwrap().contains(&ScopePath::parse(b).unwrap());
-        assert!(holds("/", "/a"));
-        assert!(holds("/foo/bar", "/foo/bar"));
-        assert!(holds("/foo/bar", "/foo/bar/baz"));
-        assert!(holds("/foo/bar/", "/foo/bar"));
-        assert!(!holds("/foo/bar", "/foo/bargain"));
-        assert!(!holds("/foo/bar", "/foo"));
-        assert!(!holds("/a.b", "/aXb"));
-        assert!(!holds("/a+", "/aa"));
-        assert!(!holds("/A", "/a"));
+        let contains_path = |a: &str, b: &str| ScopePath::parse(a).unwrap().contains(&ScopePath::parse(b).unwrap());
+        assert!(contains_path("/", "/a"));
+        assert!(contains_path("/foo/bar", "/foo/bar"));
+        assert!(contains_path("/foo/bar", "/foo/bar/baz"));
+        assert!(contains_path("/foo/bar/", "/foo/bar"));
+        assert!(!contains_path("/foo/bar", "/foo/bargain"));
+        assert!(!contains_path("/foo/bar", "/foo"));
+        assert!(!contains_path("/a.b", "/aXb"));
+        assert!(!contains_path("/a+", "/aa"));
+        assert!(!contains_path("/A", "/a"));
     }
 
     fn decoded(text: &str) -> String {

@@ -125,11 +125,11 @@ impl PolicyFields {
         }
         let mut normalised: Vec<String> = Vec::with_capacity(scopes.len());
         for (index, scope) in scopes.iter().enumerate() {
-            let error = |error| InvalidPolicyError::Scope { index, error };
+            let scope_error = |error| InvalidPolicyError::Scope { index, error };
             if scope.len() > MAX_POLICY_SCOPE_BYTES {
-                return Err(error(PolicyScopeError::TooLong));
+                return Err(scope_error(PolicyScopeError::TooLong));
             }
-            let scope = matcher::to_stored_form(self.matching, scope).map_err(error)?;
+            let scope = matcher::to_stored_form(self.matching, scope).map_err(scope_error)?;
             if !normalised.contains(&scope) {
                 normalised.push(scope);
             }
@@ -139,7 +139,7 @@ impl PolicyFields {
 
     /// Returns whether two policies are equal apart from their descriptions and the order of their scopes.
     pub(super) fn is_equivalent_to(&self, other: &Self) -> bool {
-        let sorted = |fields: &Self| {
+        let sorted_scopes = |fields: &Self| {
             let mut scopes = fields.scopes.clone();
             if let Some(scopes) = &mut scopes {
                 scopes.sort_unstable();
@@ -149,7 +149,7 @@ impl PolicyFields {
         (self.rule, self.matching, self.selector) == (other.rule, other.matching, other.selector)
             && self.attribute == other.attribute
             && self.block_parents == other.block_parents
-            && sorted(self) == sorted(other)
+            && sorted_scopes(self) == sorted_scopes(other)
     }
 
     /// Returns the number of regular expressions in the policy.

@@ -63,7 +63,7 @@ pub(crate) fn to_stored_form(matching: MatchingPolicy, text: &str) -> Result<Str
 
 /// Compiles a regular expression that matches a whole scope.
 pub(super) fn compile_pattern(text: &str) -> Result<Regex, InvalidPatternError> {
-    let compiled = |text: &str| {
+    let compile = |text: &str| {
         RegexBuilder::new(text)
             .size_limit(MAX_COMPILED_PATTERN_BYTES)
             .dfa_size_limit(MAX_COMPILED_PATTERN_BYTES)
@@ -75,8 +75,8 @@ pub(super) fn compile_pattern(text: &str) -> Result<Regex, InvalidPatternError> 
             })
     };
     // Compile without the anchors first: `a)|(b` is invalid, but would be valid inside the anchoring group.
-    compiled(text)?;
-    compiled(&format!(r"\A(?:{text})\z"))
+    compile(text)?;
+    compile(&format!(r"\A(?:{text})\z"))
 }
 
 /// Splits a scope into its name and path. Returns `None` if it has no absolute path.
@@ -123,7 +123,7 @@ impl ScopeMatcher {
     /// Builds the matcher. A pattern that cannot be parsed is an error and is not skipped, because it may belong to a
     /// denial.
     pub(super) fn from_policy(row: &ScopePolicy) -> Result<Self, AbortError> {
-        let corrupt = || AbortError::corrupt("policy scope");
+        let corrupt_scope = || AbortError::corrupt("policy scope");
         if row.all_scopes {
             return Ok(Self::All);
         }
@@ -131,12 +131,12 @@ impl ScopeMatcher {
             MatchingPolicy::Equal => Self::Equal(row.scopes.clone()),
             MatchingPolicy::Path => {
                 let parsed = row.scopes.iter().map(|scope| {
-                    parse_path_scope(scope).map(|(prefix, path)| (prefix.to_owned(), path)).ok_or_else(corrupt)
+                    parse_path_scope(scope).map(|(prefix, path)| (prefix.to_owned(), path)).ok_or_else(corrupt_scope)
                 });
                 Self::Path { paths: parsed.collect::<Result<_, AbortError>>()?, block_parents: row.block_parents }
             }
             MatchingPolicy::Regexp => {
-                let compiled = row.scopes.iter().map(|scope| get_or_compile(scope).map_err(|_| corrupt()));
+                let compiled = row.scopes.iter().map(|scope| get_or_compile(scope).map_err(|_| corrupt_scope()));
                 Self::Regexp(compiled.collect::<Result<_, AbortError>>()?)
             }
         })

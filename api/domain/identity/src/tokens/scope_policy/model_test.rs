@@ -55,7 +55,7 @@ fn model_matches(matching: MatchingPolicy, scopes: Option<&[&str]>, requested: &
 }
 
 fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
-    let level = |selector| match selector {
+    let selector_level = |selector| match selector {
         UserSelector::Account(id) if id == uid(1) => Some(0),
         UserSelector::Group(id) if id != gid(4) => Some(1),
         UserSelector::AllUsers => Some(2),
@@ -66,18 +66,18 @@ fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
             return true;
         }
         for current_level in 0..3 {
-            let any_matches = |rule| {
+            let has_matching_policy = |rule| {
                 let mut candidates = policies.iter();
                 candidates.any(|(policy_rule, policy_selector, (matching, policy_scopes))| {
                     *policy_rule == rule
-                        && level(*policy_selector) == Some(current_level)
+                        && selector_level(*policy_selector) == Some(current_level)
                         && model_matches(*matching, *policy_scopes, scope)
                 })
             };
-            if any_matches(PolicyRule::Deny) {
+            if has_matching_policy(PolicyRule::Deny) {
                 return false;
             }
-            if any_matches(PolicyRule::Permit) {
+            if has_matching_policy(PolicyRule::Permit) {
                 return true;
             }
         }

@@ -32,7 +32,7 @@ fn a_denial_covers_every_encoding_of_its_path() {
 fn parent_directories_are_denied_only_with_block_parents() {
     let requested =
         "storage.read:/ storage.read:/c%6ds storage.read:/cms/secret/a storage.read:/cms/sec storage.modify:/";
-    let denial = |block_parents| PolicyFields {
+    let deny_policy = |block_parents| PolicyFields {
         rule: PolicyRule::Deny,
         matching: MatchingPolicy::Path,
         scopes: Some(vec!["storage.read:/cms/secret".into()]),
@@ -41,10 +41,10 @@ fn parent_directories_are_denied_only_with_block_parents() {
     };
     for (block_parents, parents) in [(false, "storage.read:/ storage.read:/cms "), (true, "")] {
         let fixture = TokenFixture::with_default_realm("storage.read:/ storage.modify:/");
-        fixture.transact(|tx| create(tx, &vo(), &denial(block_parents), &root())).unwrap();
+        fixture.transact(|tx| create(tx, &vo(), &deny_policy(block_parents), &root())).unwrap();
         assert_eq!(granted_scopes(&fixture, requested), format!("{parents}storage.read:/cms/sec storage.modify:/"));
-        assert_eq!(denial(block_parents).leaves_parents_open(), !block_parents);
+        assert_eq!(deny_policy(block_parents).leaves_parents_open(), !block_parents);
     }
-    let permission = PolicyFields { rule: PolicyRule::Permit, ..denial(true) };
+    let permission = PolicyFields { rule: PolicyRule::Permit, ..deny_policy(true) };
     assert_eq!(permission.validate(), Err(InvalidPolicyError::BlockParentsNotApplicable));
 }

@@ -90,11 +90,11 @@ impl ScopePolicy {
 
     /// Returns the users that the policy applies to. A record with both an account and a group is corrupt.
     pub(super) fn selector(&self) -> Result<UserSelector, AbortError> {
-        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("policy selector"));
+        let parse_id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("policy selector"));
         match (self.account.as_slice(), self.group.as_slice()) {
             ([], []) => Ok(UserSelector::AllUsers),
-            (account, []) => Ok(UserSelector::Account(UserId(id(account)?))),
-            ([], group) => Ok(UserSelector::Group(GroupId(id(group)?))),
+            (account, []) => Ok(UserSelector::Account(UserId(parse_id(account)?))),
+            ([], group) => Ok(UserSelector::Group(GroupId(parse_id(group)?))),
             _ => Err(AbortError::corrupt("policy selector")),
         }
     }

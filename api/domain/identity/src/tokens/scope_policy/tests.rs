@@ -51,30 +51,30 @@ fn invalid_policies_are_rejected_with_the_reason() {
     let many: Vec<String> = (0..=MAX_POLICY_SCOPES).map(|n| format!("s{n}")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     let deep = "(".repeat(60) + "a" + &")".repeat(60);
-    let at = |index, error| InvalidPolicyError::Scope { index, error };
+    let scope_error = |index, error| InvalidPolicyError::Scope { index, error };
     for (matching, scopes, reason) in [
         (Equal, Some(&[][..]), InvalidPolicyError::EmptyScopes),
         (Path, None, InvalidPolicyError::ScopesRequired(Path)),
         (Regexp, None, InvalidPolicyError::ScopesRequired(Regexp)),
         (Equal, Some(&many[..]), InvalidPolicyError::TooManyScopes),
-        (Equal, Some(&["ok", ""]), at(1, PolicyScopeError::Empty)),
-        (Equal, Some(&["ok", &long]), at(1, PolicyScopeError::TooLong)),
-        (Equal, Some(&["a b"]), at(0, InvalidScopeError::Character.into())),
-        (Equal, Some(&["storage.read"]), at(0, InvalidScopeError::Path.into())),
-        (Equal, Some(&["storage.read:/a/../b"]), at(0, InvalidScopeError::Path.into())),
-        (Path, Some(&["storage.read"]), at(0, PolicyScopeError::MissingPath)),
-        (Path, Some(&["storage.read:a"]), at(0, PolicyScopeError::MissingPath)),
-        (Path, Some(&[":/a"]), at(0, PolicyScopeError::MissingPath)),
-        (Path, Some(&["storage.read:/a/../b"]), at(0, InvalidScopeError::Path.into())),
-        (Path, Some(&["storage.read:/a/%2e%2e"]), at(0, InvalidScopeError::Path.into())),
-        (Regexp, Some(&["("]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&["a)|(b"]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&[r"(a)\1"]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&["(?=a)a"]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&["(?x)a # b"]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&[&deep]), at(0, InvalidPatternError::Syntax.into())),
-        (Regexp, Some(&["(a{100}){100}"]), at(0, InvalidPatternError::TooLarge.into())),
-        (Regexp, Some(&[r"\w{500}"]), at(0, InvalidPatternError::TooLarge.into())),
+        (Equal, Some(&["ok", ""]), scope_error(1, PolicyScopeError::Empty)),
+        (Equal, Some(&["ok", &long]), scope_error(1, PolicyScopeError::TooLong)),
+        (Equal, Some(&["a b"]), scope_error(0, InvalidScopeError::Character.into())),
+        (Equal, Some(&["storage.read"]), scope_error(0, InvalidScopeError::Path.into())),
+        (Equal, Some(&["storage.read:/a/../b"]), scope_error(0, InvalidScopeError::Path.into())),
+        (Path, Some(&["storage.read"]), scope_error(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&["storage.read:a"]), scope_error(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&[":/a"]), scope_error(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&["storage.read:/a/../b"]), scope_error(0, InvalidScopeError::Path.into())),
+        (Path, Some(&["storage.read:/a/%2e%2e"]), scope_error(0, InvalidScopeError::Path.into())),
+        (Regexp, Some(&["("]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["a)|(b"]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&[r"(a)\1"]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(?=a)a"]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(?x)a # b"]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&[&deep]), scope_error(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(a{100}){100}"]), scope_error(0, InvalidPatternError::TooLarge.into())),
+        (Regexp, Some(&[r"\w{500}"]), scope_error(0, InvalidPatternError::TooLarge.into())),
     ] {
         let rejection = fixture.add_policy(PolicyRule::Deny, matching, ALL_USERS, scopes).unwrap_err();
         assert_eq!(rejection, CreatePolicyError::Invalid(reason), "{matching:?} {scopes:?}");
@@ -89,22 +89,26 @@ fn invalid_policies_are_rejected_with_the_reason() {
 #[test]
 fn selected_user_or_group_must_exist() {
     let fixture = setup();
-    let policy = |selector| fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, selector, None);
-    assert_eq!(policy(UserSelector::Account(uid(99))), Err(CreatePolicyError::UserNotFound));
-    assert_eq!(policy(UserSelector::Group(gid(99))), Err(CreatePolicyError::GroupNotFound));
-    assert_eq!(policy(UserSelector::Account(uid(1))), Ok(PolicyId(2)));
-    assert_eq!(policy(UserSelector::Group(gid(1))), Ok(PolicyId(3)));
+    let add_permit_policy = |selector| fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, selector, None);
+    assert_eq!(add_permit_policy(UserSelector::Account(uid(99))), Err(CreatePolicyError::UserNotFound));
+    assert_eq!(add_permit_policy(UserSelector::Group(gid(99))), Err(CreatePolicyError::GroupNotFound));
+    assert_eq!(add_permit_policy(UserSelector::Account(uid(1))), Ok(PolicyId(2)));
+    assert_eq!(add_permit_policy(UserSelector::Group(gid(1))), Ok(PolicyId(3)));
 }
 
 #[test]
 fn duplicate_policy_is_rejected() {
     let fixture = setup();
-    let deny = |matching, scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, matching, ALL_USERS, Some(scopes));
-    assert_eq!(deny(MatchingPolicy::Equal, &["b", "a", "b"]), Ok(PolicyId(2)));
-    assert_eq!(deny(MatchingPolicy::Equal, &["a", "b"]), Err(CreatePolicyError::Duplicate(PolicyId(2))));
-    assert_eq!(deny(MatchingPolicy::Regexp, &["a", "b"]), Ok(PolicyId(3)));
-    assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
-    assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a"]), Err(CreatePolicyError::Duplicate(PolicyId(4))));
+    let add_deny_policy =
+        |matching, scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, matching, ALL_USERS, Some(scopes));
+    assert_eq!(add_deny_policy(MatchingPolicy::Equal, &["b", "a", "b"]), Ok(PolicyId(2)));
+    assert_eq!(add_deny_policy(MatchingPolicy::Equal, &["a", "b"]), Err(CreatePolicyError::Duplicate(PolicyId(2))));
+    assert_eq!(add_deny_policy(MatchingPolicy::Regexp, &["a", "b"]), Ok(PolicyId(3)));
+    assert_eq!(add_deny_policy(MatchingPolicy::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
+    assert_eq!(
+        add_deny_policy(MatchingPolicy::Path, &["storage.read:/a"]),
+        Err(CreatePolicyError::Duplicate(PolicyId(4)))
+    );
     let duplicate = fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, ALL_USERS, None);
     assert_eq!(duplicate, Err(CreatePolicyError::Duplicate(PolicyId(1))));
 }
@@ -128,10 +132,10 @@ fn number_of_policies_is_limited() {
         });
     }
     assert_eq!(stored_policies(&fixture).len(), MAX_POLICIES);
-    let one_more = || fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["more"]));
-    assert_eq!(one_more(), Err(CreatePolicyError::TooMany));
+    let add_extra_policy = || fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["more"]));
+    assert_eq!(add_extra_policy(), Err(CreatePolicyError::TooMany));
     fixture.delete_policy(500);
-    assert_eq!(one_more(), Ok(PolicyId(MAX_POLICIES as u64 + 1)));
+    assert_eq!(add_extra_policy(), Ok(PolicyId(MAX_POLICIES as u64 + 1)));
 }
 
 #[test]
@@ -139,10 +143,10 @@ fn number_of_regular_expressions_is_limited() {
     let fixture = setup();
     let patterns: Vec<String> = (0..MAX_PATTERNS).map(|n| format!("a{n}")).collect();
     let patterns: Vec<&str> = patterns.iter().map(String::as_str).collect();
-    let policy =
+    let add_regexp_policy =
         |scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, ALL_USERS, Some(scopes));
-    assert_eq!(policy(&patterns), Ok(PolicyId(2)));
-    assert_eq!(policy(&["b"]), Err(CreatePolicyError::TooManyPatterns));
+    assert_eq!(add_regexp_policy(&patterns), Ok(PolicyId(2)));
+    assert_eq!(add_regexp_policy(&["b"]), Err(CreatePolicyError::TooManyPatterns));
     assert!(fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["b"])).is_ok());
 }
 
@@ -150,26 +154,26 @@ fn number_of_regular_expressions_is_limited() {
 fn update_and_delete_check_the_revision() {
     let fixture = setup();
     let id = fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["a"])).unwrap();
-    let revision = || fixture.store.with_view(|view| get(view, &vo(), id)).unwrap().unwrap().revision;
-    let read_revision = revision();
-    let change = |fields: &PolicyFields, read_revision: Option<Revision>| {
+    let current_revision = || fixture.store.with_view(|view| get(view, &vo(), id)).unwrap().unwrap().revision;
+    let read_revision = current_revision();
+    let update_policy = |fields: &PolicyFields, read_revision: Option<Revision>| {
         fixture.transact(|tx| update(tx, &vo(), id, fields, read_revision, &root())).map(|row| row.to_fields().unwrap())
     };
     let other = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a/"]);
     let normalised = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a"]);
-    assert_eq!(change(&other, Some(read_revision)), Ok(normalised.clone()));
-    assert_eq!(change(&other, Some(read_revision)), Err(UpdatePolicyError::RevisionMismatch));
-    let before = revision();
-    assert_eq!(change(&other, None), Ok(normalised));
-    assert_eq!(revision(), before, "an unchanged policy is not written");
+    assert_eq!(update_policy(&other, Some(read_revision)), Ok(normalised.clone()));
+    assert_eq!(update_policy(&other, Some(read_revision)), Err(UpdatePolicyError::RevisionMismatch));
+    let before = current_revision();
+    assert_eq!(update_policy(&other, None), Ok(normalised));
+    assert_eq!(current_revision(), before, "an unchanged policy is not written");
     let duplicate = UpdatePolicyError::Invalid(CreatePolicyError::Duplicate(PolicyId(1)));
-    assert_eq!(change(&PolicyFields::permit_all(), None), Err(duplicate));
+    assert_eq!(update_policy(&PolicyFields::permit_all(), None), Err(duplicate));
 
     let remove = |id, read_revision| fixture.transact(|tx| delete(tx, &vo(), id, read_revision, &root()));
     assert_eq!(remove(id, Some(read_revision)), Err(DeletePolicyError::RevisionMismatch));
     assert_eq!(remove(id, Some(before)), Ok(()));
     assert_eq!(remove(id, None), Err(DeletePolicyError::NotFound));
-    assert_eq!(change(&other, None), Err(UpdatePolicyError::NotFound));
+    assert_eq!(update_policy(&other, None), Err(UpdatePolicyError::NotFound));
     let reported: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     let expected = ["scope_policy.create", "scope_policy.update", "scope_policy.delete"];
     assert_eq!(

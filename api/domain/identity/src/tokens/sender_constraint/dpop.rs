@@ -101,15 +101,16 @@ impl DpopProof {
         realm: &RealmId,
         possession: ProofOfPossession,
     ) -> Result<Result<ProofOfPossession, DpopError>, AbortError> {
-        let at = |seconds: u64| Timestamp(seconds.saturating_mul(1000));
-        let valid_from = at(self.iat.saturating_sub(LEEWAY_SECONDS));
-        let valid_until = at(self.iat.saturating_add(LEEWAY_SECONDS));
+        let to_timestamp = |seconds: u64| Timestamp(seconds.saturating_mul(1000));
+        let valid_from = to_timestamp(self.iat.saturating_sub(LEEWAY_SECONDS));
+        let valid_until = to_timestamp(self.iat.saturating_add(LEEWAY_SECONDS));
         if tx.now() < valid_from || tx.now() >= valid_until {
             return Ok(Err(DpopError::OutsideTimeWindow));
         }
         // No client ID contains a space, so this cannot collide with one.
         let signer = format!("key {}", self.key_thumbprint);
-        let predates_restore = restore::restored_at(tx)?.is_some_and(|restored_at| at(self.iat) < restored_at);
+        let predates_restore =
+            restore::restored_at(tx)?.is_some_and(|restored_at| to_timestamp(self.iat) < restored_at);
         if predates_restore || !used_assertion::mark_used(tx, realm, &signer, &self.jti, valid_until)? {
             return Ok(Err(DpopError::Replayed));
         }

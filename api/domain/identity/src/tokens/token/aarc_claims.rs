@@ -47,8 +47,9 @@ impl Affiliation {
 
     /// Formats the groups as entitlements.
     pub(super) fn format_entitlements(&self, groups: &[TokenGroup]) -> Vec<String> {
-        let name = |group: &TokenGroup| format!("{}:group:{}", self.namespace, group.full_name.replace('/', ":"));
-        groups.iter().map(name).collect()
+        let format_entitlement =
+            |group: &TokenGroup| format!("{}:group:{}", self.namespace, group.full_name.replace('/', ":"));
+        groups.iter().map(format_entitlement).collect()
     }
 
     /// Adds the claims that the scopes request.

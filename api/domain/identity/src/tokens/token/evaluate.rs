@@ -255,7 +255,7 @@ fn evaluate_scopes(
         ScopeSource::Grant(scopes) if scopes.is_empty() => Vec::new(),
         ScopeSource::Grant(scopes) => check_requested(held, Some(scopes), path_scopes),
     };
-    let verdict = |scope: &Scope, error: Result<(), ScopeRequestError>| match (error, source) {
+    let decide_scope = |scope: &Scope, error: Result<(), ScopeRequestError>| match (error, source) {
         (Ok(()), _) => evaluate_held(scope),
         (Err(error), ScopeSource::Request(_)) => ScopeVerdict::Rejected(error),
         (Err(_), ScopeSource::Grant(_)) => ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient),
@@ -263,7 +263,7 @@ fn evaluate_scopes(
     checked
         .into_iter()
         .map(|(scope, error)| {
-            let verdict = verdict(&scope, error);
+            let verdict = decide_scope(&scope, error);
             (scope, verdict)
         })
         .collect()

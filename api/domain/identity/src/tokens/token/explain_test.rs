@@ -74,15 +74,15 @@ impl TestRng {
 }
 
 fn random_fixture(rng: &mut TestRng) -> TokenFixture {
-    let held = |rng: &mut TestRng| {
+    let sample_scopes = |rng: &mut TestRng| {
         let mut held = rng.sample(&HELD_SCOPES, 10);
         held.push("openid");
         scope_list(&held.join(" ")).to_string()
     };
-    let fixture = TokenFixture::new(&new_realm("vo"), &held(rng));
+    let fixture = TokenFixture::new(&new_realm("vo"), &sample_scopes(rng));
     fixture.add_user(2, "bob");
     fixture.add_user(3, "carol");
-    fixture.add_client("robot", &held(rng), ClientPatch::default());
+    fixture.add_client("robot", &sample_scopes(rng), ClientPatch::default());
     let authority = user::Authority::Administrator;
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(2), authority, true, &root())).unwrap();
     if rng.below(4) == 0 {
@@ -225,27 +225,29 @@ fn an_explanation_equals_what_is_issued() {
 #[test]
 fn each_scope_has_a_reason() {
     let fixture = TokenFixture::with_default_realm("openid profile email compute.read scim:read storage.read:/");
-    let deny = |selectors, scope: &'static str| {
+    let add_deny_policy = |selectors, scope: &'static str| {
         fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, selectors, Some(&[scope])).unwrap()
     };
-    let by_account = deny(UserSelector::Account(uid(1)), "profile");
-    let by_group = deny(UserSelector::Group(gid(2)), "email");
+    let by_account = add_deny_policy(UserSelector::Account(uid(1)), "profile");
+    let by_group = add_deny_policy(UserSelector::Group(gid(2)), "email");
     let reported = fixture.explain("app", 1, "openid profile email compute.read scim:read storage.read:/a");
     assert_eq!(reported.outcome.as_ref().unwrap().to_string(), "openid compute.read storage.read:/a");
     let because: Vec<_> = reported.scopes.iter().map(|scope| (scope.scope.as_str(), &scope.verdict)).collect();
-    let by = |level, policy, rule| scope_policy::ScopePolicyDecision { level, policy, rule };
-    let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(by(
+    let policy_decision = |level, policy, rule| scope_policy::ScopePolicyDecision { level, policy, rule };
+    let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(policy_decision(
         scope_policy::ScopePolicyLevel::Default,
         scope_policy::PolicyId(1),
         PolicyRule::Permit,
     )));
-    let dropped = |level, policy| ScopeVerdict::Dropped(ScopeDropReason::Policy(by(level, policy, PolicyRule::Deny)));
+    let dropped_by_policy = |level, policy| {
+        ScopeVerdict::Dropped(ScopeDropReason::Policy(policy_decision(level, policy, PolicyRule::Deny)))
+    };
     assert_eq!(
         because,
         [
             ("openid", &ScopeVerdict::Granted(ScopeGrantReason::OpenId)),
-            ("profile", &dropped(scope_policy::ScopePolicyLevel::Account, by_account)),
-            ("email", &dropped(scope_policy::ScopePolicyLevel::Group, by_group)),
+            ("profile", &dropped_by_policy(scope_policy::ScopePolicyLevel::Account, by_account)),
+            ("email", &dropped_by_policy(scope_policy::ScopePolicyLevel::Group, by_group)),
             ("compute.read", &default),
             ("scim:read", &ScopeVerdict::Dropped(ScopeDropReason::MissingRole)),
             ("storage.read:/a", &default),

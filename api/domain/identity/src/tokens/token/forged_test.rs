@@ -146,8 +146,8 @@ fn times_are_whole_numbers() {
 fn repeated_and_null_claims_are_rejected() {
     let fixture = setup();
     let claims = valid_claims(&fixture);
-    let with = |extra: &str| sign_token(HEADER, &format!("{{{extra},{}", &claims[1..]));
-    assert_eq!(verification_error(&fixture, &with(r#""more":1"#)), None);
+    let token_with_claim = |extra: &str| sign_token(HEADER, &format!("{{{extra},{}", &claims[1..]));
+    assert_eq!(verification_error(&fixture, &token_with_claim(r#""more":1"#)), None);
     for extra in [
         r#""sub":"admin""#,
         r#""iss":"https://vo.example.org/""#,
@@ -162,7 +162,7 @@ fn repeated_and_null_claims_are_rejected() {
         r#""aud":[7]"#,
         r#""aud":{"x":1}"#,
     ] {
-        assert!(verification_error(&fixture, &with(extra)).is_some(), "{extra}");
+        assert!(verification_error(&fixture, &token_with_claim(extra)).is_some(), "{extra}");
     }
     let scopeless = claims.replace(r#""scope":"openid""#, r#""scope":null"#);
     assert_ne!(scopeless, claims);
@@ -170,7 +170,7 @@ fn repeated_and_null_claims_are_rejected() {
     for text in [format!("{claims} x"), format!("[{claims}]"), format!("\u{feff}{claims}"), "7".into(), String::new()] {
         assert!(verification_error(&fixture, &sign_token(HEADER, &text)).is_some(), "{text:.20}");
     }
-    let deep = with(&format!(r#""more":{}{}"#, "[".repeat(1_000), "]".repeat(1_000)));
+    let deep = token_with_claim(&format!(r#""more":{}{}"#, "[".repeat(1_000), "]".repeat(1_000)));
     assert_eq!(verification_error(&fixture, &deep), Some(TokenVerificationError::Malformed));
 }
 
@@ -181,8 +181,8 @@ fn an_ecdsa_signature_has_one_form() {
     let token = sign_token(HEADER, &valid_claims(&fixture));
     let (message, signature) = token.rsplit_once('.').unwrap();
     let signature = BASE64_URL_SAFE_NO_PAD.decode(signature).unwrap();
-    let with = |signature: &[u8]| format!("{message}.{}", encode(signature));
-    assert_eq!(verification_error(&fixture, &with(&signature)), None);
+    let token_with_signature = |signature: &[u8]| format!("{message}.{}", encode(signature));
+    assert_eq!(verification_error(&fixture, &token_with_signature(&signature)), None);
 
     let der = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &key_pair()[0].private_key).unwrap();
     let der = der.sign(&SystemRandom::new(), message.as_bytes()).unwrap();
@@ -192,7 +192,7 @@ fn an_ecdsa_signature_has_one_form() {
         [der.as_ref(), &[0; 64], &[0xff; 64], &signature[..63], &[&signature[..], &[0]].concat(), &padded, r, &[]]
     {
         assert_eq!(
-            verification_error(&fixture, &with(bad)),
+            verification_error(&fixture, &token_with_signature(bad)),
             Some(TokenVerificationError::Signature),
             "{} bytes",
             bad.len()
@@ -205,7 +205,7 @@ fn an_ecdsa_signature_has_one_form() {
             break other;
         }
     };
-    assert_eq!(verification_error(&fixture, &with(&high)), Some(TokenVerificationError::Signature));
+    assert_eq!(verification_error(&fixture, &token_with_signature(&high)), Some(TokenVerificationError::Signature));
     for _ in 0..32 {
         assert_eq!(
             verification_error(&fixture, &fixture.issue_token("robot")),

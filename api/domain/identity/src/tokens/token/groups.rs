@@ -70,11 +70,11 @@ mod tests {
     use super::*;
 
     fn groups(text: &[&str]) -> Vec<TokenGroup> {
-        let group = |name: &&str| match name.strip_suffix('?') {
+        let parse_group = |name: &&str| match name.strip_suffix('?') {
             Some(name) => TokenGroup { full_name: name.into(), optional: true },
             None => TokenGroup { full_name: (*name).into(), optional: false },
         };
-        text.iter().map(group).collect()
+        text.iter().map(parse_group).collect()
     }
 
     #[test]

@@ -206,12 +206,12 @@ pub fn verify_id_token(
         },
         // A token that is signed with a client secret has no key ID.
         Err(TokenVerificationError::UnknownKey) => {
-            let secret = |claims: &HintPayload| match ClientId::parse(&claims.aud) {
+            let load_secret = |claims: &HintPayload| match ClientId::parse(&claims.aud) {
                 Ok(id) => client::get(read, &realm.key, &id)?
                     .map_or(Ok(None), |client| load_id_token_secret(read, &realm.row, &client)),
                 Err(_) => Ok::<_, AbortError>(None),
             };
-            (None, verify_with_client_secret(token, issuer, secret)?)
+            (None, verify_with_client_secret(token, issuer, load_secret)?)
         }
         Err(error) => return Ok(Err(error)),
     };

@@ -214,13 +214,13 @@ mod tests {
         let realm = fixture.realm();
         let session = start_session(&fixture, 1);
         let caller = Caller::session(&session, None, "r");
-        let look = |id: Option<&ClientId>| {
+        let preview_for_client = |id: Option<&ClientId>| {
             fixture
                 .store
                 .with_view(|view| preview_tokens(view, &realm, id, None, &session, &caller).map(Result::unwrap))
         };
-        assert!(look(Some(&id("robot"))).is_err());
-        let example = look(None).unwrap();
+        assert!(preview_for_client(Some(&id("robot"))).is_err());
+        let example = preview_for_client(None).unwrap();
         assert_eq!(example.access_token["scope"], json!("openid profile email"));
     }
 }

@@ -66,17 +66,17 @@ mod tests {
     fn record_is_deleted_once_all_tokens_have_expired() {
         let fixture = TestRealm::new();
         let grant = GrantId([7; 16]);
-        let revoked = |fixture: &TestRealm, revision| {
+        let is_grant_revoked = |fixture: &TestRealm, revision| {
             fixture.store.with_view(|view| is_revoked(view, &vo(), grant, revision)).unwrap()
         };
         let before = fixture.store.with_view(|view| Ok(view.revision())).unwrap();
         fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), grant).unwrap());
         let after = fixture.store.with_view(|view| Ok(view.revision())).unwrap();
-        assert!(revoked(&fixture, before));
-        assert!(!revoked(&fixture, after));
+        assert!(is_grant_revoked(&fixture, before));
+        assert!(!is_grant_revoked(&fixture, after));
         fixture.advance_seconds(u64::from(Settings::MAX_ACCESS_TOKEN_SECONDS));
-        assert!(revoked(&fixture, before));
+        assert!(is_grant_revoked(&fixture, before));
         fixture.advance_seconds(SKEW_SECONDS);
-        assert!(!revoked(&fixture, before));
+        assert!(!is_grant_revoked(&fixture, before));
     }
 }

@@ -55,11 +55,11 @@ impl TokenRoles {
     /// Returns the seconds until the first role expires, at least one. A role that the user holds in several ways lasts
     /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
-        let expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
+        let effective_expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
         let expiries = self
             .0
             .chunk_by(|left, right| left.role == right.role)
-            .filter_map(|assignments| assignments.iter().map(expiry).max());
+            .filter_map(|assignments| assignments.iter().map(effective_expiry).max());
         let remaining = Timestamp(expiries.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
         u32::try_from(remaining).unwrap_or(u32::MAX).max(1)
     }
@@ -86,9 +86,9 @@ impl TokenRoles {
             }
         } else if !by_application.is_empty() {
             // In a token for several applications, one application's `admin` must not be mistaken for another's.
-            let name =
+            let format_role =
                 |id: &str, name: &str| if applications.len() == 1 { name.to_owned() } else { format!("{id}/{name}") };
-            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|item| name(id, item)));
+            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|item| format_role(id, item)));
             out.insert(ROLES.to_owned(), names.collect());
             out.insert(ROLES_OF.to_owned(), by_application.into_keys().collect());
         }

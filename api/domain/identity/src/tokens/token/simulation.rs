@@ -43,11 +43,11 @@ fn evaluate_policies(
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
     let policies = ApplicablePolicies::for_user(policies, token_user.facts())?;
     let roles = load_roles(read, realm, token_user, scopes)?;
-    let decision = |scope: &Scope| match evaluate_for_user(&policies, token_user, &roles, scope) {
+    let policy_decision = |scope: &Scope| match evaluate_for_user(&policies, token_user, &roles, scope) {
         ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)) => Some((scope.clone(), decision)),
         _ => None,
     };
-    Ok(scopes.iter().filter_map(decision).collect())
+    Ok(scopes.iter().filter_map(policy_decision).collect())
 }
 
 /// Lists those of `scopes` that a user may have, each with the policy that permits it.
@@ -95,14 +95,14 @@ impl ScopePolicySimulation {
         if !self.draft.applies_to(token_user.facts())? {
             return Ok([Vec::new(), Vec::new()]);
         }
-        let granted_under = |policies| -> Result<Vec<Scope>, AbortError> {
+        let granted_scopes = |policies| -> Result<Vec<Scope>, AbortError> {
             Ok(evaluate_policies(read, realm, &token_user, policies, &self.scopes)?
                 .into_iter()
                 .map(|(scope, _)| scope)
                 .collect())
         };
-        let before = granted_under(&self.draft.before)?;
-        let after = granted_under(&self.draft.after)?;
+        let before = granted_scopes(&self.draft.before)?;
+        let after = granted_scopes(&self.draft.after)?;
         let difference =
             |some: &[Scope], others: &[Scope]| some.iter().filter(|item| !others.contains(item)).cloned().collect();
         Ok([difference(&after, &before), difference(&before, &after)])

@@ -34,13 +34,14 @@ fn verification_error(fixture: &TestRealm, token: &str) -> TokenVerificationErro
 fn only_requested_and_held_scopes_are_issued() {
     let fixture = setup();
     let robot = fixture.login("robot").unwrap();
-    let scope = |requested| fixture.prepare_token(&robot, requested, &[], None).map(|token| token.scopes.to_string());
-    assert_eq!(scope(None).unwrap(), "openid storage.read:/ wlcg.groups");
-    assert_eq!(scope(Some("storage.read:/a iam:admin.read")).unwrap(), "storage.read:/a iam:admin.read");
+    let request_scopes =
+        |requested| fixture.prepare_token(&robot, requested, &[], None).map(|token| token.scopes.to_string());
+    assert_eq!(request_scopes(None).unwrap(), "openid storage.read:/ wlcg.groups");
+    assert_eq!(request_scopes(Some("storage.read:/a iam:admin.read")).unwrap(), "storage.read:/a iam:admin.read");
     for requested in
         ["email", "storage.modify:/", "storage.read:/../a", "storage.read", "iam:admin.write", "wlcg.groups:x"]
     {
-        assert!(matches!(scope(Some(requested)), Err(IssueTokenError::Scope(_))), "{requested}");
+        assert!(matches!(request_scopes(Some(requested)), Err(IssueTokenError::Scope(_))), "{requested}");
     }
 }
 
@@ -66,9 +67,10 @@ fn public_client_gets_no_token_for_itself() {
 #[test]
 fn expires_in_only_shortens_and_the_realm_bounds_it() {
     let fixture = TestRealm::new();
-    let validity = |seconds| ClientPatch { access_token_validity_seconds: Some(seconds), ..ClientPatch::default() };
+    let validity_patch =
+        |seconds| ClientPatch { access_token_validity_seconds: Some(seconds), ..ClientPatch::default() };
     fixture.add_client("plain", "openid", ClientPatch::default());
-    fixture.add_client("long", "openid", validity(7_200));
+    fixture.add_client("long", "openid", validity_patch(7_200));
     for (client, requested, lives) in
         [("plain", None, 3_600), ("plain", Some(60), 60), ("plain", Some(9_999), 3_600), ("long", None, 7_200)]
     {
@@ -84,9 +86,9 @@ fn client_can_get_rfc_9068_access_tokens() {
     let fixture = TestRealm::new();
     let patch = ClientPatch { rfc9068_access_tokens: Some(true), ..ClientPatch::default() };
     fixture.add_client("new", "openid", patch);
-    let header = |token: &str| BASE64_URL_SAFE_NO_PAD.decode(token.split('.').next().unwrap()).unwrap();
+    let decode_header = |token: &str| BASE64_URL_SAFE_NO_PAD.decode(token.split('.').next().unwrap()).unwrap();
     let token = fixture.issue_token("new");
-    assert_eq!(String::from_utf8(header(&token)).unwrap(), r#"{"kid":"es1","alg":"ES256","typ":"at+jwt"}"#);
+    assert_eq!(String::from_utf8(decode_header(&token)).unwrap(), r#"{"kid":"es1","alg":"ES256","typ":"at+jwt"}"#);
     assert_eq!(
         claims(&fixture.prepare_token(&fixture.login("new").unwrap(), None, &[], None).unwrap())["aud"],
         "https://vo.example.org/"
@@ -137,11 +139,11 @@ fn scopes_removed_from_a_client_are_removed_from_its_tokens() {
     let patch = ClientPatch { scope: Some("openid".into()), ..ClientPatch::default() };
     fixture.transact(|tx| client::update(tx, &realm, &id("robot"), &patch, &root())).unwrap();
     assert_eq!(fixture.introspect("storage", &token)["scope"], "openid");
-    let allowed = |view: &raft_store_core::View<'_>| {
+    let read_scopes = |view: &raft_store_core::View<'_>| {
         let token = verify(view, &realm, &fixture.keys, &token)?.unwrap();
         effective_scopes(view, &realm, &check_active(view, &vo(), &token)?.unwrap(), &token)
     };
-    assert_eq!(fixture.store.with_view(allowed).unwrap().to_string(), "openid");
+    assert_eq!(fixture.store.with_view(read_scopes).unwrap().to_string(), "openid");
 }
 
 #[test]
@@ -160,11 +162,11 @@ fn introspection_can_be_limited_to_the_callers_audience() {
     let own_audience_only = ClientPatch { introspect_own_audience_only: Some(true), ..introspecting_client() };
     fixture.add_client("narrow", "openid", own_audience_only);
     let robot = fixture.login("robot").unwrap();
-    let token = |aud: &[&str]| fixture.sign(&fixture.prepare_token(&robot, None, aud, None).unwrap());
-    assert_eq!(fixture.introspect("narrow", &token(&["narrow"]))["active"], true);
-    assert_eq!(fixture.introspect("narrow", &token(&["other"])), json!({"active": false}));
-    assert_eq!(fixture.introspect("narrow", &token(&[])), json!({"active": false}));
-    assert_eq!(fixture.introspect("storage", &token(&["other"]))["active"], true);
+    let token_for_audience = |aud: &[&str]| fixture.sign(&fixture.prepare_token(&robot, None, aud, None).unwrap());
+    assert_eq!(fixture.introspect("narrow", &token_for_audience(&["narrow"]))["active"], true);
+    assert_eq!(fixture.introspect("narrow", &token_for_audience(&["other"])), json!({"active": false}));
+    assert_eq!(fixture.introspect("narrow", &token_for_audience(&[])), json!({"active": false}));
+    assert_eq!(fixture.introspect("storage", &token_for_audience(&["other"]))["active"], true);
 }
 
 #[test]
@@ -190,7 +192,7 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
     assert_eq!(fixture.revision(), before, "revoking twice writes once");
 
     let tables = crate::tables();
-    let swept = |fixture: &TestRealm| {
+    let count_swept = |fixture: &TestRealm| {
         let now = fixture.store.with_view(|view| Ok(view.now())).unwrap();
         let snapshot = fixture.store.kv().snapshot();
         let attempt = raft_store_core::AttemptId([0; 16]);
@@ -199,9 +201,9 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
             .map(|entry| entry.mutations.len())
     };
     fixture.advance_seconds(3_600 + revoked_token::SKEW_SECONDS - 1);
-    assert_eq!(swept(&fixture), None);
+    assert_eq!(count_swept(&fixture), None);
     fixture.advance_seconds(1);
-    assert_eq!(swept(&fixture), Some(1));
+    assert_eq!(count_swept(&fixture), Some(1));
 }
 
 #[test]
@@ -235,7 +237,7 @@ fn token_issued_from_a_state_before_reactivation_is_inactive() {
     fixture.transact(|tx| client::set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
     let enabled = fixture.revision();
     let prepared = fixture.prepare_token(&robot, None, &[], None).unwrap();
-    let at = |revision: u64| {
+    let token_at_revision = |revision: u64| {
         let jti = Jti { revision: raft_store_core::Revision(revision), ..prepared.jti };
         let mut claims = claims(&prepared);
         claims["jti"] = jti.to_string().into();
@@ -243,8 +245,11 @@ fn token_issued_from_a_state_before_reactivation_is_inactive() {
             fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
-    assert!(!fixture.is_active(&at(enabled.0 - 1)));
-    assert!(fixture.is_active(&at(enabled.0)), "tokens issued after the client is enabled again are active");
+    assert!(!fixture.is_active(&token_at_revision(enabled.0 - 1)));
+    assert!(
+        fixture.is_active(&token_at_revision(enabled.0)),
+        "tokens issued after the client is enabled again are active"
+    );
 }
 
 #[test]
@@ -338,26 +343,26 @@ fn signed_claims_of_the_wrong_type_are_rejected() {
         let token = signer.sign_jwt(format!("{before}\"{claim}\":{number}{after}").as_bytes()).unwrap();
         assert!(!fixture.is_active(&token), "{claim} = {number}");
     }
-    let with = |claim: &str, value: Value| {
+    let token_with_claim = |claim: &str, value: Value| {
         let mut changed = claims(&prepared);
         changed[claim] = value;
         sign(&changed)
     };
     assert_eq!(
-        verification_error(&fixture, &with("iss", json!("https://vo.example.org"))),
+        verification_error(&fixture, &token_with_claim("iss", json!("https://vo.example.org"))),
         TokenVerificationError::Issuer
     );
     assert_eq!(
-        verification_error(&fixture, &with("iss", json!(["https://vo.example.org/"]))),
+        verification_error(&fixture, &token_with_claim("iss", json!(["https://vo.example.org/"]))),
         TokenVerificationError::Malformed
     );
     assert_eq!(
-        verification_error(&fixture, &with("jti", json!("7a2c6ff6-7d54-4a4b-9b1f-0e1c9b1a2d3e"))),
+        verification_error(&fixture, &token_with_claim("jti", json!("7a2c6ff6-7d54-4a4b-9b1f-0e1c9b1a2d3e"))),
         TokenVerificationError::Jti
     );
-    assert!(!fixture.is_active(&with("nbf", json!(1_700_000_001))));
-    assert!(!fixture.is_active(&with("nbf", json!("0"))));
-    assert!(!fixture.is_active(&with("client_id", json!("stranger"))));
+    assert!(!fixture.is_active(&token_with_claim("nbf", json!(1_700_000_001))));
+    assert!(!fixture.is_active(&token_with_claim("nbf", json!("0"))));
+    assert!(!fixture.is_active(&token_with_claim("client_id", json!("stranger"))));
 }
 
 #[test]

@@ -123,35 +123,36 @@ fn blocking_a_user_invalidates_their_tokens_immediately() {
     let suspend: Action = |fixture| {
         fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
     };
-    let restored: Action = |fixture| {
+    let suspend_and_resume: Action = |fixture| {
         fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), false, &root())).unwrap();
         fixture.transact(|tx| user::set_status(tx, &vo(), uid(1), true, &root())).unwrap();
     };
-    let end: Action = |fixture| {
+    let expire_user: Action = |fixture| {
         fixture.transact(|tx| user::set_end_time(tx, &vo(), uid(1), Some(START.0), &root())).unwrap();
     };
     let delete: Action = |fixture| {
         fixture.transact(|tx| user::delete(tx, &vo(), uid(1), &root())).unwrap();
     };
-    let gone: Action = |fixture| {
+    let delete_user: Action = |fixture| {
         fixture.commit(|tx| {
             tx.delete::<Users>(&(vo(), uid(1))).unwrap();
         });
     };
-    let other_password: Action = |fixture| fixture.commit(|tx| tx.touch::<UserNotBefore>(&(vo(), uid(1))));
-    let unapproved: Action = |fixture| fixture.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), uid(1), id("app"))));
-    let grant_ended: Action = |fixture| fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), GrantId([9; 16])).unwrap());
-    let disabled: Action = |fixture| fixture.disable_client("app");
+    let change_password: Action = |fixture| fixture.commit(|tx| tx.touch::<UserNotBefore>(&(vo(), uid(1))));
+    let revoke_consent: Action =
+        |fixture| fixture.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), uid(1), id("app"))));
+    let revoke_grant: Action = |fixture| fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), GrantId([9; 16])).unwrap());
+    let disable_app: Action = |fixture| fixture.disable_client("app");
     for (description, act) in [
         ("suspended", suspend),
-        ("suspended and restored", restored),
-        ("ended", end),
+        ("suspended and restored", suspend_and_resume),
+        ("ended", expire_user),
         ("deleted", delete),
-        ("gone", gone),
-        ("another password", other_password),
-        ("approval removed", unapproved),
-        ("grant ended", grant_ended),
-        ("client disabled", disabled),
+        ("gone", delete_user),
+        ("another password", change_password),
+        ("approval removed", revoke_consent),
+        ("grant ended", revoke_grant),
+        ("client disabled", disable_app),
     ] {
         let fixture = TokenFixture::with_default_realm(ALL);
         fixture.add_user(2, "bob");
@@ -270,19 +271,19 @@ fn privileged_scopes_last_only_while_the_user_is_an_administrator() {
     fixture.add_user(2, "root");
     let requested = "openid scim:read iam:admin.read";
     assert_eq!(fixture.permit(requested).scopes().to_string(), "openid");
-    let role = |user, on| {
+    let set_administrator = |user, on| {
         let authority = user::Authority::Administrator;
         fixture.transact(|tx| user::set_authority(tx, &vo(), uid(user), authority, on, &root())).unwrap();
     };
-    role(1, true);
-    role(2, true);
+    set_administrator(1, true);
+    set_administrator(2, true);
     assert_eq!(fixture.permit(requested).scopes().to_string(), requested);
     assert_eq!(
         fixture.explain("app", 1, "").outcome.unwrap().to_string(),
         ALL.replace(" scim:read iam:admin.read", "")
     );
     let text = fixture.issue_access_token(requested);
-    let present = |fixture: &TokenFixture| {
+    let current_scopes = |fixture: &TokenFixture| {
         let realm = fixture.realm();
         let present = fixture.store.with_view(|view| {
             let token = verify(view, &realm, &fixture.keys, &text)?.unwrap();
@@ -291,9 +292,9 @@ fn privileged_scopes_last_only_while_the_user_is_an_administrator() {
         });
         present.unwrap().map(|scopes| scopes.to_string())
     };
-    assert_eq!(present(&fixture).as_deref(), Some(requested));
-    role(1, false);
-    assert!(matches!(present(&fixture).as_deref(), None | Some("openid")));
+    assert_eq!(current_scopes(&fixture).as_deref(), Some(requested));
+    set_administrator(1, false);
+    assert!(matches!(current_scopes(&fixture).as_deref(), None | Some("openid")));
 }
 
 #[test]
@@ -371,21 +372,21 @@ fn id_token_and_access_token_are_not_interchangeable() {
         let id_token = fixture.issue_id_token(&permit, Some("n"), true);
         let access = fixture.issue_access_token("openid profile");
         let realm = fixture.realm();
-        let as_access =
+        let access_token_error =
             |text: &str| fixture.store.with_view(|view| verify(view, &realm, &fixture.keys, text)).unwrap().err();
-        let as_hint =
+        let verify_as_hint =
             |text: &str| fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, text)).unwrap();
-        assert_eq!(as_access(&id_token), Some(TokenVerificationError::Malformed));
+        assert_eq!(access_token_error(&id_token), Some(TokenVerificationError::Malformed));
         assert_eq!(fixture.introspect("storage", &id_token), json!({"active": false}));
-        assert_eq!(as_hint(&access), Err(TokenVerificationError::Malformed));
+        assert_eq!(verify_as_hint(&access), Err(TokenVerificationError::Malformed));
         fixture.add_client("robot", "openid", ClientPatch::default());
-        assert_eq!(as_hint(&fixture.issue_token("robot")), Err(TokenVerificationError::Malformed));
-        let hint = as_hint(&id_token).unwrap();
+        assert_eq!(verify_as_hint(&fixture.issue_token("robot")), Err(TokenVerificationError::Malformed));
+        let hint = verify_as_hint(&id_token).unwrap();
         assert_eq!((hint.user, &hint.client), (uid(1), &id("app")));
         fixture.advance_seconds(100_000);
-        assert_eq!(as_hint(&id_token).unwrap(), hint, "an expired ID token is a valid hint");
+        assert_eq!(verify_as_hint(&id_token).unwrap(), hint, "an expired ID token is a valid hint");
         let (head, _) = id_token.rsplit_once('.').unwrap();
-        assert!(as_hint(&format!("{head}.{}", access.rsplit('.').next().unwrap())).is_err());
+        assert!(verify_as_hint(&format!("{head}.{}", access.rsplit('.').next().unwrap())).is_err());
     }
 }
 
@@ -494,15 +495,15 @@ fn wlcg_token_includes_requested_attributes() {
 fn assurance_is_released_by_scope() {
     let settings = Settings { include_authn_info: true, ..Settings::default() };
     let fixture = TokenFixture::new(&realm_with(settings), "openid profile eduperson_assurance");
-    let released = |scopes: &str| fixture.claims(&fixture.permit(scopes))["eduperson_assurance"].clone();
-    assert_eq!(released("openid eduperson_assurance"), json!(["https://refeds.org/assurance/IAP/medium"]));
-    assert_eq!(released("openid profile"), Value::Null);
+    let assurance_claim = |scopes: &str| fixture.claims(&fixture.permit(scopes))["eduperson_assurance"].clone();
+    assert_eq!(assurance_claim("openid eduperson_assurance"), json!(["https://refeds.org/assurance/IAP/medium"]));
+    assert_eq!(assurance_claim("openid profile"), Value::Null);
 }
 
 /// Groups that the user has left are no longer reported for an older token, in each profile's own claim.
 #[test]
 fn each_profile_has_its_own_groups_claim() {
-    let for_profile = |profile: JwtProfile, scopes: &str| {
+    let claims_for_profile = |profile: JwtProfile, scopes: &str| {
         let fixture =
             TokenFixture::new(&realm_with(Settings { default_profile: profile, ..Settings::default() }), scopes);
         let token = fixture.issue_access_token(scopes);
@@ -510,12 +511,12 @@ fn each_profile_has_its_own_groups_claim() {
         fixture.leave(1, 2);
         (released, [fixture.introspect("storage", &token), fixture.userinfo(&token).unwrap()])
     };
-    let (before, after) = for_profile(JwtProfile::Kc, "openid");
+    let (before, after) = claims_for_profile(JwtProfile::Kc, "openid");
     for (before, after) in before.iter().zip(&after) {
         assert_eq!(before["roles"], json!(["cms", "cms/ALARM", "cms/uscms"]));
         assert_eq!(after["roles"], json!(["cms", "cms/ALARM"]));
     }
-    let (before, after) = for_profile(JwtProfile::Aarc, "openid entitlements");
+    let (before, after) = claims_for_profile(JwtProfile::Aarc, "openid entitlements");
     for (before, after) in before.iter().zip(&after) {
         assert_eq!(before["entitlements"].as_array().unwrap().len(), 3, "{before}");
         let left = ["urn:geant:vo.example.org:group:cms", "urn:geant:vo.example.org:group:cms:ALARM"];

@@ -14,12 +14,12 @@ const ALL: &str = "openid profile email phone";
 /// Creates a fixture in which Alice has a value for every claim.
 fn setup() -> TokenFixture {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let web = |path: &str| Some(format!("https://alice.example/{path}"));
+    let site_url = |path: &str| Some(format!("https://alice.example/{path}"));
     let photo = Photo { value: "https://alice.example/a.png".into(), ..Photo::default() };
     let patch = UserPatch {
         nick_name: Some("Al".into()),
-        profile_url: web("about"),
-        website: web(""),
+        profile_url: site_url("about"),
+        website: site_url(""),
         gender: Some("female".into()),
         birthdate: Some("0000-05-04".into()),
         timezone: Some("Europe/Rome".into()),

@@ -150,10 +150,10 @@ impl AccessBlocker {
                 aup.is_some_and(|aup| aup.is_blocked(&user.row, read.now()))
             }
             Self::ProfileIncomplete => {
-                let lacks = |realm: &Realm| !realm.profile_fields().missing(&user.row).is_empty();
+                let lacks_profile_fields = |realm: &Realm| !realm.profile_fields().missing(&user.row).is_empty();
                 let is_incomplete = match realm {
-                    Some(realm) => lacks(realm),
-                    None => realm::get(read, &user.key.0)?.is_some_and(|realm| lacks(&realm.row)),
+                    Some(realm) => lacks_profile_fields(realm),
+                    None => realm::get(read, &user.key.0)?.is_some_and(|realm| lacks_profile_fields(&realm.row)),
                 };
                 is_incomplete && !user.row.service_account
             }

@@ -92,8 +92,9 @@ fn revoking_a_permanent_role_also_revokes_a_temporary_one() {
         grant_role(&scene, role, RoleHolder::User(BEN), soon).unwrap();
     }
     assert_eq!(count_grants(&scene), 2);
-    let authority = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, false, &root());
-    scene.transact(authority).unwrap();
+    let revoke_administrator =
+        |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, false, &root());
+    scene.transact(revoke_administrator).unwrap();
     scene.transact(|tx| group::remove_manager(tx, &vo(), TEAM, BEN, &root())).unwrap();
     assert_eq!(count_grants(&scene), 0);
 }

@@ -100,14 +100,14 @@ fn entering_another_users_address_does_not_reveal_its_emails() {
             NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
         fixture.transact(|tx| outbox::enqueue(tx, Some(&vo()), &new, [random; 10])).unwrap();
     }
-    let audit_events = || {
+    let count_messages = || {
         let records = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &root())).unwrap().unwrap();
         records["messages"].as_array().map_or(0, Vec::len)
     };
-    assert_eq!(audit_events(), 1);
+    assert_eq!(count_messages(), 1);
     let anothers = Email { value: "carl@example.org".into(), ..Email::default() };
     let patch = UserPatch { emails: Some(vec![anothers]), ..UserPatch::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, Provenance::SelfService, &root())).unwrap();
-    assert_eq!(audit_events(), 0);
+    assert_eq!(count_messages(), 0);
 }

@@ -135,11 +135,18 @@ mod tests {
         assert!(create_group(&fixture, GROUP).is_err(), "the deleted group's ID cannot be reused yet");
 
         // The leader runs one step and fails. The next leader finds the rest in the replicated state and continues.
-        let pending = || fixture.store.with_view(|view| list_being_removed(view, 10)).unwrap();
-        let step = || fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap();
-        assert_eq!((pending(), step()), (vec![(vo(), GROUP)], PurgeProgress::More));
-        assert_eq!((pending(), step(), step()), (vec![(vo(), GROUP)], PurgeProgress::More, PurgeProgress::Done));
-        assert_eq!((pending(), step()), (Vec::new(), PurgeProgress::Done), "a further step has no effect");
+        let pending_groups = || fixture.store.with_view(|view| list_being_removed(view, 10)).unwrap();
+        let run_purge_step = || fixture.store.run(|tx| purge_step(tx, &vo(), GROUP)).unwrap();
+        assert_eq!((pending_groups(), run_purge_step()), (vec![(vo(), GROUP)], PurgeProgress::More));
+        assert_eq!(
+            (pending_groups(), run_purge_step(), run_purge_step()),
+            (vec![(vo(), GROUP)], PurgeProgress::More, PurgeProgress::Done)
+        );
+        assert_eq!(
+            (pending_groups(), run_purge_step()),
+            (Vec::new(), PurgeProgress::Done),
+            "a further step has no effect"
+        );
         assert!(users.iter().all(|id| load_memberships(*id).unwrap().1.is_empty()));
     }
 }

@@ -305,8 +305,13 @@ fn membership_for_period(
     now: Timestamp,
     provenance: Provenance,
 ) -> Membership {
-    let fresh = || Membership { created_ms: now.0, provenance: provenance.to_stored(), ..Membership::default() };
-    Membership { starts_ms: period.starts_ms, ends_ms: period.ends_ms, ..existing.cloned().unwrap_or_else(fresh) }
+    let new_membership =
+        || Membership { created_ms: now.0, provenance: provenance.to_stored(), ..Membership::default() };
+    Membership {
+        starts_ms: period.starts_ms,
+        ends_ms: period.ends_ms,
+        ..existing.cloned().unwrap_or_else(new_membership)
+    }
 }
 
 /// Writes a membership, or deletes it if it would never be in effect.

@@ -90,15 +90,15 @@ fn groups_are_found_by_their_full_names() {
     for name in ["", "/", "/a", "a/", "a//b", "b", "a/b/c/d", &"a/".repeat(100)] {
         assert_eq!(find_by_name(&world, name), None, "{name}");
     }
-    let full = |n| world.store.with_view(|view| full_name(view, &vo(), gid(n))).unwrap();
-    assert_eq!(full(3).as_deref(), Some("a/b/c"));
-    assert_eq!(full(9), None);
-    let below = |parent| {
+    let get_full_name = |n| world.store.with_view(|view| full_name(view, &vo(), gid(n))).unwrap();
+    assert_eq!(get_full_name(3).as_deref(), Some("a/b/c"));
+    assert_eq!(get_full_name(9), None);
+    let subgroup_names = |parent| {
         let groups = world.store.with_view(|view| list_subgroups(view, &vo(), parent)).unwrap();
         groups.into_iter().map(|group| group.row.name).collect::<Vec<_>>()
     };
-    assert_eq!(below(None), ["a", "e"]);
-    assert_eq!(below(Some(gid(1))), ["b", "d"]);
+    assert_eq!(subgroup_names(None), ["a", "e"]);
+    assert_eq!(subgroup_names(Some(gid(1))), ["b", "d"]);
 }
 
 #[test]
@@ -119,10 +119,11 @@ fn siblings_have_different_names() {
 #[test]
 fn only_one_of_two_concurrent_creations_with_the_same_name_succeeds() {
     let world = fixture();
-    let new = |n, name: &str| NewGroup { id: gid(n), name: name.into(), parent: Some(gid(1)), ..NewGroup::default() };
-    let first = new(8, "x");
-    let same_name = new(9, "X");
-    let other_name = new(9, "y");
+    let new_subgroup =
+        |n, name: &str| NewGroup { id: gid(n), name: name.into(), parent: Some(gid(1)), ..NewGroup::default() };
+    let first = new_subgroup(8, "x");
+    let same_name = new_subgroup(9, "X");
+    let other_name = new_subgroup(9, "y");
     assert!(world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &same_name, &root())));
     assert!(!world.has_conflict(|tx| create(tx, &vo(), &first, &root()), |tx| create(tx, &vo(), &other_name, &root())));
 }
@@ -203,11 +204,11 @@ fn changes_carry_a_revision_and_are_audited() {
         labels: Some(vec![Label { name: "wlcg.optional-group".into(), ..Label::default() }]),
         ..GroupPatch::default()
     };
-    let at = |revision| world.transact(|tx| update(tx, &vo(), gid(1), &patch, Some(revision), &root()));
-    let changed = at(stored.revision).unwrap();
+    let update_at_revision = |revision| world.transact(|tx| update(tx, &vo(), gid(1), &patch, Some(revision), &root()));
+    let changed = update_at_revision(stored.revision).unwrap();
     assert_eq!(changed.revision, Revision::UNCOMMITTED);
     assert!(changed.row.is_optional());
-    assert_eq!(at(stored.revision), Err(UpdateGroupError::RevisionMismatch));
+    assert_eq!(update_at_revision(stored.revision), Err(UpdateGroupError::RevisionMismatch));
     let before = world.revision();
     patch_group(&world, 1, &patch).unwrap();
     assert_eq!(world.revision(), before, "an update without changes writes nothing");
@@ -345,17 +346,18 @@ fn users_can_join_one_group_concurrently() {
 fn memberships_per_user_are_limited() {
     let fixture = TestRealm::new();
     create_user(&fixture, 1);
-    let id = |n: usize| {
+    let group_id = |n: usize| {
         let mut id = [7; 16];
         id[..2].copy_from_slice(&u16::try_from(n).unwrap().to_be_bytes());
         GroupId(id)
     };
     create_group(&fixture, 1, "top", None).unwrap();
     for n in 0..MAX_MEMBERSHIPS {
-        let new = NewGroup { id: id(n), name: format!("g{n}"), parent: Some(gid(1)), ..NewGroup::default() };
+        let new = NewGroup { id: group_id(n), name: format!("g{n}"), parent: Some(gid(1)), ..NewGroup::default() };
         fixture.transact(|tx| create(tx, &vo(), &new, &root())).unwrap();
     }
-    let add = |n| fixture.transact(|tx| add_member(tx, &vo(), uid(1), id(n), None, Provenance::Administrator, &root()));
+    let add =
+        |n| fixture.transact(|tx| add_member(tx, &vo(), uid(1), group_id(n), None, Provenance::Administrator, &root()));
     for n in 0..MAX_MEMBERSHIPS - 1 {
         add(n).unwrap();
     }
@@ -374,15 +376,15 @@ fn member_pages_skip_users_being_deleted() {
         join(&world, n, 2, (n == 6).then_some(MembershipPeriod { starts_ms: START.0 + 5_000, ends_ms: 0 })).unwrap();
     }
     world.transact(|tx| user::delete(tx, &vo(), uid(2), &root())).unwrap();
-    let page = |group, after, limit| -> Vec<u8> {
+    let list_page = |group, after, limit| -> Vec<u8> {
         let members = world.store.with_view(|view| list_members(view, &vo(), gid(group), after, limit)).unwrap();
         members.into_iter().map(|member| member.key.1.0[0]).collect()
     };
-    assert_eq!(page(2, None, 3), [1, 3, 4]);
-    assert_eq!(page(2, Some(uid(4)), 3), [5, 6]);
-    assert!(page(2, Some(uid(6)), 3).is_empty());
-    assert!(page(4, None, 3).is_empty());
-    assert_eq!(page(1, Some(uid(2)), 1), [3]);
+    assert_eq!(list_page(2, None, 3), [1, 3, 4]);
+    assert_eq!(list_page(2, Some(uid(4)), 3), [5, 6]);
+    assert!(list_page(2, Some(uid(6)), 3).is_empty());
+    assert!(list_page(4, None, 3).is_empty());
+    assert_eq!(list_page(1, Some(uid(2)), 1), [3]);
 }
 
 #[test]

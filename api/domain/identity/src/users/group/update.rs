@@ -105,9 +105,9 @@ pub fn update(
     if row.name != stored.row.name {
         access::authorize_group_rename(tx, realm, caller, id)?;
     }
-    let characters = |row: &Group| row.name.chars().count();
-    if characters(&row) > characters(&stored.row) {
-        let longer_by = characters(&row) - characters(&stored.row);
+    let name_length = |row: &Group| row.name.chars().count();
+    if name_length(&row) > name_length(&stored.row) {
+        let longer_by = name_length(&row) - name_length(&stored.row);
         if let Err(error) = check_subtree_fits(tx, realm, id, longer_by)? {
             return reject(error);
         }
@@ -131,12 +131,12 @@ impl GroupPatch {
     /// tokens expose.
     fn required_permission(&self, id: GroupId, group: Option<&StoredRecord<Groups>>) -> Permission {
         let Some(StoredRecord { row, .. }) = group else { return Permission::ManageGroup(id) };
-        let differs = |new: &Option<String>, old: &String| new.as_ref().is_some_and(|new| new != old);
+        let is_changed = |new: &Option<String>, old: &String| new.as_ref().is_some_and(|new| new != old);
         let labels = self.labels.as_ref().is_some_and(|labels| *labels != row.labels);
         let attributes = self.attributes.as_ref().is_some_and(|attributes| *attributes != row.attributes);
         if labels || attributes {
             Permission::Administer
-        } else if differs(&self.name, &row.name) || differs(&self.external_id, &row.external_id) {
+        } else if is_changed(&self.name, &row.name) || is_changed(&self.external_id, &row.external_id) {
             Permission::Provision
         } else {
             Permission::ManageGroup(id)
@@ -205,12 +205,12 @@ fn audit_changes(old: &Group, new: &Group) -> Value {
         changes.insert("externalId".to_owned(), json!(new.external_id));
     }
     if old.attributes != new.attributes {
-        let name = |attribute: &Attribute| attribute.name.clone();
-        changes.insert("attributes".to_owned(), new.attributes.iter().map(name).collect());
+        let attribute_name = |attribute: &Attribute| attribute.name.clone();
+        changes.insert("attributes".to_owned(), new.attributes.iter().map(attribute_name).collect());
     }
     if old.labels != new.labels {
-        let label = |label: &Label| json!({ "prefix": label.prefix, "name": label.name, "value": label.value });
-        changes.insert("labels".to_owned(), new.labels.iter().map(label).collect());
+        let label_to_json = |label: &Label| json!({ "prefix": label.prefix, "name": label.name, "value": label.value });
+        changes.insert("labels".to_owned(), new.labels.iter().map(label_to_json).collect());
     }
     Value::Object(changes)
 }

@@ -61,9 +61,9 @@ impl CertificateIdentity {
         if !rest.is_empty() {
             return Err(CertificateError::NotPem);
         }
-        let name = |name| DistinguishedName::from_x509(name).map_err(|_| CertificateError::InvalidName);
-        let subject = name(certificate.subject())?;
-        let issuer = name(certificate.issuer())?;
+        let parse_name = |name| DistinguishedName::from_x509(name).map_err(|_| CertificateError::InvalidName);
+        let subject = parse_name(certificate.subject())?;
+        let issuer = parse_name(certificate.issuer())?;
         Ok(Self { subject, issuer, pem: String::new() })
     }
 
@@ -92,8 +92,8 @@ impl CertificateIdentity {
     /// # Errors
     /// Returns [`CertificateError::InvalidName`] if either name is invalid.
     pub fn from_names(subject: &str, issuer: &str) -> Result<Self, CertificateError> {
-        let name = |text| DistinguishedName::parse_lenient(text).map_err(|_| CertificateError::InvalidName);
-        Ok(Self { subject: name(subject)?, issuer: name(issuer)?, pem: String::new() })
+        let parse_name = |text| DistinguishedName::parse_lenient(text).map_err(|_| CertificateError::InvalidName);
+        Ok(Self { subject: parse_name(subject)?, issuer: parse_name(issuer)?, pem: String::new() })
     }
 
     /// Returns a copy with both names normalised by [`DistinguishedName::normalised`].
@@ -105,11 +105,11 @@ impl CertificateIdentity {
     /// Returns whether a stored certificate has these names.
     #[must_use]
     pub fn matches(&self, existing: &Certificate) -> bool {
-        let same = |name: &DistinguishedName, existing: &str| {
+        let is_same_name = |name: &DistinguishedName, existing: &str| {
             name.as_str() == existing
                 || DistinguishedName::parse(existing).is_ok_and(|existing| existing.normalised() == name.normalised())
         };
-        same(&self.subject, &existing.subject) && same(&self.issuer, &existing.issuer)
+        is_same_name(&self.subject, &existing.subject) && is_same_name(&self.issuer, &existing.issuer)
     }
 
     /// Returns the same index key as [`Certificate::identity_key`].

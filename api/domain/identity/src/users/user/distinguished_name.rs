@@ -218,8 +218,8 @@ fn canonical_keyword(key: &str) -> Result<String, InvalidDnError> {
     if EMAIL_KEYWORDS.contains(&id) {
         return Ok(EMAIL.to_owned());
     }
-    let number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
-    let numbers = id.split('.').all(|part| number(part) && (part == "0" || !part.starts_with('0')));
+    let is_number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
+    let numbers = id.split('.').all(|part| is_number(part) && (part == "0" || !part.starts_with('0')));
     if numbers && id.contains('.') { Ok(id.to_owned()) } else { Err(InvalidDnError) }
 }
 
@@ -386,15 +386,15 @@ mod tests {
 
     #[test]
     fn asn1_string_type_does_not_matter() {
-        let normal = |text: &str| DistinguishedName::parse(text).unwrap().normalised().0;
+        let normalise = |text: &str| DistinguishedName::parse(text).unwrap().normalised().0;
         // A postal code as PrintableString and as UTF8String, and an email address, which is always an IA5String.
-        assert_eq!(normal("CN=M,2.5.4.17=#13053130313135"), "CN=M,2.5.4.17=#0c053130313135");
-        assert_eq!(normal("CN=M,2.5.4.17=#0c053130313135"), "CN=M,2.5.4.17=#0c053130313135");
-        assert_eq!(normal("emailAddress=a@b"), "1.2.840.113549.1.9.1=#1603614062");
-        assert_eq!(normal("CN=M,2.5.4.5=#0c0137"), "CN=M,2.5.4.5=#130137");
+        assert_eq!(normalise("CN=M,2.5.4.17=#13053130313135"), "CN=M,2.5.4.17=#0c053130313135");
+        assert_eq!(normalise("CN=M,2.5.4.17=#0c053130313135"), "CN=M,2.5.4.17=#0c053130313135");
+        assert_eq!(normalise("emailAddress=a@b"), "1.2.840.113549.1.9.1=#1603614062");
+        assert_eq!(normalise("CN=M,2.5.4.5=#0c0137"), "CN=M,2.5.4.5=#130137");
         // Backslashes in a value are preserved, and so are values that are not strings.
-        assert_eq!(normal(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
-        assert_eq!(normal(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
+        assert_eq!(normalise(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
+        assert_eq!(normalise(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
     }
 
     #[test]

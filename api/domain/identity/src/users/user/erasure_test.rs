@@ -125,16 +125,16 @@ fn deletion_leaves_only_what_the_tables_declare() {
     create_user(&fixture, &new_user(0xa1, "s3cret-anna", &["s3cret-anna@example.org"])).unwrap();
     create_user(&fixture, &new_user(0xb2, "ben", &[])).unwrap();
     fixture.commit(|tx| put_all_user_records(tx, anna, ben));
-    let user_id = |predicate: fn(&PersonalData) -> bool| -> BTreeSet<TableId> {
+    let tables_matching = |predicate: fn(&PersonalData) -> bool| -> BTreeSet<TableId> {
         PERSONAL_DATA.iter().filter(|(_, kind)| predicate(kind)).map(|(table, _)| *table).collect()
     };
-    let removed = user_id(|name| matches!(name, PersonalData::Purged(..) | PersonalData::UserRecord));
+    let removed = tables_matching(|name| matches!(name, PersonalData::Purged(..) | PersonalData::UserRecord));
     let missing: Vec<_> = removed.difference(&tables_referring_to(&fixture, anna)).copied().collect();
     assert_eq!(missing, [], "this test must add a record to every table that a deletion purges");
 
     fixture.transact(|tx| delete(tx, &vo(), anna, &root())).unwrap();
     while fixture.store.run(|tx| purge_step(tx, &vo(), anna)).unwrap() == PurgeProgress::More {}
-    let stays = user_id(|name| matches!(name, PersonalData::Retained));
+    let stays = tables_matching(|name| matches!(name, PersonalData::Retained));
     let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
     assert_eq!(left, []);
     assert!(!fixture.state_contains(b"s3cret-anna"), "the user name is not stored anywhere, including the audit log");
@@ -185,16 +185,16 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
     assert_eq!(writes.len(), 3);
     fixture.store.kv().write(Batch { writes }).unwrap();
 
-    let left_without = |user_id: UserId| {
+    let purge_and_count_families = |user_id: UserId| {
         fixture.transact(|tx| delete(tx, &vo(), user_id, &root())).unwrap();
         while fixture.store.run(|tx| purge_step(tx, &vo(), user_id)).unwrap() == PurgeProgress::More {}
         fixture.store.with_view(|view| view.scan::<RefreshFamilies>(&vo(), None, 9)).unwrap().len()
     };
-    assert_eq!(left_without(users[0]), 2, "the token family is left to expire");
+    assert_eq!(purge_and_count_families(users[0]), 2, "the token family is left to expire");
     for late in crate::late_indexes() {
         while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap()
             != BackfillProgress::Complete
         {}
     }
-    assert_eq!(left_without(users[1]), 1);
+    assert_eq!(purge_and_count_families(users[1]), 1);
 }

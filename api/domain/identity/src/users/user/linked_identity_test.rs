@@ -72,7 +72,7 @@ fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
 
     link_key(&world, 1, ED25519, false).unwrap();
     assert_eq!(link_key(&world, 2, ED25519, false), Err(LinkIdentityError::Taken(IdentityKind::SshKey)));
-    let account = |kind, issuer: &str, subject: &str| LinkedIdentity {
+    let build_identity = |kind, issuer: &str, subject: &str| LinkedIdentity {
         kind,
         issuer: issuer.into(),
         subject: subject.into(),
@@ -81,14 +81,19 @@ fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
     let link = |n, account: &LinkedIdentity| {
         world.transact(|tx| link_identity(tx, &vo(), uid(n), account, Provenance::IdentitySource, &root()))
     };
-    let google = account(1, "https://accounts.google.com", "114");
+    let google = build_identity(1, "https://accounts.google.com", "114");
     link(1, &google).unwrap();
     let before = world.revision();
     link(1, &google).unwrap();
     assert_eq!(world.revision(), before, "linking an already linked identity writes nothing");
     assert_eq!(link(2, &google).unwrap_err(), LinkIdentityError::Taken(IdentityKind::OpenIdConnect));
-    link(2, &account(2, "https://accounts.google.com", "114")).unwrap();
-    for bad in [account(0, "a", "b"), account(1, "", "b"), account(1, "a", ""), account(1, "a\n", "b")] {
+    link(2, &build_identity(2, "https://accounts.google.com", "114")).unwrap();
+    for bad in [
+        build_identity(0, "a", "b"),
+        build_identity(1, "", "b"),
+        build_identity(1, "a", ""),
+        build_identity(1, "a\n", "b"),
+    ] {
         assert!(matches!(link(1, &bad), Err(LinkIdentityError::Invalid(_))), "{bad:?}");
     }
     let identity = find_user(&world, 1).unwrap().row.linked[0].identity_key();
@@ -146,7 +151,7 @@ fn one_ssh_key_is_primary_at_any_time() {
 fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
     let world = fixture();
     let identity_for = |subject: &str| CertificateIdentity::from_names(subject, "/C=DE/CN=CA").unwrap();
-    let holder = |identity: &CertificateIdentity| {
+    let find_holder = |identity: &CertificateIdentity| {
         let found = world.store.with_view(|view| find_by_certificate(view, &vo(), identity)).unwrap();
         found.map(|user| user.key.1)
     };
@@ -165,7 +170,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
     for spelling in spellings {
         let new = NewCertificate { identity: identity_for(spelling), label: String::new(), primary: false };
         assert_eq!(add(&world, 1, &new).unwrap().len(), 1);
-        assert_eq!(holder(&presented), Some(uid(1)), "{spelling}");
+        assert_eq!(find_holder(&presented), Some(uid(1)), "{spelling}");
         for again in spellings {
             assert_eq!(
                 add(&world, 1, &NewCertificate { identity: identity_for(again), ..new.clone() }).unwrap().len(),
@@ -173,7 +178,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
             );
         }
         world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity_for(spellings[0]), &root())).unwrap();
-        assert_eq!(holder(&presented), None);
+        assert_eq!(find_holder(&presented), None);
     }
     // The spelling in older records.
     world.commit(|tx| {
@@ -182,25 +187,25 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         row.certificates = vec![Certificate { subject, issuer, ..Certificate::default() }];
         tx.put::<Users>((vo(), uid(2)), row).unwrap().unwrap();
     });
-    assert_eq!(holder(&presented), Some(uid(2)));
+    assert_eq!(find_holder(&presented), Some(uid(2)));
     world.transact(|tx| remove_certificate(tx, &vo(), uid(2), &identity_for(spellings[0]), &root())).unwrap();
 }
 
 #[test]
 fn links_follow_a_renamed_ca() {
     let world = fixture();
-    let by = |subject: &str, issuer: &str| {
+    let new_certificate = |subject: &str, issuer: &str| {
         let identity = CertificateIdentity::from_names(subject, issuer).unwrap();
         NewCertificate { identity, label: String::new(), primary: false }
     };
     for (n, subject, issuer) in
         [(1, "CN=a", "CN=Grid CA 1"), (1, "CN=b", "CN=Grid CA 1"), (1, "CN=a", "CN=Grid CA 2"), (2, "CN=a", "CN=Other")]
     {
-        add(&world, n, &by(subject, issuer)).unwrap();
+        add(&world, n, &new_certificate(subject, issuer)).unwrap();
     }
     let [from, to] = ["/CN=Grid CA 1", "cn=Grid CA 2"].map(|name| DistinguishedName::parse_lenient(name).unwrap());
-    let move_of = |n| world.transact(|tx| move_issuer(tx, &vo(), uid(n), &from, &to, &root()));
-    let moved = move_of(1).unwrap().row;
+    let move_user_issuer = |n| world.transact(|tx| move_issuer(tx, &vo(), uid(n), &from, &to, &root()));
+    let moved = move_user_issuer(1).unwrap().row;
     let issuers: Vec<_> = moved
         .certificates
         .iter()
@@ -209,26 +214,29 @@ fn links_follow_a_renamed_ca() {
     assert_eq!(issuers, [("CN=a", "CN=Grid CA 2"), ("CN=b", "CN=Grid CA 2")]);
     assert_eq!(moved.certificates.iter().filter(|one| one.primary).count(), 1);
     let before = world.revision();
-    move_of(2).unwrap();
+    move_user_issuer(2).unwrap();
     assert_eq!(world.revision(), before, "the move writes nothing");
-    add(&world, 2, &by("CN=a", "CN=Grid CA 1")).unwrap();
-    assert_eq!(move_of(2), Err(LinkIdentityError::Taken(IdentityKind::Certificate)));
+    add(&world, 2, &new_certificate("CN=a", "CN=Grid CA 1")).unwrap();
+    assert_eq!(move_user_issuer(2), Err(LinkIdentityError::Taken(IdentityKind::Certificate)));
 }
 
 #[test]
 fn last_external_login_cannot_be_unlinked_without_another_sign_in_method() {
     let world = fixture();
-    let login = |subject: &str| LinkedIdentity {
+    let oidc_identity = |subject: &str| LinkedIdentity {
         kind: LinkedIdentity::OIDC,
         issuer: "https://login.example.edu".into(),
         subject: subject.into(),
         ..LinkedIdentity::default()
     };
     for subject in ["a", "b"] {
-        world.transact(|tx| link_identity(tx, &vo(), uid(1), &login(subject), Provenance::Import, &root())).unwrap();
+        world
+            .transact(|tx| link_identity(tx, &vo(), uid(1), &oidc_identity(subject), Provenance::Import, &root()))
+            .unwrap();
     }
-    let unlink =
-        |subject| world.transact(|tx| unlink_own_identity(tx, &vo(), uid(1), &login(subject), &root())).map(drop);
+    let unlink = |subject| {
+        world.transact(|tx| unlink_own_identity(tx, &vo(), uid(1), &oidc_identity(subject), &root())).map(drop)
+    };
     assert_eq!((unlink("a"), unlink("b")), (Ok(()), Err(UnlinkOwnIdentityError::LastSignInMethod)));
     add(&world, 1, &certificate("CN=a", "", false)).unwrap();
     assert_eq!(unlink("b"), Ok(()));

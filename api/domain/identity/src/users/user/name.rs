@@ -31,14 +31,14 @@ impl UserName {
         }
         crate::text::validate(text, 1, limits::USER_NAME)
             .map_err(|_| invalid("contains a character that is not allowed"))?;
-        let enforced = |text: &str| {
+        let enforce_profile = |text: &str| {
             let name = UsernameCasePreserved::enforce(text).map(Cow::into_owned);
             name.map_err(|_| invalid("contains a character that is not allowed"))
         };
-        let name = enforced(text)?;
+        let name = enforce_profile(text)?;
         // RFC 8264 §7: a name is invalid if applying the rules again would change or reject it. NFC can compose
         // characters that are not allowed themselves.
-        if enforced(&name)? != name {
+        if enforce_profile(&name)? != name {
             return Err(invalid("contains a character that is not allowed"));
         }
         if name.chars().count() > limits::USER_NAME {

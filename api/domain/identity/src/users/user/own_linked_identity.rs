@@ -28,15 +28,15 @@ pub fn unlink_own_identity(
     let is_sibling = |item: &&LinkedIdentity| {
         (item.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == login.issuer
     };
-    let others = || row.linked.iter().filter(|item| item.identity_key() != login.identity_key());
+    let other_identities = || row.linked.iter().filter(|item| item.identity_key() != login.identity_key());
     if row.certificates.is_empty()
-        && others().all(|item| is_sibling(&item))
+        && other_identities().all(|item| is_sibling(&item))
         && password::load_hash(tx, realm, id)?.is_none()
     {
         return reject(UnlinkOwnIdentityError::LastSignInMethod);
     }
     // If `login` is not linked to the user, nothing is committed.
-    for sibling in others().filter(is_sibling) {
+    for sibling in other_identities().filter(is_sibling) {
         let _ = unlink_identity(tx, realm, id, sibling, caller)?;
     }
     Ok(unlink_identity(tx, realm, id, login, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))

@@ -223,8 +223,9 @@ fn merge_emails(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> V
 
 fn merge_attributes(old: &[Attribute], mut new: Vec<Attribute>, provenance: Provenance) -> Vec<Attribute> {
     for attribute in &mut new {
-        let same = |before: &&Attribute| before.name == attribute.name && before.value == attribute.value;
-        attribute.provenance = old.iter().find(same).map_or(provenance.to_stored(), |before| before.provenance);
+        let is_same_attribute = |before: &&Attribute| before.name == attribute.name && before.value == attribute.value;
+        attribute.provenance =
+            old.iter().find(is_same_attribute).map_or(provenance.to_stored(), |before| before.provenance);
     }
     new
 }

@@ -34,8 +34,8 @@ fn similarity_keys(name: &NameParts) -> BTreeSet<String> {
         family = given.split_off(given.len().min(1)).pop().into_iter().collect();
     }
     let Some(first) = given.first() else { return BTreeSet::new() };
-    let pair = |last: &String| if first < last { format!("{first} {last}") } else { format!("{last} {first}") };
-    family.iter().take(MAX_WORDS).map(pair).collect()
+    let format_pair = |last: &String| if first < last { format!("{first} {last}") } else { format!("{last} {first}") };
+    family.iter().take(MAX_WORDS).map(format_pair).collect()
 }
 
 /// The index of users by the keys that similar names share.

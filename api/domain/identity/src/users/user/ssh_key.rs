@@ -122,9 +122,9 @@ const SUPPORTED_TYPES: [&str; 7] = [
 
 /// Returns whether a word looks like a key type rather than an option.
 fn looks_like_key_type(word: &str) -> bool {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'@' | b'.');
+    let is_key_type_byte = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'@' | b'.');
     word.contains('-')
-        && word.bytes().all(plain)
+        && word.bytes().all(is_key_type_byte)
         && ["ssh-", "ecdsa-", "sk-"].iter().any(|start| word.starts_with(start))
 }
 
@@ -186,8 +186,8 @@ fn validate_blob(kind: &str, blob: &[u8]) -> Result<(), SshKeyError> {
 fn rsa(blob: &mut BlobReader<'_>) -> Result<(), SshKeyError> {
     let exponent = blob.read_mpint()?;
     let modulus = blob.read_mpint()?;
-    let odd = |number: &[u8]| number.last().is_some_and(|byte| byte % 2 == 1);
-    if !odd(exponent) || exponent == [1] || exponent.len() > 8 || !odd(modulus) {
+    let is_odd = |number: &[u8]| number.last().is_some_and(|byte| byte % 2 == 1);
+    if !is_odd(exponent) || exponent == [1] || exponent.len() > 8 || !is_odd(modulus) {
         return Err(SshKeyError::Malformed);
     }
     let unused = modulus.first().map_or(0, |byte| byte.leading_zeros());

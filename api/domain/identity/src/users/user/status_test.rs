@@ -250,9 +250,9 @@ fn job_removes_the_records_of_a_deleted_user() {
     assert_eq!(fixture.store.with_view(list_being_deleted).unwrap(), [(vo(), uid(1))]);
     // A deleted member does not prevent the deletion of a group, not even before the job has run.
     fixture.transact(|tx| group::delete(tx, &vo(), GroupId([1; 16]), &root())).unwrap();
-    let step = || fixture.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap();
+    let run_purge_step = || fixture.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap();
     let mut steps = 1;
-    while step() == PurgeProgress::More {
+    while run_purge_step() == PurgeProgress::More {
         steps += 1;
     }
     assert_eq!(steps, 3);
@@ -262,7 +262,7 @@ fn job_removes_the_records_of_a_deleted_user() {
     assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap(), None);
     assert_eq!(fixture.store.with_view(|view| view.get::<Users>(&(vo(), uid(1)))).unwrap(), None);
     let before = fixture.revision();
-    assert_eq!(step(), PurgeProgress::Done);
+    assert_eq!(run_purge_step(), PurgeProgress::Done);
     assert_eq!(fixture.revision(), before);
 }
 

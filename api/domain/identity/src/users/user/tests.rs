@@ -188,23 +188,23 @@ fn invalid_fields_are_rejected_by_name() {
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let before = fixture.revision();
     let patch = UserPatch::default;
-    let some = |text: &str| Some(text.to_owned());
+    let some_string = |text: &str| Some(text.to_owned());
     let attribute = |name: &str, value: &str| Attribute { name: name.into(), value: value.into(), provenance: 0 };
     let label =
         |prefix: &str, name: &str, value: &str| Label { prefix: prefix.into(), name: name.into(), value: value.into() };
     let phone = |value: &str, primary| Phone { value: value.into(), primary, ..Phone::default() };
-    let primary = |value: &str| Email { primary: true, ..email(value) };
+    let primary_email = |value: &str| Email { primary: true, ..email(value) };
     let role = |value: &str| ExternalRole { value: value.into(), ..ExternalRole::default() };
     let department = |name: &str| EnterpriseAttributes { department: name.into(), ..EnterpriseAttributes::default() };
     let long = "x".repeat(257);
-    let many = |n| (0..n).map(|i| attribute(&format!("a{i}"), "x")).collect::<Vec<_>>();
+    let many_attributes = |n| (0..n).map(|i| attribute(&format!("a{i}"), "x")).collect::<Vec<_>>();
     let cases = vec![
         ("userName", rename_patch("a b")),
-        ("displayName", UserPatch { display_name: some(&long), ..patch() }),
-        ("displayName", UserPatch { display_name: some("a\u{202e}b"), ..patch() }),
-        ("displayName", UserPatch { display_name: some(" a"), ..patch() }),
+        ("displayName", UserPatch { display_name: some_string(&long), ..patch() }),
+        ("displayName", UserPatch { display_name: some_string("a\u{202e}b"), ..patch() }),
+        ("displayName", UserPatch { display_name: some_string(" a"), ..patch() }),
         ("displayName", UserPatch { display_name: Some("a".to_owned() + &"\u{301}".repeat(1000)), ..patch() }),
-        ("nickName", UserPatch { nick_name: some("a\u{200b}"), ..patch() }),
+        ("nickName", UserPatch { nick_name: some_string("a\u{200b}"), ..patch() }),
         (
             "name.givenName",
             UserPatch { name: Some(NameParts { given: "a\nb".into(), ..NameParts::default() }), ..patch() },
@@ -213,18 +213,18 @@ fn invalid_fields_are_rejected_by_name() {
             "name.familyName",
             UserPatch { name: Some(NameParts { family: long.clone(), ..NameParts::default() }), ..patch() },
         ),
-        ("profileUrl", UserPatch { profile_url: some("javascript:alert(1)"), ..patch() }),
-        ("website", UserPatch { website: some("alice.example"), ..patch() }),
-        ("birthdate", UserPatch { birthdate: some("31.12.2000"), ..patch() }),
-        ("birthdate", UserPatch { birthdate: some("2001-02-29"), ..patch() }),
-        ("birthdate", UserPatch { birthdate: some("0000"), ..patch() }),
-        ("birthdate", UserPatch { birthdate: some("2000-+1-01"), ..patch() }),
-        ("locale", UserPatch { locale: some(&"x".repeat(65)), ..patch() }),
+        ("profileUrl", UserPatch { profile_url: some_string("javascript:alert(1)"), ..patch() }),
+        ("website", UserPatch { website: some_string("alice.example"), ..patch() }),
+        ("birthdate", UserPatch { birthdate: some_string("31.12.2000"), ..patch() }),
+        ("birthdate", UserPatch { birthdate: some_string("2001-02-29"), ..patch() }),
+        ("birthdate", UserPatch { birthdate: some_string("0000"), ..patch() }),
+        ("birthdate", UserPatch { birthdate: some_string("2000-+1-01"), ..patch() }),
+        ("locale", UserPatch { locale: some_string(&"x".repeat(65)), ..patch() }),
         ("emails.value", emails_patch(&["a@b@c"])),
         ("emails.value", emails_patch(&["a@b\r\nBcc: c@d"])),
         ("emails", emails_patch(&["a@b.example", "A@B.example"])),
         ("emails", emails_patch(&(0..11).map(|_| "a@b").collect::<Vec<_>>())),
-        ("emails", UserPatch { emails: Some(vec![primary("a@b"), primary("c@d")]), ..patch() }),
+        ("emails", UserPatch { emails: Some(vec![primary_email("a@b"), primary_email("c@d")]), ..patch() }),
         ("phoneNumbers.value", UserPatch { phones: Some(vec![phone("", false)]), ..patch() }),
         ("phoneNumbers", UserPatch { phones: Some(vec![phone("1", true), phone("2", true)]), ..patch() }),
         ("photos.value", UserPatch { photos: Some(vec![Photo { value: "x".into(), ..Photo::default() }]), ..patch() }),
@@ -236,7 +236,7 @@ fn invalid_fields_are_rejected_by_name() {
         ("attributes.name", UserPatch { attributes: Some(vec![attribute(&"a".repeat(65), "x")]), ..patch() }),
         ("attributes.value", UserPatch { attributes: Some(vec![attribute("a", &long)]), ..patch() }),
         ("attributes", UserPatch { attributes: Some(vec![attribute("a", "x"), attribute("a", "y")]), ..patch() }),
-        ("attributes", UserPatch { attributes: Some(many(101)), ..patch() }),
+        ("attributes", UserPatch { attributes: Some(many_attributes(101)), ..patch() }),
         ("labels.prefix", UserPatch { labels: Some(vec![label("a..b", "x", "")]), ..patch() }),
         ("labels.name", UserPatch { labels: Some(vec![label("", "", "")]), ..patch() }),
         ("labels.value", UserPatch { labels: Some(vec![label("", "x", &"x".repeat(65))]), ..patch() }),
@@ -306,12 +306,12 @@ fn stale_revision_is_reported() {
     create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let realm = fixture.realm();
     let stored = find_user(&fixture, 1).unwrap();
-    let with = |revision| {
+    let update_at_revision = |revision| {
         let patch = UserPatch { title: Some(format!("{revision:?}")), ..UserPatch::default() };
         fixture.transact(|tx| update(tx, &realm, uid(1), &patch, Some(revision), Provenance::Administrator, &root()))
     };
-    assert_eq!(with(stored.revision).unwrap().revision, Revision::UNCOMMITTED);
-    assert_eq!(with(stored.revision), Err(UpdateUserError::RevisionMismatch));
+    assert_eq!(update_at_revision(stored.revision).unwrap().revision, Revision::UNCOMMITTED);
+    assert_eq!(update_at_revision(stored.revision), Err(UpdateUserError::RevisionMismatch));
     assert_ne!(find_user(&fixture, 1).unwrap().revision, stored.revision);
     assert_eq!(update_user(&fixture, 9, &rename_patch("x")), Err(UpdateUserError::NotFound));
 }
@@ -331,13 +331,13 @@ fn list_entries_keep_their_provenance() {
         ..emails_patch(&["b@example.org", "A@example.org"])
     };
     let row = update_user(&fixture, 1, &patch).unwrap();
-    let from = |value| Provenance::from_stored(value).unwrap();
+    let to_provenance = |value| Provenance::from_stored(value).unwrap();
     assert_eq!(
-        row.emails.iter().map(|email| (from(email.provenance), email.verified)).collect::<Vec<_>>(),
+        row.emails.iter().map(|email| (to_provenance(email.provenance), email.verified)).collect::<Vec<_>>(),
         [(Provenance::Provisioning, false), (Provenance::Import, true)]
     );
     assert_eq!(
-        row.attributes.iter().map(|one| from(one.provenance)).collect::<Vec<_>>(),
+        row.attributes.iter().map(|one| to_provenance(one.provenance)).collect::<Vec<_>>(),
         [Provenance::Import, Provenance::Provisioning]
     );
 }
@@ -372,14 +372,14 @@ fn user_pages_skip_users_being_deleted() {
         create_user(&fixture, &new_user(n, &format!("user{n}"), &[])).unwrap();
     }
     fixture.transact(|tx| delete(tx, &vo(), uid(2), &root())).unwrap();
-    let page = |after, limit| {
+    let list_page = |after, limit| {
         let users = fixture.store.with_view(|view| list(view, &vo(), after, limit)).unwrap();
         users.into_iter().map(|user| user.key.1.0[0]).collect::<Vec<_>>()
     };
-    assert_eq!(page(None, 2), [1, 3]);
-    assert_eq!(page(Some(uid(3)), 2), [4, 5]);
-    assert!(page(Some(uid(5)), 2).is_empty());
-    assert!(page(None, 0).is_empty());
+    assert_eq!(list_page(None, 2), [1, 3]);
+    assert_eq!(list_page(Some(uid(3)), 2), [4, 5]);
+    assert!(list_page(Some(uid(5)), 2).is_empty());
+    assert!(list_page(None, 0).is_empty());
 }
 
 #[test]

@@ -100,8 +100,9 @@ pub(super) fn check_text(field: &'static str, value: &str, max: usize) -> Result
 /// Returns whether a value is an absolute `https` or `http` URL that a record can hold.
 #[must_use]
 pub fn is_web_url(value: &str) -> bool {
-    let parses = || url::Url::parse(value).is_ok_and(|url| matches!(url.scheme(), "https" | "http") && url.has_host());
-    value.len() <= limits::URL && value.bytes().all(|byte| byte.is_ascii_graphic()) && parses()
+    let is_http_url =
+        || url::Url::parse(value).is_ok_and(|url| matches!(url.scheme(), "https" | "http") && url.has_host());
+    value.len() <= limits::URL && value.bytes().all(|byte| byte.is_ascii_graphic()) && is_http_url()
 }
 
 /// Checks that a value is empty or a valid `https` or `http` URL.
@@ -112,14 +113,16 @@ pub(crate) fn check_url(field: &'static str, value: &str) -> Result<(), InvalidU
 /// Checks that a value is empty or a date of birth in OpenID Connect's format. The year 0000 means that the year is
 /// omitted.
 pub(super) fn check_birthdate(value: &str) -> Result<(), InvalidUserError> {
-    let number = |text: &str, digits: usize| {
+    let parse_digits = |text: &str, digits: usize| {
         let fits = text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
         if fits { text.parse::<u16>().ok() } else { None }
     };
     let is_date = match value.split('-').collect::<Vec<_>>().as_slice() {
         [""] => true,
-        [year] => number(year, 4).is_some_and(|year| year > 0),
-        [year, month, day] => number(year, 4).zip(number(month, 2)).zip(number(day, 2)).is_some_and(is_valid_date),
+        [year] => parse_digits(year, 4).is_some_and(|year| year > 0),
+        [year, month, day] => {
+            parse_digits(year, 4).zip(parse_digits(month, 2)).zip(parse_digits(day, 2)).is_some_and(is_valid_date)
+        }
         _ => false,
     };
     if is_date { Ok(()) } else { invalid("birthdate", "is not a date such as 2000-12-31, 0000-12-31 or 2000") }
@@ -132,14 +135,14 @@ fn is_valid_date(((year, month), day): ((u16, u16), u16)) -> bool {
 }
 
 pub(super) fn check_name(name: &NameParts) -> Result<Option<NameParts>, InvalidUserError> {
-    let part = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
+    let normalise_field = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
     let name = NameParts {
-        given: part("name.givenName", &name.given)?,
-        family: part("name.familyName", &name.family)?,
-        middle: part("name.middleName", &name.middle)?,
-        prefix: part("name.honorificPrefix", &name.prefix)?,
-        suffix: part("name.honorificSuffix", &name.suffix)?,
-        formatted: part("name.formatted", &name.formatted)?,
+        given: normalise_field("name.givenName", &name.given)?,
+        family: normalise_field("name.familyName", &name.family)?,
+        middle: normalise_field("name.middleName", &name.middle)?,
+        prefix: normalise_field("name.honorificPrefix", &name.prefix)?,
+        suffix: normalise_field("name.honorificSuffix", &name.suffix)?,
+        formatted: normalise_field("name.formatted", &name.formatted)?,
     };
     Ok((name != NameParts::default()).then_some(name))
 }
@@ -148,13 +151,13 @@ pub(super) fn check_name(name: &NameParts) -> Result<Option<NameParts>, InvalidU
 #[must_use]
 pub fn is_email(value: &str) -> bool {
     let Some((local, domain)) = value.split_once('@') else { return false };
-    let plain = |c: char| !c.is_whitespace() && !r#"<>()[],;:\""#.contains(c);
-    let label = |label: &str| !label.is_empty() && !label.starts_with('-') && !label.ends_with('-');
+    let is_email_char = |c: char| !c.is_whitespace() && !r#"<>()[],;:\""#.contains(c);
+    let is_valid_label = |label: &str| !label.is_empty() && !label.starts_with('-') && !label.ends_with('-');
     value.len() <= limits::EMAIL
         && !local.is_empty()
         && !domain.contains('@')
-        && value.chars().all(plain)
-        && domain.split('.').all(label)
+        && value.chars().all(is_email_char)
+        && domain.split('.').all(is_valid_label)
         && text::validate(value, 3, limits::EMAIL).is_ok()
         && is_assigned(value)
 }
@@ -282,15 +285,15 @@ pub(super) fn check_roles(
 pub(super) fn check_enterprise(
     enterprise: &EnterpriseAttributes,
 ) -> Result<Option<EnterpriseAttributes>, InvalidUserError> {
-    let part = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
+    let normalise_field = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
     let enterprise = EnterpriseAttributes {
-        employee_number: part("employeeNumber", &enterprise.employee_number)?,
-        cost_center: part("costCenter", &enterprise.cost_center)?,
-        organization: part("organization", &enterprise.organization)?,
-        division: part("division", &enterprise.division)?,
-        department: part("department", &enterprise.department)?,
-        manager: part("manager.value", &enterprise.manager)?,
-        manager_name: part("manager.displayName", &enterprise.manager_name)?,
+        employee_number: normalise_field("employeeNumber", &enterprise.employee_number)?,
+        cost_center: normalise_field("costCenter", &enterprise.cost_center)?,
+        organization: normalise_field("organization", &enterprise.organization)?,
+        division: normalise_field("division", &enterprise.division)?,
+        department: normalise_field("department", &enterprise.department)?,
+        manager: normalise_field("manager.value", &enterprise.manager)?,
+        manager_name: normalise_field("manager.displayName", &enterprise.manager_name)?,
     };
     Ok((enterprise != EnterpriseAttributes::default()).then_some(enterprise))
 }
@@ -305,10 +308,10 @@ fn check_multiline(field: &'static str, value: &str) -> Result<(), InvalidUserEr
 
 /// Returns whether this is a valid attribute or label name, by INDIGO IAM's rules.
 fn is_attribute_name(name: &str) -> bool {
-    let rest = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
+    let is_name_byte = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     name.len() <= limits::ATTRIBUTE_NAME
         && name.starts_with(|c: char| c.is_ascii_alphabetic())
-        && name.bytes().all(rest)
+        && name.bytes().all(is_name_byte)
 }
 
 /// Validates the attributes of a user or a group.
@@ -347,8 +350,9 @@ pub(crate) fn validate_labels(labels: &[Label]) -> Result<Vec<Label>, InvalidUse
 }
 
 fn is_label_prefix(prefix: &str) -> bool {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
-    let label =
-        |label: &str| !label.is_empty() && label.bytes().all(plain) && !label.starts_with('-') && !label.ends_with('-');
-    prefix.len() <= limits::LABEL_PREFIX && prefix.split('.').all(label)
+    let is_label_byte = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
+    let is_valid_label = |label: &str| {
+        !label.is_empty() && label.bytes().all(is_label_byte) && !label.starts_with('-') && !label.ends_with('-')
+    };
+    prefix.len() <= limits::LABEL_PREFIX && prefix.split('.').all(is_valid_label)
 }

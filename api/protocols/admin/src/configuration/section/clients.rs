@@ -126,7 +126,7 @@ pub(super) fn write(
         fields.role_audiences = None;
     }
     crate::clients::validate_redirect_uris(&fields)?;
-    let application = |tx: &Tx<'_>| {
+    let read_service_provider = |tx: &Tx<'_>| {
         ConfigResult::Ok(
             context
                 .authorize_read(tx)?
@@ -135,7 +135,7 @@ pub(super) fn write(
                 .map(|saml| saml.service_provider),
         )
     };
-    let before = application(tx)?;
+    let before = read_service_provider(tx)?;
     if old.is_some() {
         client::update(tx, &realm, &id, &fields, caller).into_result()?;
     } else {
@@ -150,7 +150,7 @@ pub(super) fn write(
         }
         written.changed_secrets.extend((differs || old.is_none()).then(|| SECRET.to_owned()));
     }
-    written.changed_secrets.extend((application(tx)? != before).then(|| METADATA.to_owned()));
+    written.changed_secrets.extend((read_service_provider(tx)? != before).then(|| METADATA.to_owned()));
     client::set_active(tx, &realm.key, &id, !disabled, caller).into_result()?;
     Ok(written)
 }

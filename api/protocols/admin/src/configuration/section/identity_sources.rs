@@ -177,12 +177,12 @@ pub(super) fn write(
     let before = SourceConfig::load(tx, &context.realm, &id)?;
     woad_identity_sources::save(tx, &context.realm, &id, change, &context.caller).into_result()?;
     let after = SourceConfig::load(tx, &context.realm, &id)?;
-    let differs = |entry: &&&SourceSetting| {
+    let is_secret_changed = |entry: &&&SourceSetting| {
         let [before, after] = [&before, &after].map(|source| source.as_ref().map_or("", |source| source.secret(entry)));
         !bool::from(subtle::ConstantTimeEq::ct_eq(before.as_bytes(), after.as_bytes()))
     };
     Ok(WriteReport {
-        changed_secrets: SETTINGS.iter().filter(differs).map(|entry| entry.name.to_owned()).collect(),
+        changed_secrets: SETTINGS.iter().filter(is_secret_changed).map(|entry| entry.name.to_owned()).collect(),
         ..WriteReport::default()
     })
 }

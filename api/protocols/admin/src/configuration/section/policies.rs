@@ -27,11 +27,11 @@ struct PolicyListConfig<T> {
 
 /// Builds a list item with sorted entries, because the order of policies has no meaning.
 fn to_list_item(entries: Vec<ItemFields>) -> StoredItem {
-    let without_empty = |mut entry: ItemFields| {
+    let drop_empty_fields = |mut entry: ItemFields| {
         entry.retain(|_, value| *value != "");
         Value::Object(entry)
     };
-    let mut entries: Vec<Value> = entries.into_iter().map(without_empty).collect();
+    let mut entries: Vec<Value> = entries.into_iter().map(drop_empty_fields).collect();
     entries.sort_by_cached_key(Value::to_string);
     StoredItem { fields: ItemFields::from_iter([(LIST.to_owned(), entries.into())]), ..StoredItem::default() }
 }
@@ -86,9 +86,9 @@ pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, des
 }
 
 pub(super) fn read_exchange_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
-    let entry = |stored| ConfigResult::Ok(to_all_fields(&ExchangePolicyView::from_stored(&stored)?.policy));
+    let to_entry = |stored| ConfigResult::Ok(to_all_fields(&ExchangePolicyView::from_stored(&stored)?.policy));
     Ok(to_list_item(
-        context.authorize_read(read)?.exchange_policies()?.into_iter().map(entry).collect::<Result<_, _>>()?,
+        context.authorize_read(read)?.exchange_policies()?.into_iter().map(to_entry).collect::<Result<_, _>>()?,
     ))
 }
 
@@ -153,12 +153,14 @@ pub(super) fn list_warnings(
     desired: &ItemFields,
 ) -> ConfigResult<Vec<String>> {
     let Some(stored) = read_application_policies(view, context, name)? else { return Ok(Vec::new()) };
-    let lines = |files: &ItemFields, file: &str| {
+    let normalised_text = |files: &ItemFields, file: &str| {
         Some(files.get(file)?.as_str()?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
     };
     let mut defects = run_blocking(|| cedar::list_stored_defects(view, &context.realm, name, &context.caller))?;
     defects.retain(|defect| {
-        defect.split_once(':').is_some_and(|(file, _)| lines(&stored.fields, file) == lines(desired, file))
+        defect
+            .split_once(':')
+            .is_some_and(|(file, _)| normalised_text(&stored.fields, file) == normalised_text(desired, file))
     });
     Ok(defects.into_iter().map(|defect| format!("application_policies {name}: {defect}")).collect())
 }

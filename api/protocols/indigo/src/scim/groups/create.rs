@@ -50,9 +50,9 @@ pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Cre
         let mut full_name = leaf.to_owned();
         let mut parent = None;
         if let Some(text) = &parent_id {
-            let unknown = || IamError::not_found(format!("Parent group '{text}' not found"));
-            let id = GroupId::parse(text).map_err(|_| unknown())?;
-            full_name = format!("{}/{leaf}", access.full_name(id)?.ok_or_else(unknown)?);
+            let parent_not_found = || IamError::not_found(format!("Parent group '{text}' not found"));
+            let id = GroupId::parse(text).map_err(|_| parent_not_found())?;
+            full_name = format!("{}/{leaf}", access.full_name(id)?.ok_or_else(parent_not_found)?);
             parent = Some(id);
         }
         let description = extension.description.clone().unwrap_or_default();

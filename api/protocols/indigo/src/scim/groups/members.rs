@@ -58,8 +58,8 @@ impl GroupOperation {
             }
             Some(_) => {}
         }
-        let id = |member: &MemberInput| UserId::parse(&member.value).map_err(|_| user_not_found(&member.value));
-        self.value.iter().flatten().map(id).collect()
+        let parse_id = |member: &MemberInput| UserId::parse(&member.value).map_err(|_| user_not_found(&member.value));
+        self.value.iter().flatten().map(parse_id).collect()
     }
 }
 

@@ -49,8 +49,8 @@ fn parse_certificate(input: &CertificateInput) -> Result<CertificateIdentity, Ia
     let identity = match (&input.pem_encoded_certificate, &input.subject_dn, &input.issuer_dn) {
         (Some(pem), ..) if !pem.trim().is_empty() => CertificateIdentity::from_pem(pem),
         (_, subject, issuer) => {
-            let name = |text: &Option<String>| text.clone().unwrap_or_default();
-            CertificateIdentity::from_names(&name(subject), &name(issuer))
+            let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
+            CertificateIdentity::from_names(&or_empty(subject), &or_empty(issuer))
         }
     };
     identity.map_err(|error| IamError::bad_request(format!("Error parsing certificate chain: {error}")))
@@ -88,16 +88,16 @@ fn parse_linked_accounts(input: &UserExtensionInput) -> Result<Vec<LinkedIdentit
 impl UserIdentities {
     /// Validates all identities that are to be added.
     pub(super) fn from_input(input: &UserExtensionInput) -> Result<Self, IamError> {
-        let text = |text: &Option<String>| text.clone().unwrap_or_default();
+        let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
         let new_certificate = |entry: &CertificateInput| -> Result<NewCertificate, IamError> {
             let identity = parse_certificate(entry)?;
-            let label = text(&entry.display);
+            let label = or_empty(&entry.display);
             Ok(NewCertificate { identity, label, primary: entry.primary.unwrap_or_default() })
         };
         let new_key = |entry: &SshKeyInput| -> Result<SshKeyToAdd, IamError> {
-            let input = text(&entry.value);
+            let input = or_empty(&entry.value);
             let key = parse_public_key(&input)?;
-            let label = text(&entry.display);
+            let label = or_empty(&entry.display);
             Ok(SshKeyToAdd {
                 ssh_key: NewSshKey { key, label, primary: entry.primary.unwrap_or_default() },
                 raw: input,

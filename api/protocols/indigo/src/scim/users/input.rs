@@ -172,12 +172,12 @@ impl UserInput {
 
     /// Checks that the fields required for a complete user are present.
     pub(super) fn validate_required(&self) -> Result<(), IamError> {
-        let blank = |text: Option<&String>| text.is_none_or(|text| text.trim().is_empty());
+        let is_blank = |text: Option<&String>| text.is_none_or(|text| text.trim().is_empty());
         let name = self.name.as_ref();
         let messages = [
-            (blank(self.user_name.as_ref()), "scimUser.userName : must not be blank"),
-            (blank(name.and_then(|name| name.given_name.as_ref())), "scimUser.name.givenName : must not be blank"),
-            (blank(name.and_then(|name| name.family_name.as_ref())), "scimUser.name.familyName : must not be blank"),
+            (is_blank(self.user_name.as_ref()), "scimUser.userName : must not be blank"),
+            (is_blank(name.and_then(|name| name.given_name.as_ref())), "scimUser.name.givenName : must not be blank"),
+            (is_blank(name.and_then(|name| name.family_name.as_ref())), "scimUser.name.familyName : must not be blank"),
             (self.emails.as_ref().is_none_or(Vec::is_empty), "scimUser.emails : must not be empty"),
         ];
         let messages: Vec<String> = messages
@@ -197,9 +197,9 @@ impl UserInput {
     pub(super) fn to_patch(&self, current: &User) -> Result<UserPatch, IamError> {
         let mut name = current.name.clone().unwrap_or_default();
         if let Some(input) = &self.name {
-            let part = |field, text: Option<&String>| text.map(|text| validate_name(field, text)).transpose();
-            let given_name = part("givenName", input.given_name.as_ref())?;
-            let family_name = part("familyName", input.family_name.as_ref())?;
+            let validate_part = |field, text: Option<&String>| text.map(|text| validate_name(field, text)).transpose();
+            let given_name = validate_part("givenName", input.given_name.as_ref())?;
+            let family_name = validate_part("familyName", input.family_name.as_ref())?;
             if given_name.is_some() || family_name.is_some() {
                 name = NameParts {
                     given: given_name.unwrap_or(name.given),

@@ -131,17 +131,17 @@ impl UserOperation {
             (extension.certificates.is_some(), "Add x509 certificate to user", true, SelfServiceAccess::Forbidden),
         ];
         let removes = self.op == PatchOp::Remove;
-        let present = || parts.iter().filter(|(is_present, ..)| *is_present);
+        let present_parts = || parts.iter().filter(|(is_present, ..)| *is_present);
         let is_permitted = |self_service: SelfServiceAccess| {
             matches!(self_service, SelfServiceAccess::Editable | SelfServiceAccess::UnchangedOnly)
                 || (self_service == SelfServiceAccess::RemoveOnly && removes)
         };
         if let PatchTarget::OwnRecord(_) = target
-            && let Some((_, action, ..)) = present().find(|(.., self_service)| !is_permitted(*self_service))
+            && let Some((_, action, ..)) = present_parts().find(|(.., self_service)| !is_permitted(*self_service))
         {
             return Err(not_supported(action));
         }
-        if present().next().is_some() && present().all(|(_, _, removable, _)| *removable || !removes) {
+        if present_parts().next().is_some() && present_parts().all(|(_, _, removable, _)| *removable || !removes) {
             return Ok(());
         }
         let op = match self.op {

@@ -48,13 +48,13 @@ async fn each_service_creates_and_updates_users_with_all_its_attributes() {
 
 #[tokio::test]
 async fn each_service_also_works_on_an_identity_source_endpoint() {
-    let fixture = || {
+    let new_fixture = || {
         let mut fixture = Fixture::new();
         fixture.act_as_source("hr");
         fixture
     };
-    check_user_provisioning(fixture).await;
-    check_group_provisioning(&fixture()).await;
+    check_user_provisioning(new_fixture).await;
+    check_group_provisioning(&new_fixture()).await;
 }
 
 async fn check_user_provisioning(fixture: fn() -> Fixture) {
@@ -98,9 +98,9 @@ async fn check_group_provisioning(fixture: &Fixture) {
     // Entra ID specifies a schema of its own.
     let entra = "http://schemas.microsoft.com/2006/11/ResourceManagement/ADSCIM/2.0/Group";
     let expected_created = json!({ "schemas": [GROUP, entra], "displayName": "a", "externalId": "1", "meta": { "resourceType": "Group" } });
-    let by_value =
+    let member_operation =
         |op: &str, id: &str| json!([{ "op": op, "path": "members", "value": [{ "$ref": null, "value": id }] }]);
-    let by_filter = |id: &str| json!([{ "op": "remove", "path": format!("members[value eq \"{id}\"]") }]);
+    let remove_by_filter = |id: &str| json!([{ "op": "remove", "path": format!("members[value eq \"{id}\"]") }]);
     let user = fixture.create_user("alice", json!({})).await.id();
     let group = fixture.call("POST", "/Groups", &expected_created).await;
     assert_eq!(group.status, 201, "{}", group.text);
@@ -109,10 +109,10 @@ async fn check_group_provisioning(fixture: &Fixture) {
     let mut by_text = patch_body(&json!([{ "op": "add", "path": "members", "value": user }]));
     by_text["id"] = group.id().into();
     for (body, members) in [
-        (patch_body(&by_value("Add", &user)), 1),
-        (patch_body(&by_value("Remove", &user)), 0),
+        (patch_body(&member_operation("Add", &user)), 1),
+        (patch_body(&member_operation("Remove", &user)), 0),
         (by_text, 1),
-        (patch_body(&by_filter(&user)), 0),
+        (patch_body(&remove_by_filter(&user)), 0),
         // Okta repeats the group's ID with each rename.
         (patch_body(&json!([{ "op": "replace", "value": { "id": group.id(), "displayName": "b" } }])), 0),
     ] {

@@ -26,7 +26,7 @@ fn user_template(manager: &str, name: &str) -> Value {
 }
 
 pub(super) fn user_scenario(_: &str) -> UserScenario {
-    let enterprise = |manager: &Value| {
+    let enterprise_fields = |manager: &Value| {
         let mut fields = json!({ "organization": "University", "division": "Science", "department": "Mathematics" });
         if !manager.is_null() {
             fields["manager"] = manager.clone();
@@ -41,7 +41,7 @@ pub(super) fn user_scenario(_: &str) -> UserScenario {
             "title": "Fellow", "userType": "Staff", "timezone": "Europe/London",
             "emails": [{ "value": "alan@onelogin.example", "type": "work", "primary": true }],
             "addresses": [{ "locality": "Manchester", "country": "GB", "primary": false }],
-            ENTERPRISE: enterprise(&Value::Null),
+            ENTERPRISE: enterprise_fields(&Value::Null),
         }),
         updates: vec![("PUT", |_| {
             let mut body = user_template("42", "Max Newman");
@@ -50,7 +50,7 @@ pub(super) fn user_scenario(_: &str) -> UserScenario {
         })],
         expected_changes: json!({
             "active": false,
-            ENTERPRISE: enterprise(&json!({ "value": "42", "displayName": "Max Newman" })),
+            ENTERPRISE: enterprise_fields(&json!({ "value": "42", "displayName": "Max Newman" })),
         }),
     }
 }

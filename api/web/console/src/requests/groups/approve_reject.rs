@@ -21,14 +21,14 @@ use woad_ui::page_request::PageRequest;
 
 /// Parses the decision in a form; `None` if the form has none.
 fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision, FormErrors>> {
-    let submitted = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
+    let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     Some(match form.get("act")? {
-        "approve" => match (submitted(EXPIRY_FIELD).as_str(), parse_end_of_day(&submitted(EXPIRY_FIELD))) {
+        "approve" => match (field_value(EXPIRY_FIELD).as_str(), parse_end_of_day(&field_value(EXPIRY_FIELD))) {
             ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
             (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),
             (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"))),
         },
-        "refuse" => match submitted(REASON) {
+        "refuse" => match field_value(REASON) {
             reason if reason.is_empty() => Err(FormErrors::single(REASON, lang.text("group-requests-no-reason"))),
             reason => Ok(GroupRequestDecision::Reject { reason }),
         },

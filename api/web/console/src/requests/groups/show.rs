@@ -157,7 +157,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
     let more = rows.len() > PAGE_SIZE;
     rows.truncate(PAGE_SIZE);
-    let submitted = |name: &str| visit.call.form.get(name).unwrap_or_default().to_owned();
+    let field_value = |name: &str| visit.call.form.get(name).unwrap_or_default().to_owned();
     let shell = visitor.layout(view, MenuSection::Requests)?;
     Ok(GroupRequestsPage {
         tabs: build_tabs(visitor, view, Some(RequestsTab::Groups))?,
@@ -173,14 +173,14 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         lines: rows,
         more,
         ends: FormInput {
-            value: submitted(EXPIRY_FIELD),
+            value: field_value(EXPIRY_FIELD),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
             max: 20,
             ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-requests-ends"), "off")
         },
         reason: FormInput {
-            value: submitted(REASON),
+            value: field_value(REASON),
             typed: InputKind::TextArea,
             hint: lang.text("group-requests-reason-hint"),
             // Not required, because the same form also approves.

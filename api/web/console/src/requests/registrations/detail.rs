@@ -214,8 +214,8 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
     let visit = &visitor.page;
     let caller = &visitor.caller;
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    let sent = |name: &str| trim(visit.call.form.get(name).unwrap_or_default());
-    let corrected = Some(sent(EMAIL)).filter(|email| *email != sent(ORIGINAL_EMAIL_FIELD));
+    let field_value = |name: &str| trim(visit.call.form.get(name).unwrap_or_default());
+    let corrected = Some(field_value(EMAIL)).filter(|email| *email != field_value(ORIGINAL_EMAIL_FIELD));
     let sent = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::resend(tx, &realm, id, corrected, &randomness, caller)?.map(|result| Some(result.map(drop))))

@@ -36,11 +36,11 @@ pub(super) fn outcomes_url(path: &str, decision: &RegistrationDecision, outcomes
         RegistrationDecision::Approve { .. } => "approve",
         RegistrationDecision::Reject { .. } => "refuse",
     };
-    let item = |outcome: &DecisionOutcome| match outcome.error_code {
+    let format_outcome = |outcome: &DecisionOutcome| match outcome.error_code {
         Some(code) => format!("{}:{code}", outcome.id),
         None => outcome.id.to_string(),
     };
-    let outcomes: Vec<String> = outcomes.iter().map(item).collect();
+    let outcomes: Vec<String> = outcomes.iter().map(format_outcome).collect();
     format!("{path}?wanted={desired}&{OUTCOMES_PARAM}={}", outcomes.join(","))
 }
 

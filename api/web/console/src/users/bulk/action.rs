@@ -141,9 +141,9 @@ impl BulkAction {
                 |_| Self::Resume
             }
         };
-        let state = |user: &StoredRecord<Users>| (user.row.status, user.row.end_time_ms);
+        let account_state = |user: &StoredRecord<Users>| (user.row.status, user.row.end_time_ms);
         let (Some(before), Some(after)) = (before, load(tx)?) else { return Ok(ActionEffect::Unchanged) };
-        Ok(if state(&before) == state(&after) {
+        Ok(if account_state(&before) == account_state(&after) {
             ActionEffect::Unchanged
         } else {
             ActionEffect::Account(inverse(&before.row))

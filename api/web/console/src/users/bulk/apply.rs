@@ -94,14 +94,14 @@ async fn apply_to_user(
 async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Result<Vec<String>, PageError> {
     let names = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::SearchUsers)?;
-        let name = |id: &ResourceId| {
+        let load_name = |id: &ResourceId| {
             let user = reader.user(UserId(*id))?;
             Ok(user.map_or_else(
                 || UserId(*id).to_string(),
                 |user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS),
             ))
         };
-        ids.iter().map(name).collect::<Result<Vec<String>, AbortError>>()
+        ids.iter().map(load_name).collect::<Result<Vec<String>, AbortError>>()
     });
     names.await
 }

@@ -128,9 +128,9 @@ async fn find_targets(
             UserSelection::Ids(ids) => UserListQuery { only_ids: Some(ids.clone()), ..UserListQuery::default() },
             UserSelection::Matching(filter) => filter.to_query(reader, lists, now_ms)?,
         };
-        let fits = |active| query.active.is_none_or(|required| required == active);
+        let matches_filter = |active| query.active.is_none_or(|required| required == active);
         let mut ids: Vec<ResourceId> = Vec::new();
-        if kind.required_active_state().is_none_or(fits) {
+        if kind.required_active_state().is_none_or(matches_filter) {
             query.active = kind.required_active_state().or(query.active);
             let matching = query.select_all(&lists.users);
             ids.extend(lists.users.rows(Some(&matching)).map(|(id, _)| id));

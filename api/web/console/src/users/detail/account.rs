@@ -26,7 +26,7 @@ pub(super) fn aup_row(
     };
     let signed = aup::signed_ms(&user.row);
     let is_current = signed.is_some_and(|at| aup.terms.is_current_version(at));
-    let day = |at| time_format::format_date(lang, at).text;
+    let format_day = |at| time_format::format_date(lang, at).text;
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
     if visitor.has_permission(view, Permission::Administer)? {
@@ -35,7 +35,8 @@ pub(super) fn aup_row(
     }
     let outdated = signed.filter(|_| !is_current).map(|_| lang.text("user-aup-former"));
     Ok(Some(SectionRow {
-        label: signed.map_or_else(|| lang.text("user-aup-unsigned"), |at| lang.with("user-aup-signed", "day", day(at))),
+        label: signed
+            .map_or_else(|| lang.text("user-aup-unsigned"), |at| lang.with("user-aup-signed", "day", format_day(at))),
         href: None,
         details: outdated.into_iter().collect(),
         buttons,
@@ -51,7 +52,7 @@ pub(super) fn attribute_sections(
     let lang = visitor.lang();
     let id = user.key.1;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
-    let line = |(name, value): (String, &str), step| {
+    let build_row = |(name, value): (String, &str), step| {
         let text = lang.with("user-remove-note", "name", name.as_str());
         let remove = || SectionButton::user_action(text, id, step, &[("name", &name)]);
         let buttons = is_administrator.then(remove).into_iter().collect();
@@ -59,13 +60,14 @@ pub(super) fn attribute_sections(
         SectionRow { buttons, details, href: None, label: name }
     };
     let attributes =
-        user.row.attributes.iter().map(|item| line((item.name.clone(), &item.value), UserAction::RemoveAttribute));
-    let label = |prefix: &str, name: &str| if prefix.is_empty() { name.to_owned() } else { format!("{prefix}/{name}") };
+        user.row.attributes.iter().map(|item| build_row((item.name.clone(), &item.value), UserAction::RemoveAttribute));
+    let label_name =
+        |prefix: &str, name: &str| if prefix.is_empty() { name.to_owned() } else { format!("{prefix}/{name}") };
     let labels = user
         .row
         .labels
         .iter()
-        .map(|item| line((label(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
+        .map(|item| build_row((label_name(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
     Ok([
         UserSection::new(lang, "attributes", "user-attributes", attributes.collect()),
         UserSection::new(lang, "labels", "user-labels", labels.collect()),

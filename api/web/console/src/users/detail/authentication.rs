@@ -55,9 +55,9 @@ pub(super) fn credentials_section(
     let can_edit = can_edit && !is_forbidden;
     let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row) && row.primary_email().is_some();
-    let link = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
-    let email_button = (can_edit && can_email).then(|| link(UserAction::EmailLink, "user-email-link"));
-    let show_button = can_edit.then(|| link(UserAction::ShowLink, "user-show-link"));
+    let link_button = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
+    let email_button = (can_edit && can_email).then(|| link_button(UserAction::EmailLink, "user-email-link"));
+    let show_button = can_edit.then(|| link_button(UserAction::ShowLink, "user-show-link"));
     let mut lines = vec![SectionRow {
         label: lang.text("account-password"),
         details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
@@ -70,11 +70,11 @@ pub(super) fn credentials_section(
             .into_iter()
             .collect()
     };
-    let certificate = |item: &Certificate| {
+    let certificate_row = |item: &Certificate| {
         // Use the format that grid software uses.
-        let readable =
+        let format_dn =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
-        let subject = readable(&item.subject);
+        let subject = format_dn(&item.subject);
         let label = label_or(&item.label, subject.rsplit("/CN=").next().unwrap_or_default());
         let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("user-certificate-ended"));
         SectionRow {
@@ -88,7 +88,7 @@ pub(super) fn credentials_section(
             ..SectionRow::default()
         }
     };
-    let key = |item: &SshKey| {
+    let ssh_key_row = |item: &SshKey| {
         let algorithm = item.value.split(' ').next().unwrap_or_default();
         let label = label_or(&item.label, algorithm);
         let fingerprint = format!("SHA256:{}", item.fingerprint);
@@ -99,7 +99,7 @@ pub(super) fn credentials_section(
             ..SectionRow::default()
         }
     };
-    let login = |item: &LinkedIdentity| {
+    let identity_row = |item: &LinkedIdentity| {
         let kind = item.kind.to_string();
         let label = item.subject.clone();
         let fields = [("kind", kind.as_str()), ("issuer", &item.issuer), ("subject", &item.subject)];
@@ -111,9 +111,9 @@ pub(super) fn credentials_section(
         }
     };
     lines.extend(factors_row(visitor, view, id)?);
-    lines.extend(row.certificates.iter().map(certificate));
-    lines.extend(row.ssh_keys.iter().map(key));
-    lines.extend(row.linked.iter().map(login));
+    lines.extend(row.certificates.iter().map(certificate_row));
+    lines.extend(row.ssh_keys.iter().map(ssh_key_row));
+    lines.extend(row.linked.iter().map(identity_row));
     Ok(UserSection::new(lang, "signing-in", "user-signing-in", lines))
 }
 
@@ -160,7 +160,7 @@ pub(super) fn clients_section(
         let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
         let can_act = is_allowed(visitor, view, Permission::ManageSessions(id))?;
         let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
-        let href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
+        let client_href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
             let item_label = client_summary::display_name(&access.client).to_owned();
             let client = &access.client.key.1;
@@ -169,7 +169,7 @@ pub(super) fn clients_section(
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
             let since = time_format::format_date(lang, access.granted_ms).text;
             lines.push(SectionRow {
-                href: href(client),
+                href: client_href(client),
                 details: vec![lang.with("user-access-since", "day", since)],
                 buttons: can_act.then(revoke).into_iter().collect(),
                 label: item_label,
@@ -179,7 +179,7 @@ pub(super) fn clients_section(
             let Some(client) = reader.client(&client)? else { continue };
             lines.push(SectionRow {
                 label: client_summary::display_name(&client).to_owned(),
-                href: href(&client.key.1),
+                href: client_href(&client.key.1),
                 details: vec![lang.text("user-application-own")],
                 buttons: Vec::new(),
             });

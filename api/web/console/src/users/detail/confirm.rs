@@ -120,7 +120,7 @@ fn make_optional(input: FormInput, hint: String) -> FormInput {
 }
 
 fn role_input(lang: Lang) -> FormInput {
-    let choice = |(role, key, hint_key): &(Role, &str, &str)| InputChoice {
+    let to_choice = |(role, key, hint_key): &(Role, &str, &str)| InputChoice {
         hint: lang.text(hint_key),
         ..InputChoice::new(role.name(), lang.text(key))
     };
@@ -128,13 +128,13 @@ fn role_input(lang: Lang) -> FormInput {
         hint: lang.text("user-role-manager-gives"),
         ..InputChoice::new(MANAGER, lang.text("user-role-managing"))
     };
-    let choices = roles::REALM_ROLES.iter().map(choice).chain([manager]).collect();
+    let choices = roles::REALM_ROLES.iter().map(to_choice).chain([manager]).collect();
     FormInput { typed: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
 }
 
 async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
     let lang = visitor.lang();
-    let day = |key, hint| make_optional(FormInput { max: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
+    let date_input = |key, hint| make_optional(FormInput { max: 32, ..text_input(lang, DAY, key) }, lang.text(hint));
     let mut form_inputs = match action {
         UserAction::AddCertificate => vec![
             make_optional(
@@ -172,8 +172,8 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
                 },
             ]
         }
-        UserAction::GrantRole => vec![role_input(lang), day("user-role-until", "user-role-until-hint")],
-        UserAction::RecordAupSignature => vec![day("user-signed-on", "user-signed-on-hint")],
+        UserAction::GrantRole => vec![role_input(lang), date_input("user-role-until", "user-role-until-hint")],
+        UserAction::RecordAupSignature => vec![date_input("user-signed-on", "user-signed-on-hint")],
         UserAction::SetAttribute => {
             vec![
                 FormInput { max: 64, ..text_input(lang, NAME, "user-note-name") },

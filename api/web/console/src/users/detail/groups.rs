@@ -39,11 +39,11 @@ pub(super) fn groups_section(
     let are_few = memberships.len() <= MAX_GROUPS_WITH_BUTTONS;
     for ((name, group, row), (_, can_manage)) in memberships.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read)
     {
-        let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
-        let from = (row.starts_ms > now_ms).then(|| day("user-group-from", row.starts_ms));
+        let message_with_day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
+        let from = (row.starts_ms > now_ms).then(|| message_with_day("user-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
-        let until = (row.ends_ms != 0).then(|| day("user-group-until", row.ends_ms.saturating_sub(1)));
-        let leave = || {
+        let until = (row.ends_ms != 0).then(|| message_with_day("user-group-until", row.ends_ms.saturating_sub(1)));
+        let leave_button = || {
             SectionButton::bulk_action(
                 lang.with("user-leave", "group", name.as_str()),
                 id,
@@ -55,7 +55,7 @@ pub(super) fn groups_section(
             label: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
-            buttons: (can_manage && are_few).then(leave).into_iter().collect(),
+            buttons: (can_manage && are_few).then(leave_button).into_iter().collect(),
         });
     }
     let mut section = UserSection::new(lang, "groups", "user-groups", lines);

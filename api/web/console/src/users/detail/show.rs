@@ -46,22 +46,22 @@ fn blocker_notice(
 ) -> Result<Option<(String, Option<SectionButton>)>, AbortError> {
     let lang = visitor.lang();
     let id = user.key.1;
-    let day = |ms: u64| time_format::format_date(lang, ms).text;
+    let format_day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
         None | Some(AccessBlocker::FactorNotVerified) => None,
         Some(AccessBlocker::FactorMissing) => Some((lang.text("user-needs-factor"), None)),
         Some(AccessBlocker::Suspended) if user.row.managed.as_ref().is_some_and(|managed| managed.suspended) => {
-            Some((lang.with("source-suspended-there", "day", day(user.row.status_changed_ms)), None))
+            Some((lang.with("source-suspended-there", "day", format_day(user.row.status_changed_ms)), None))
         }
         Some(AccessBlocker::Suspended) => {
-            let message = lang.with("user-suspended", "day", day(user.row.status_changed_ms));
+            let message = lang.with("user-suspended", "day", format_day(user.row.status_changed_ms));
             let resume = is_allowed(visitor, view, Permission::UpdateUser(id))?;
             let resume =
                 resume.then(|| SectionButton::bulk_action(lang.text("users-resume"), id, BulkActionKind::Resume, ""));
             Some((message, resume))
         }
         Some(AccessBlocker::Expired) => {
-            Some((lang.with("user-ended", "day", day(user.row.end_time_ms.saturating_sub(1))), None))
+            Some((lang.with("user-ended", "day", format_day(user.row.end_time_ms.saturating_sub(1))), None))
         }
         Some(AccessBlocker::Unconfirmed) => Some((lang.text("source-unconfirmed"), None)),
         Some(AccessBlocker::TemporaryPassword) => Some((lang.text("user-temporary-password"), None)),

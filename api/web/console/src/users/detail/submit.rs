@@ -80,9 +80,9 @@ async fn run_in_transaction<T: Send>(
 
 /// Parses a certificate from the form: either its PEM text, or its subject and issuer.
 fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityError> {
-    let text = |field| trim(form.get(field).unwrap_or_default());
-    let read = match text(CERTIFICATE) {
-        "" => CertificateIdentity::from_names(text(SUBJECT), text(ISSUER)),
+    let field_value = |field| trim(form.get(field).unwrap_or_default());
+    let read = match field_value(CERTIFICATE) {
+        "" => CertificateIdentity::from_names(field_value(SUBJECT), field_value(ISSUER)),
         pem => CertificateIdentity::from_pem(pem),
     };
     read.map_err(LinkIdentityError::from)
@@ -97,14 +97,14 @@ async fn link_or_unlink(
     let form = visitor.form();
     let realm = visitor.realm();
     let caller = &visitor.caller;
-    let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
+    let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let login = LinkedIdentity {
-        kind: text(KIND).parse().unwrap_or_default(),
-        issuer: text(ISSUER),
-        subject: text(SUBJECT),
+        kind: field_value(KIND).parse().unwrap_or_default(),
+        issuer: field_value(ISSUER),
+        subject: field_value(SUBJECT),
         ..LinkedIdentity::default()
     };
-    let fingerprint = text("fingerprint");
+    let fingerprint = field_value("fingerprint");
     let result = run_in_transaction(visitor, |tx, _| {
         match action {
             UserAction::AddCertificate | UserAction::RemoveCertificate => {
@@ -117,7 +117,7 @@ async fn link_or_unlink(
                 }
             }
             UserAction::AddKey => {
-                let key = SshPublicKey::parse(&text(KEY)).map_err(LinkIdentityError::from);
+                let key = SshPublicKey::parse(&field_value(KEY)).map_err(LinkIdentityError::from);
                 let key = key.map_err(|error| HandlerError::Response(error.into()))?;
                 user::add_ssh_key(
                     tx,
@@ -191,9 +191,9 @@ async fn update_attribute_or_label(
     let form = visitor.form();
     let id = user.key.1;
     let caller = &visitor.caller;
-    let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
-    let name = text(NAME);
-    let value = text(VALUE);
+    let field_value = |field| trim(form.get(field).unwrap_or_default()).to_owned();
+    let name = field_value(NAME);
+    let value = field_value(VALUE);
     let (prefix, leaf) = split_label(&name);
     let result = run_in_transaction(visitor, |tx, realm| {
         match action {

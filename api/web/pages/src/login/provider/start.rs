@@ -46,7 +46,7 @@ pub(crate) fn list_buttons(
     let is_visible = |source: &SourceConfig| {
         source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
     };
-    let button = |remote: &Arc<SourceConnector>| {
+    let build_button = |remote: &Arc<SourceConnector>| {
         let source = remote.source();
         let lang = visit.lang;
         let (key, parameter) = continuation
@@ -59,7 +59,7 @@ pub(crate) fn list_buttons(
     };
     let mut remotes = SourceConnector::list_enabled(&visit.services, read, &visit.call.realm.key, is_visible)?;
     remotes.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
-    Ok(remotes.iter().map(button).collect())
+    Ok(remotes.iter().map(build_button).collect())
 }
 
 /// Returns a redirect to the provider with this issuer or entity ID, if there is one.

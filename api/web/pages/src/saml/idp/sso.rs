@@ -46,8 +46,8 @@ pub(super) async fn sso_get(services: Services, call: PageCall) -> Result<Respon
 /// Handles `POST /saml/idp/sso`.
 pub(super) async fn sso_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call.page);
-    let field = |name| visit.call.form.get(name).unwrap_or_default();
-    handle_authn_request(&visit, ReceivedMessage::from_post(field("SAMLRequest"), field(RELAY_STATE))).await
+    let field_value = |name| visit.call.form.get(name).unwrap_or_default();
+    handle_authn_request(&visit, ReceivedMessage::from_post(field_value("SAMLRequest"), field_value(RELAY_STATE))).await
 }
 
 /// Handles `GET /saml/idp/start/{client}`: IdP-initiated sign-in.
@@ -89,13 +89,13 @@ async fn resolve_outcome(
 pub(super) async fn send_response(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let state = visit.call.query.get("state").unwrap_or_default();
-    let stale = || visit.fail(PageErrorKind::Stale);
+    let stale_error = || visit.fail(PageErrorKind::Stale);
     let lookup = visit.view(Freshness::Local, |view| {
         Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now()))
     });
-    let (Some(pending), now) = lookup.await? else { return Err(stale()) };
+    let (Some(pending), now) = lookup.await? else { return Err(stale_error()) };
     let identity_provider = load_identity_provider(&visit).await?;
-    let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale)?;
+    let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale_error)?;
     if let Err(status) = outcome {
         tracing::info!(client_id = pending.client, reason = ?status, "sending a SAML response without an assertion");
     }

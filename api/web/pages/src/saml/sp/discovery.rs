@@ -135,11 +135,11 @@ pub(crate) async fn show_discovery(
 pub(crate) async fn list_idps(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let (_, search) = load_index(&visit, None).await?;
-    let listed = |entry: &IdpSummary| {
+    let to_json = |entry: &IdpSummary| {
         let names: Vec<Value> =
             entry.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
         json!({ "entityId": entry.entity_id, "organizationName": entry.name("en"), "displayNames": names })
     };
     let idps = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
-    Ok(Json(idps.into_iter().map(listed).collect::<Vec<_>>()).into_response())
+    Ok(Json(idps.into_iter().map(to_json).collect::<Vec<_>>()).into_response())
 }

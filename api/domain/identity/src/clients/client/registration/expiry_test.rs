@@ -104,8 +104,8 @@ fn clients_of_a_deleted_user_expire_when_unused() {
     }
     fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap();
     while fixture.store.run(|tx| user::purge_step(tx, &vo(), ANNA)).unwrap() == PurgeProgress::More {}
-    let owned = |user: UserId| fixture.store.with_view(|view| list_owned_clients(view, &vo(), user)).unwrap();
-    assert_eq!((owned(ANNA).len(), owned(BEN)), (0, vec![clients[3].id.clone()]));
+    let owned_clients = |user: UserId| fixture.store.with_view(|view| list_owned_clients(view, &vo(), user)).unwrap();
+    assert_eq!((owned_clients(ANNA).len(), owned_clients(BEN)), (0, vec![clients[3].id.clone()]));
     fixture.advance_seconds(31 * DAY);
     assert_eq!(fixture.expire_clients(), 59);
 }

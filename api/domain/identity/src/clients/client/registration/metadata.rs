@@ -102,26 +102,26 @@ impl ClientMetadata {
             Ok(sector) => sector,
             Err(error) => return Ok(Err(error)),
         };
-        let text = |text: &Option<String>| Some(text.clone().unwrap_or_default());
-        let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
+        let text_or_empty = |text: &Option<String>| Some(text.clone().unwrap_or_default());
+        let list_or_empty = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
         // A client can only switch these on: an operator may have required them, and a stolen registration access token
         // must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
-        let switch =
+        let flag_if_supported =
             |requested: Option<bool>| requested.filter(|requested| *requested && level >= ClusterLevel::RELEASE_0_3);
-        let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
+        let grant_names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
         let jwks = self.inline_jwks().filter(|_| non_empty(self.jwk.as_ref()).is_none()).map(Value::to_string);
         let patch = ClientPatch {
             client_name: non_empty(self.client_name.as_ref()).map(str::to_owned),
-            client_description: text(&self.client_description),
-            redirect_uris: list(&self.redirect_uris),
-            post_logout_redirect_uris: list(&self.post_logout_redirect_uris),
-            client_uri: text(&self.client_uri),
-            tos_uri: text(&self.tos_uri),
-            policy_uri: text(&self.policy_uri),
-            jwks_uri: text(&self.jwks_uri),
-            jwk: jwks.map_or_else(|| text(&self.jwk), Some),
-            contacts: list(&self.contacts),
-            grant_types: Some(names(&grants)),
+            client_description: text_or_empty(&self.client_description),
+            redirect_uris: list_or_empty(&self.redirect_uris),
+            post_logout_redirect_uris: list_or_empty(&self.post_logout_redirect_uris),
+            client_uri: text_or_empty(&self.client_uri),
+            tos_uri: text_or_empty(&self.tos_uri),
+            policy_uri: text_or_empty(&self.policy_uri),
+            jwks_uri: text_or_empty(&self.jwks_uri),
+            jwk: jwks.map_or_else(|| text_or_empty(&self.jwk), Some),
+            contacts: list_or_empty(&self.contacts),
+            grant_types: Some(grant_names(&grants)),
             response_types: Some(responses.iter().map(|kind| kind.name().to_owned()).collect()),
             token_endpoint_auth_method: non_empty(self.token_endpoint_auth_method.as_ref()).map(str::to_owned),
             scope: Some(granted.to_string()),
@@ -129,14 +129,16 @@ impl ClientMetadata {
             require_auth_time: Some(self.require_auth_time.unwrap_or_default()),
             reuse_refresh_token: Some(self.reuse_refresh_token.unwrap_or_default()),
             clear_access_tokens_on_refresh: Some(self.clear_access_tokens_on_refresh.unwrap_or_default()),
-            code_challenge_method: text(&self.code_challenge_method),
-            id_token_signed_response_alg: text(&self.id_token_signed_response_alg),
+            code_challenge_method: text_or_empty(&self.code_challenge_method),
+            id_token_signed_response_alg: text_or_empty(&self.id_token_signed_response_alg),
             userinfo_signed_response_alg: Some(self.userinfo_alg(level).to_owned()),
             backchannel_logout_uri: Some(self.backchannel_logout_uri(level).to_owned()),
-            require_pushed_authorization_requests: switch(self.require_pushed_authorization_requests),
-            require_signed_request_object: switch(self.require_signed_request_object),
-            dpop_bound_access_tokens: switch(self.dpop_bound_access_tokens),
-            tls_client_certificate_bound_access_tokens: switch(self.tls_client_certificate_bound_access_tokens),
+            require_pushed_authorization_requests: flag_if_supported(self.require_pushed_authorization_requests),
+            require_signed_request_object: flag_if_supported(self.require_signed_request_object),
+            dpop_bound_access_tokens: flag_if_supported(self.dpop_bound_access_tokens),
+            tls_client_certificate_bound_access_tokens: flag_if_supported(
+                self.tls_client_certificate_bound_access_tokens,
+            ),
             pairwise_sector,
             ..ClientPatch::default()
         };

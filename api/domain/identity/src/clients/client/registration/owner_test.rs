@@ -214,19 +214,19 @@ fn an_owner_cannot_restore_a_grant_type_that_an_administrator_removed() {
 
 #[test]
 fn pairwise_subjects_reach_a_client_only_through_the_host_of_its_sector() {
-    let pairwise = |uri: &str| json!({"subject_type": "pairwise", "redirect_uris": [uri]});
+    let pairwise_metadata = |uri: &str| json!({"subject_type": "pairwise", "redirect_uris": [uri]});
     let client = OwnedClientFixture::registered(&service_metadata(DATA_SCOPE));
     let earlier = client.base.issue_token(client.id.as_str());
-    assert_eq!(client.update(&pairwise("https://shop.example/a")).unwrap().pairwise_sector, "shop.example");
-    client.update(&pairwise("https://shop.example/b")).unwrap();
+    assert_eq!(client.update(&pairwise_metadata("https://shop.example/a")).unwrap().pairwise_sector, "shop.example");
+    client.update(&pairwise_metadata("https://shop.example/b")).unwrap();
     for uri in ["https://other.example/cb", "http://127.0.0.1/cb"] {
         assert_eq!(client.update(&json!({"redirect_uris": [uri]})), Err("redirect_uris"));
     }
     assert!(!client.base.is_active(&earlier), "joining a sector revokes earlier grants");
-    let mut logout = pairwise("https://shop.example/a");
+    let mut logout = pairwise_metadata("https://shop.example/a");
     logout["backchannel_logout_uri"] = json!("https://other.example/logout");
     assert_eq!(client.update(&logout), Err("backchannel_logout_uri"));
-    let mut device = pairwise("https://shop.example/a");
+    let mut device = pairwise_metadata("https://shop.example/a");
     device["grant_types"] = json!(["urn:ietf:params:oauth:grant-type:device_code"]);
     assert_eq!(client.update(&device), Err("grant_types"));
     assert!(register_client(&client.base, &device, &anonymous_caller()).is_err());

@@ -53,7 +53,7 @@ fn update_client(fixture: &TokenFixture, name: &str, overrides: &Value, caller: 
 #[test]
 fn an_owners_token_cannot_change_the_redirect_uris_of_a_privileged_public_client() {
     let fixture = setup();
-    let public = |redirect_uri: &str| {
+    let public_metadata = |redirect_uri: &str| {
         json!({
             "client_name": "Page", "grant_types": ["authorization_code"], "redirect_uris": [redirect_uri],
             "token_endpoint_auth_method": "none",
@@ -61,10 +61,10 @@ fn an_owners_token_cannot_change_the_redirect_uris_of_a_privileged_public_client
     };
     let alice = session_caller(&fixture, uid(1));
     let application = application_caller(&fixture);
-    let here = public("https://page.example/cb");
+    let here = public_metadata("https://page.example/cb");
     assert_eq!(update_client(&fixture, "sync", &here, &alice), Ok(()));
     assert_eq!(update_client(&fixture, "sync", &here, &application), Ok(()));
-    assert!(update_client(&fixture, "sync", &public("https://elsewhere.example/cb"), &application).is_err());
+    assert!(update_client(&fixture, "sync", &public_metadata("https://elsewhere.example/cb"), &application).is_err());
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn an_owners_token_cannot_take_over_a_privileged_client() {
 #[test]
 fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
     let fixture = setup();
-    let page = |redirect_uri: &str, description: &str| {
+    let page_metadata = |redirect_uri: &str, description: &str| {
         json!({
             "client_name": "Page", "client_description": description, "grant_types": ["authorization_code"],
             "redirect_uris": [redirect_uri], "scope": "openid profile",
@@ -109,17 +109,17 @@ fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
     let alice = session_caller(&fixture, uid(1));
     let here = "https://page.example/cb";
     let elsewhere = "https://elsewhere.example/cb";
-    assert_eq!(update_client(&fixture, "jobs", &page(here, ""), &alice), Ok(()));
+    assert_eq!(update_client(&fixture, "jobs", &page_metadata(here, ""), &alice), Ok(()));
     let preapprove = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
     fixture.transact(|tx| crate::clients::client::update(tx, &realm, &id("jobs"), &preapprove, &root())).unwrap();
-    let approved = |redirect_uri: &str, description: &str| {
-        assert_eq!(update_client(&fixture, "jobs", &page(redirect_uri, description), &alice), Ok(()));
+    let is_approved_after = |redirect_uri: &str, description: &str| {
+        assert_eq!(update_client(&fixture, "jobs", &page_metadata(redirect_uri, description), &alice), Ok(()));
         let stored =
             fixture.store.with_view(|view| crate::clients::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
         stored.row.approved_for_everybody
     };
-    assert!(approved(here, "Words change nothing"));
-    assert!(!approved(elsewhere, ""));
+    assert!(is_approved_after(here, "Words change nothing"));
+    assert!(!is_approved_after(elsewhere, ""));
 }
 
 #[test]

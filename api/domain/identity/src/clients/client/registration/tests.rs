@@ -117,12 +117,12 @@ fn the_realm_setting_decides_who_may_register() {
     ] {
         let fixture = setup_with_registrants(actor);
         let before = fixture.revision();
-        let by = |caller: &Caller| {
+        let register_as = |caller: &Caller| {
             register_client(&fixture, &web_metadata(), caller).map(|client| client_owners(&fixture, &client))
         };
-        assert_eq!(by(&anonymous_caller()), anonymous_outcome, "{actor:?}");
+        assert_eq!(register_as(&anonymous_caller()), anonymous_outcome, "{actor:?}");
         assert!(anonymous_outcome.is_ok() || fixture.revision() == before, "a rejected request writes nothing");
-        assert_eq!(by(&session_caller(&fixture, ANNA)), anna_outcome, "{actor:?}");
+        assert_eq!(register_as(&session_caller(&fixture, ANNA)), anna_outcome, "{actor:?}");
     }
 }
 
@@ -164,7 +164,7 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     let anna = session_caller(&fixture, ANNA);
     let device = "urn:ietf:params:oauth:grant-type:device_code";
-    let grants = |requested: Value, scope: &str, caller: &Caller| {
+    let registered_grants = |requested: Value, scope: &str, caller: &Caller| {
         let mut metadata = web_metadata();
         metadata["grant_types"] = requested;
         metadata["scope"] = json!(scope);
@@ -176,16 +176,16 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
         (json!([device]), "offline_access openid", vec![device, "refresh_token"]),
         (json!(["refresh_token", device]), "openid", vec!["refresh_token", device]),
     ] {
-        assert_eq!(grants(requested, scope, &anonymous_caller()).unwrap(), granted);
+        assert_eq!(registered_grants(requested, scope, &anonymous_caller()).unwrap(), granted);
     }
     let robot = json!(["client_credentials"]);
     assert_eq!(
-        grants(robot.clone(), "openid", &anonymous_caller()),
+        registered_grants(robot.clone(), "openid", &anonymous_caller()),
         Err(RegistrationError::GrantNotAllowed("client_credentials"))
     );
-    assert_eq!(grants(robot, "openid", &anna).unwrap(), ["client_credentials"]);
+    assert_eq!(registered_grants(robot, "openid", &anna).unwrap(), ["client_credentials"]);
     for never in ["password", "implicit", "urn:ietf:params:oauth:grant-type:token-exchange"] {
-        assert_eq!(grants(json!([never]), "openid", &anna), Err(RegistrationError::GrantNotAllowed(never)));
+        assert_eq!(registered_grants(json!([never]), "openid", &anna), Err(RegistrationError::GrantNotAllowed(never)));
     }
 }
 
@@ -218,16 +218,16 @@ fn a_registration_token_manages_only_its_own_client() {
 fn a_replaced_registration_token_works_until_the_next_is_used() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     let client = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
-    let change = |token: &str| {
+    let update_with_token = |token: &str| {
         update_client(&fixture, &client.id, Some(token), &web_metadata(), &anonymous_caller())
             .map(|changed| changed.token)
     };
-    let lost = change(&client.token).unwrap();
-    let second = change(&client.token).unwrap();
-    assert_eq!(change(&lost), Err(RegistrationError::InvalidToken));
-    let third = change(&second).unwrap();
-    assert_eq!(change(&client.token), Err(RegistrationError::InvalidToken));
-    assert!(change(&third).is_ok());
+    let lost = update_with_token(&client.token).unwrap();
+    let second = update_with_token(&client.token).unwrap();
+    assert_eq!(update_with_token(&lost), Err(RegistrationError::InvalidToken));
+    let third = update_with_token(&second).unwrap();
+    assert_eq!(update_with_token(&client.token), Err(RegistrationError::InvalidToken));
+    assert!(update_with_token(&third).is_ok());
 }
 
 #[test]

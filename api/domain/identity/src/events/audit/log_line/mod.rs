@@ -40,8 +40,8 @@ impl AuditLogLine {
 #[must_use]
 pub fn build_log_lines(evaluated: EvaluatedTx<'_, '_>) -> Vec<AuditLogLine> {
     let now = evaluated.before().now();
-    let line = |(chain, body)| Some(build_line(evaluated, chain, &serde_json::from_slice(body).ok()?, now));
-    evaluated.events().filter_map(line).collect()
+    let to_line = |(chain, body)| Some(build_line(evaluated, chain, &serde_json::from_slice(body).ok()?, now));
+    evaluated.events().filter_map(to_line).collect()
 }
 
 fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody<'_>, now: Timestamp) -> AuditLogLine {
@@ -94,40 +94,42 @@ fn event_fields(
     principal: &str,
 ) -> Vec<(&'static str, Value)> {
     let detail = |member| body.changes.get(member).unwrap_or(&Value::Null);
-    let account = |id: &str| UserId::parse(id).ok().map(|id| ("account", names.account(id)));
-    let object_account = || account(&body.object);
-    let detail_account = |member| account(detail(member).as_str()?);
-    let group = || GroupId::parse(&body.object).ok().map(|id| ("group", names.group(id)));
-    let client = || Some(("client", names.client(&body.object)));
+    let account_field = |id: &str| UserId::parse(id).ok().map(|id| ("account", names.account(id)));
+    let object_account_field = || account_field(&body.object);
+    let detail_account_field = |member| account_field(detail(member).as_str()?);
+    let group_field = || GroupId::parse(&body.object).ok().map(|id| ("group", names.group(id)));
+    let client_field = || Some(("client", names.client(&body.object)));
     let field = |name, value| Some((name, value));
     let fields = match event_type.fields {
         EventFields::None => [None, None, None],
-        EventFields::Account => [object_account(), None, None],
+        EventFields::Account => [object_account_field(), None, None],
         EventFields::TokenUser => {
             // The subject of a client's own token is the client, not a user.
             let user_id = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
-            [user_id.filter(|id| names.user_name(id).is_some()).and_then(account), None, None]
+            [user_id.filter(|id| names.user_name(id).is_some()).and_then(account_field), None, None]
         }
         EventFields::Replaced => {
-            [object_account(), field("previousAccount", names.previous_account(&body.object)), None]
+            [object_account_field(), field("previousAccount", names.previous_account(&body.object)), None]
         }
         EventFields::EndTime => {
-            [object_account(), field("previousEndTime", names.previous_end_time(&body.object)), None]
+            [object_account_field(), field("previousEndTime", names.previous_end_time(&body.object)), None]
         }
-        EventFields::Authority => [object_account(), field("authority", detail("authority").clone()), None],
-        EventFields::Updater(updater) => [object_account(), field("updaterType", updater.into()), None],
-        EventFields::Membership(updater) => [detail_account("user"), field("updaterType", updater.into()), group()],
-        EventFields::Group => [group(), None, None],
-        EventFields::Manager => [group(), detail_account("user"), None],
-        EventFields::Client => [client(), None, None],
-        EventFields::Owner => [detail_account("owner"), client(), None],
+        EventFields::Authority => [object_account_field(), field("authority", detail("authority").clone()), None],
+        EventFields::Updater(updater) => [object_account_field(), field("updaterType", updater.into()), None],
+        EventFields::Membership(updater) => {
+            [detail_account_field("user"), field("updaterType", updater.into()), group_field()]
+        }
+        EventFields::Group => [group_field(), None, None],
+        EventFields::Manager => [group_field(), detail_account_field("user"), None],
+        EventFields::Client => [client_field(), None, None],
+        EventFields::Owner => [detail_account_field("owner"), client_field(), None],
         EventFields::Policy => [field("policy", names.policy(&body.object)), None, None],
         EventFields::SignIn => {
             let details = json!({ "remoteAddress": body.address, "sessionId": detail("session") });
             // Spring Security's event name for a form login.
             let spring = "InteractiveAuthenticationSuccessEvent";
             let event = json!({ "principal": principal, "type": spring, "details": details });
-            [field("sourceEvent", event), object_account(), None]
+            [field("sourceEvent", event), object_account_field(), None]
         }
     };
     fields.into_iter().flatten().collect()
@@ -135,7 +137,7 @@ fn event_fields(
 
 /// Fills in the names in the event type's message template.
 fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &[(&'static str, Value)]) -> String {
-    let name = |field: &str| {
+    let display_name = |field: &str| {
         let value = specific.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
         // Fall back to the ID if the name no longer exists.
         value
@@ -148,8 +150,8 @@ fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &
         let (before, placeholder) = part.split_once('{').unwrap_or((part, ""));
         out.push_str(before);
         out.push_str(match placeholder {
-            "account}" => name("account"),
-            "group}" => name("group"),
+            "account}" => display_name("account"),
+            "group}" => display_name("group"),
             "object}" => &body.object,
             "event}" => &body.what,
             _ => "",

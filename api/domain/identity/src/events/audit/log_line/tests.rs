@@ -79,11 +79,11 @@ fn names_come_from_after_the_transaction_or_else_from_before_it() {
     let ends = logged_line(&fixture, |tx| user::set_end_time(tx, &vo(), ALICE, None, &root()));
     assert_eq!(ends["previousEndTime"], START.0 + 5);
 
-    let new = |id, name: &str, parent| NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
-    logged_line(&fixture, |tx| group::create(tx, &vo(), &new(GROUP, "atlas", None), &root()));
+    let new_group = |id, name: &str, parent| NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
+    logged_line(&fixture, |tx| group::create(tx, &vo(), &new_group(GROUP, "atlas", None), &root()));
     let below = GroupId([3; 16]);
     let created_line =
-        logged_line(&fixture, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
+        logged_line(&fixture, |tx| group::create(tx, &vo(), &new_group(below, "{account}", Some(GROUP)), &root()));
     assert_eq!(created_line["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
     assert_eq!(
         created_line["message"], "Group created with name atlas/{account}",
@@ -105,13 +105,13 @@ fn names_are_read_without_guards() {
     let fixture = TestRealm::new();
     create_alice(&fixture);
     let kv = fixture.store.kv().snapshot();
-    let guards = |builds_lines: bool| {
+    let collect_guards = |builds_lines: bool| {
         let mut tx = Tx::new(View::open(&kv, &PlainSealer, START).unwrap());
         user::set_status(&mut tx, &vo(), ALICE, false, &root()).unwrap().into_inner().unwrap();
         assert!(!builds_lines || build_log_lines(EvaluatedTx::new(&tx)).len() == 1);
         tx.finish(AttemptId([0; 16]), START.plus_ms(1)).unwrap().guards
     };
-    assert_eq!(guards(true), guards(false));
+    assert_eq!(collect_guards(true), collect_guards(false));
 }
 
 #[test]

@@ -87,8 +87,12 @@ pub(super) fn find(event: &str, kind: Option<&str>) -> &'static EventType {
 
 /// Whether an event has this name or, if `name` ends with a dot, this prefix.
 pub(in crate::events::audit) fn is_known(name: &str) -> bool {
-    let names = || TYPES.iter().filter_map(|row| row.event.split(' ').next());
-    if name.ends_with('.') { names().any(|event| event.starts_with(name)) } else { names().any(|event| event == name) }
+    let event_names = || TYPES.iter().filter_map(|row| row.event.split(' ').next());
+    if name.ends_with('.') {
+        event_names().any(|event| event.starts_with(name))
+    } else {
+        event_names().any(|event| event == name)
+    }
 }
 
 macro_rules! types {

@@ -59,18 +59,19 @@ impl RequestedClaims {
         let id_token = parse_section(&members, "id_token")?;
         let userinfo = parse_section(&members, "userinfo")?;
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
-        let claims = || id_token.keys().chain(userinfo.keys());
+        let claim_names = || id_token.keys().chain(userinfo.keys());
         let full_scope = |claim: &String| Scope::parse(standard_scope_of(claim)?).ok();
         let minimal_scope = |claim: &String| scope_for_claim(claim).or_else(|| full_scope(claim));
-        let acr = |member: &str| id_token.get("acr")?.get(member);
-        let values = acr("value").into_iter().chain(acr("values").and_then(Value::as_array).into_iter().flatten());
+        let acr_member = |member: &str| id_token.get("acr")?.get(member);
+        let values =
+            acr_member("value").into_iter().chain(acr_member("values").and_then(Value::as_array).into_iter().flatten());
         Some(Self {
             acr: values.filter_map(Value::as_str).map(str::to_owned).collect(),
-            acr_essential: acr("essential") == Some(&Value::Bool(true)),
+            acr_essential: acr_member("essential") == Some(&Value::Bool(true)),
             subject: subject.map(str::to_owned),
             auth_time: id_token.contains_key("auth_time"),
-            scopes: claims().filter_map(full_scope).collect(),
-            minimal_scopes: claims().filter_map(minimal_scope).collect(),
+            scopes: claim_names().filter_map(full_scope).collect(),
+            minimal_scopes: claim_names().filter_map(minimal_scope).collect(),
             destinations: ClaimDestinations {
                 id_token: id_token.keys().filter(|claim| standard_scope_of(claim).is_some()).cloned().collect(),
                 userinfo_scopes: userinfo.keys().filter_map(minimal_scope).map(|scope| scope.to_string()).collect(),

@@ -70,8 +70,8 @@ pub(super) fn get_bounded(
 }
 
 pub(super) fn get_hint(parameters: &RequestParameters<'_>, name: &str) -> Option<String> {
-    let usable = |value: &&str| value.len() <= MAX_HINT_BYTES && !value.chars().any(char::is_control);
-    parameters.get(name).filter(usable).map(str::to_owned)
+    let is_usable = |value: &&str| value.len() <= MAX_HINT_BYTES && !value.chars().any(char::is_control);
+    parameters.get(name).filter(is_usable).map(str::to_owned)
 }
 
 pub(super) fn parse_audience(parameters: &RequestParameters<'_>) -> Result<Audience, AuthorizeError> {

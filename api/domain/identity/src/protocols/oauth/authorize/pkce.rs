@@ -7,8 +7,8 @@ use subtle::ConstantTimeEq;
 
 /// Returns whether `text` is a well-formed challenge or verifier: 43 to 128 unreserved characters (§4.1, §4.2).
 pub(crate) fn is_well_formed(text: &str) -> bool {
-    let unreserved = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~');
-    (43..=128).contains(&text.len()) && text.bytes().all(unreserved)
+    let is_unreserved = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~');
+    (43..=128).contains(&text.len()) && text.bytes().all(is_unreserved)
 }
 
 /// Returns whether the challenge was derived from this verifier (§4.6).

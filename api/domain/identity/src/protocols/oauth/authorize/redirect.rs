@@ -123,12 +123,12 @@ fn append_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
 /// Percent-encodes everything except unreserved characters, so that every parser decodes the same bytes.
 fn percent_encode(value: &str, out: &mut String) {
     const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
-    let digit = |value: u8| DIGITS.get(usize::from(value)).map_or('0', |digit| char::from(*digit));
+    let hex_digit = |value: u8| DIGITS.get(usize::from(value)).map_or('0', |digit| char::from(*digit));
     for byte in value.bytes() {
         if byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~') {
             out.push(char::from(byte));
         } else {
-            out.extend(['%', digit(byte >> 4), digit(byte & 15)]);
+            out.extend(['%', hex_digit(byte >> 4), hex_digit(byte & 15)]);
         }
     }
 }
@@ -147,13 +147,13 @@ mod tests {
     #[test]
     fn port_of_localhost_may_differ_if_localhost_is_allowed() {
         let registered = ["http://localhost/cb".to_owned()];
-        let matches = |localhost, requested| find_registered_uri(localhost, &registered, requested).is_some();
-        assert!(matches(true, "http://localhost:3000/cb"));
-        assert!(!matches(false, "http://localhost:3000/cb"));
+        let is_registered = |localhost, requested| find_registered_uri(localhost, &registered, requested).is_some();
+        assert!(is_registered(true, "http://localhost:3000/cb"));
+        assert!(!is_registered(false, "http://localhost:3000/cb"));
         for requested in
             ["http://localhost.evil.example/cb", "http://localhost:3000@evil.example/cb", "http://localhost:3000/"]
         {
-            assert!(!matches(true, requested), "{requested}");
+            assert!(!is_registered(true, requested), "{requested}");
         }
     }
 

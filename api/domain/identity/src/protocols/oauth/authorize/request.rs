@@ -215,8 +215,9 @@ impl RequestFields {
     }
 
     fn parse_remaining(&mut self, parameters: &RequestParameters<'_>) -> Result<Option<String>, AuthorizeError> {
-        let repeated = |name: &String| !REPEATABLE_PARAMETERS.contains(&name.as_str()) && parameters.is_repeated(name);
-        if parameters.0.iter().any(|(name, _)| repeated(name)) {
+        let is_illegal_repeat =
+            |name: &String| !REPEATABLE_PARAMETERS.contains(&name.as_str()) && parameters.is_repeated(name);
+        if parameters.0.iter().any(|(name, _)| is_illegal_repeat(name)) {
             return Err(AuthorizeError::RepeatedParameter);
         }
         reject_unsupported(parameters)?;

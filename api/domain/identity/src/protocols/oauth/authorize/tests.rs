@@ -178,13 +178,13 @@ fn only_a_login_after_the_request_satisfies_it() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     flow.fixture.advance_seconds(100);
-    let come_back = |query: &str, at: u64| {
+    let is_granted_after_login = |query: &str, at: u64| {
         matches!(flow.evaluate_after_login(query, Some(START.0 + at * 1000)), AuthorizeDecision::Grant(_))
     };
     for prompt in ["prompt=login", "prompt=select_account", "max_age=99", "max_age=0"] {
         let query = format!("{WEB_QUERY}&{prompt}");
         assert_eq!(flow.outcome(&query), "login", "{prompt}");
-        assert!(!come_back(&query, 1) && come_back(&query, 0), "{prompt}");
+        assert!(!is_granted_after_login(&query, 1) && is_granted_after_login(&query, 0), "{prompt}");
     }
     for enough in ["max_age=100", "max_age=4294967295"] {
         assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{enough}")), "grant", "{enough}");
@@ -209,11 +209,11 @@ fn request_for_one_user_is_not_granted_to_another() {
         token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16])
             .unwrap();
     let hinted = format!("{WEB_QUERY}&prompt=none&id_token_hint={hint}");
-    let claimed = |user_id| {
+    let query_with_sub = |user_id| {
         format!("{WEB_QUERY}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{user_id}%22%7D%7D%7D")
     };
-    assert_eq!((flow.outcome(&hinted), flow.outcome(&claimed(ANNA))), ("grant".into(), "grant".into()));
-    assert_eq!(flow.outcome(&claimed(BEN)), "login");
+    assert_eq!((flow.outcome(&hinted), flow.outcome(&query_with_sub(ANNA))), ("grant".into(), "grant".into()));
+    assert_eq!(flow.outcome(&query_with_sub(BEN)), "login");
     assert_eq!(
         flow.outcome(&format!("{WEB_QUERY}&prompt=none&id_token_hint={access}")),
         "login_required",
@@ -224,10 +224,10 @@ fn request_for_one_user_is_not_granted_to_another() {
     assert_eq!(flow.outcome(&hinted), "login_required");
     // If the user signed in with another account for this request, prompting again won't help, so the client gets an
     // error.
-    assert_eq!(flow.outcome(&claimed(ANNA)), "login");
-    let for_anna = |at: u64| flow.evaluate_after_login(&claimed(ANNA), Some(at));
-    assert!(matches!(for_anna(START.0 + 1), AuthorizeDecision::Login(_)), "signed in before the request");
-    let reported = for_anna(START.0);
+    assert_eq!(flow.outcome(&query_with_sub(ANNA)), "login");
+    let evaluate_for_anna = |at: u64| flow.evaluate_after_login(&query_with_sub(ANNA), Some(at));
+    assert!(matches!(evaluate_for_anna(START.0 + 1), AuthorizeDecision::Login(_)), "signed in before the request");
+    let reported = evaluate_for_anna(START.0);
     assert!(
         matches!(reported, AuthorizeDecision::RedirectError { error: AuthorizeError::DifferentUser, .. }),
         "{reported:?}"

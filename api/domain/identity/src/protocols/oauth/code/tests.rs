@@ -69,7 +69,7 @@ fn client_without_the_proofs_neither_redeems_nor_revokes() {
             assert_eq!(flow.redeem_with(client, code, change).unwrap_err(), *error);
             assert_eq!(flow.fixture.revision(), before, "nothing is written");
         };
-    let wrong = |used: bool| {
+    let assert_mismatches_rejected = |used: bool| {
         assert_rejected("other", &plain, |_| {}, &RedeemCodeError::ClientMismatch);
         assert_rejected(
             "web",
@@ -85,10 +85,10 @@ fn client_without_the_proofs_neither_redeems_nor_revokes() {
         assert_rejected("web", &with_pkce, |p| p.verifier = Some("short"), &RedeemCodeError::InvalidVerifier);
         assert!(!used || flow.redeem(&plain).unwrap_err() == RedeemCodeError::Reused);
     };
-    wrong(false);
+    assert_mismatches_rejected(false);
     assert!(flow.redeem_with("web", &with_pkce, |p| p.verifier = Some(VERIFIER)).is_ok());
     assert!(flow.redeem(&plain).is_ok());
-    wrong(true);
+    assert_mismatches_rejected(true);
 }
 
 fn pkce_parameters() -> String {
@@ -186,19 +186,19 @@ fn refresh_token_needs_offline_access_and_the_grant_type() {
 fn an_audience_can_be_narrowed_and_not_widened() {
     let flow = FlowFixture::new();
     let both = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example");
-    let aud = |query: &str, requested: &[&str]| {
+    let issued_audience = |query: &str, requested: &[&str]| {
         let redeemed = flow.redeem_for(&flow.issue_code(query), requested)?;
         Ok::<_, RedeemCodeError>(decode_claims(&flow.issue_access_token(&redeemed.permit))["aud"].clone())
     };
-    assert_eq!(aud(&both, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
-    assert_eq!(aud(&both, &["https://b.example"]).unwrap(), json!("https://b.example"));
-    assert_eq!(aud(&both, &["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(issued_audience(&both, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
+    assert_eq!(issued_audience(&both, &["https://b.example"]).unwrap(), json!("https://b.example"));
+    assert_eq!(issued_audience(&both, &["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
     assert_eq!(
-        aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(),
+        issued_audience(&both, &["https://a.example", "https://c.example"]).unwrap_err(),
         GrantError::AudienceNotGranted.into()
     );
     assert_eq!(
-        aud(WEB_QUERY, &["https://c.example"]).unwrap(),
+        issued_audience(WEB_QUERY, &["https://c.example"]).unwrap(),
         json!("https://c.example"),
         "a grant without an audience allows any audience"
     );
@@ -234,12 +234,12 @@ fn concurrent_redemptions_conflict() {
         expires_in: None,
         refresh_secret: &[9; 32],
     };
-    let use_it = |tx: &mut Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
+    let redeem_code = |tx: &mut Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
     let suspend = |tx: &mut Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
     let revoke_consent = |tx: &mut Tx<'_>| {
         tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id("web")));
         Ok(TxDecision::Commit(()))
     };
-    assert!(flow.fixture.has_conflict(use_it, use_it));
-    assert!(flow.fixture.has_conflict(suspend, use_it) && flow.fixture.has_conflict(revoke_consent, use_it));
+    assert!(flow.fixture.has_conflict(redeem_code, redeem_code));
+    assert!(flow.fixture.has_conflict(suspend, redeem_code) && flow.fixture.has_conflict(revoke_consent, redeem_code));
 }

@@ -56,13 +56,13 @@ fn device_that_lost_the_response_gets_the_same_refresh_token() {
     for client in ["web", "app"] {
         let devices = DeviceFixture::new();
         let codes = devices.request_and_approve(client);
-        let token =
+        let refresh_token =
             |redeemed: crate::protocols::oauth::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
-        let first = token(devices.poll(client, &codes).unwrap());
+        let first = refresh_token(devices.poll(client, &codes).unwrap());
         assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "the refresh token is not stored");
         let before = devices.revision();
         devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000 - 1);
-        assert_eq!(token(devices.poll(client, &codes).unwrap()), first);
+        assert_eq!(refresh_token(devices.poll(client, &codes).unwrap()), first);
         assert_eq!(devices.revision(), before, "the repetition writes nothing");
 
         // Once the device has used the refresh token, it evidently received it, so a delayed poll changes nothing.
@@ -198,12 +198,13 @@ fn concurrent_polls_conflict() {
     let audience = Audience::default();
     let caller = root();
     let code = codes.device_code.reveal();
-    let presented = |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
+    let presented_code =
+        |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
     let first_secret = [1; 32];
     let second_secret = [2; 32];
     let race = devices.flow.fixture.has_conflict(
-        |tx| redeem(tx, &realm, &client, &presented(&first_secret), &caller),
-        |tx| redeem(tx, &realm, &client, &presented(&second_secret), &caller),
+        |tx| redeem(tx, &realm, &client, &presented_code(&first_secret), &caller),
+        |tx| redeem(tx, &realm, &client, &presented_code(&second_secret), &caller),
     );
     assert!(race);
 }

@@ -38,9 +38,11 @@ impl DeviceFixture {
         query: &str,
     ) -> Result<DeviceAuthorization, DeviceAuthorizationError> {
         let request = AuthorizationRequest::parse_device_request(&id(client), &parse_query(query)).unwrap();
-        let random = || self.flow.unique_bytes();
-        let seed =
-            DeviceSeed { device_code: self.flow.unique_bytes(), user_codes: [random(), random(), random(), random()] };
+        let random_bytes = || self.flow.unique_bytes();
+        let seed = DeviceSeed {
+            device_code: self.flow.unique_bytes(),
+            user_codes: [random_bytes(), random_bytes(), random_bytes(), random_bytes()],
+        };
         let caller = Caller::client(&id(client), Some("198.51.100.7".parse().unwrap()), "r2");
         let realm = self.flow.fixture.realm();
         self.flow.fixture.transact(|tx| {

@@ -44,12 +44,12 @@ fn prompt_shows_the_client_and_its_scopes() {
 #[test]
 fn unauthorized_client_gets_no_code() {
     let devices = DeviceFixture::new();
-    let rejection = |client, query| match devices.try_request_codes(client, query) {
+    let rejection_for = |client, query| match devices.try_request_codes(client, query) {
         Err(DeviceAuthorizationError::Denied(rejection)) => rejection,
         other => panic!("{other:?}"),
     };
-    assert_eq!(rejection("native", ""), IssueTokenError::GrantTypeNotAllowed(GrantType::DeviceCode));
-    let scope = rejection("web", "scope=openid%20scim%3Aread");
+    assert_eq!(rejection_for("native", ""), IssueTokenError::GrantTypeNotAllowed(GrantType::DeviceCode));
+    let scope = rejection_for("web", "scope=openid%20scim%3Aread");
     assert!(
         matches!(scope, IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) if scope.as_str() == "scim:read")
     );
@@ -58,7 +58,7 @@ fn unauthorized_client_gets_no_code() {
         .fixture
         .transact(|tx| crate::clients::client::set_active(tx, &vo(), &id("web"), false, &crate::testing::root()))
         .unwrap();
-    assert_eq!(rejection("web", ""), IssueTokenError::ClientSuspended);
+    assert_eq!(rejection_for("web", ""), IssueTokenError::ClientSuspended);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn a_user_code_belongs_to_one_device() {
     let devices = DeviceFixture::new();
     let request =
         crate::protocols::oauth::authorize::AuthorizationRequest::parse_device_request(&id("web"), &[]).unwrap();
-    let begin = |device_code: u8, user_codes| {
+    let authorize_device = |device_code: u8, user_codes| {
         let seed = DeviceSeed { device_code: [device_code; 32], user_codes };
         devices.flow.fixture.transact(|tx| {
             let client = crate::clients::client::get(tx, &vo(), &id("web"))?.unwrap();
@@ -80,13 +80,13 @@ fn a_user_code_belongs_to_one_device() {
             )
         })
     };
-    let first = begin(1, [[1; 8]; 4]).unwrap();
-    assert_eq!(begin(2, [[1; 8]; 4]).unwrap_err(), DeviceAuthorizationError::UserCodesExhausted);
-    let second = begin(3, [[1; 8], [1; 8], [2; 8], [3; 8]]).unwrap();
+    let first = authorize_device(1, [[1; 8]; 4]).unwrap();
+    assert_eq!(authorize_device(2, [[1; 8]; 4]).unwrap_err(), DeviceAuthorizationError::UserCodesExhausted);
+    let second = authorize_device(3, [[1; 8], [1; 8], [2; 8], [3; 8]]).unwrap();
     assert_ne!(second.user_code, first.user_code);
     devices.flow.fixture.advance_seconds(600 + EXPIRED_RETENTION_MS / 1000);
     assert_eq!(
-        begin(4, [[1; 8]; 4]).unwrap().user_code,
+        authorize_device(4, [[1; 8]; 4]).unwrap().user_code,
         first.user_code,
         "the user code can be reused after its retention"
     );

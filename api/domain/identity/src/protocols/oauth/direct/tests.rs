@@ -93,7 +93,7 @@ fn token_expires_with_the_certificate() {
     let identity = certificate();
     add_client(&fixture, "cli", &["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"]);
     add_client(&fixture, "web", &["client_credentials"]);
-    let give = |client: &str, seconds: u64| {
+    let present_certificate = |client: &str, seconds: u64| {
         let realm = fixture.realm();
         let client = fixture.login(client).unwrap();
         let audience = Audience::default();
@@ -102,27 +102,30 @@ fn token_expires_with_the_certificate() {
         let presented = PresentedCertificate { certificate: &identity, expires_at: ends, fqans: None, request };
         fixture.transact(|tx| redeem_certificate(tx, &realm, &client, &presented))
     };
-    assert_eq!(give("cli", 7_200).unwrap_err(), CertificateSignInError::NotLinked.into());
+    assert_eq!(present_certificate("cli", 7_200).unwrap_err(), CertificateSignInError::NotLinked.into());
     let new = NewCertificate { identity: identity.clone(), label: "Grid".into(), primary: false };
     fixture.transact(|tx| user::add_certificate(tx, &vo(), ANNA, &new, Provenance::Administrator, &root())).unwrap();
 
-    let issued = give("cli", 7_200).unwrap();
+    let issued = present_certificate("cli", 7_200).unwrap();
     assert_eq!(issued.permit.scopes().to_string(), "openid profile storage.read:/", "offline_access is not requested");
     assert!(issued.refresh.is_none());
-    let lifetime = |issued: RedeemedGrant| {
+    let token_lifetime = |issued: RedeemedGrant| {
         let signer =
             fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), crate::tokens::keys::SigningAlg::Es256));
         token::issue(&issued.permit, &signer.unwrap().unwrap(), [0; 16], None).unwrap().expires_in
     };
-    assert_eq!(lifetime(issued), 3_600);
-    assert_eq!(lifetime(give("cli", 600).unwrap()), 600);
-    let error = give("web", 600).unwrap_err();
+    assert_eq!(token_lifetime(issued), 3_600);
+    assert_eq!(token_lifetime(present_certificate("cli", 600).unwrap()), 600);
+    let error = present_certificate("web", 600).unwrap_err();
     assert!(
         matches!(error, CertificateGrantError::Grant(GrantError::Issue(IssueTokenError::GrantTypeNotAllowed(_)))),
         "{error}"
     );
     set_active(&fixture, ANNA, false);
-    assert_eq!(give("cli", 600).unwrap_err(), CertificateSignInError::UserBlocked(AccessBlocker::Suspended).into());
+    assert_eq!(
+        present_certificate("cli", 600).unwrap_err(),
+        CertificateSignInError::UserBlocked(AccessBlocker::Suspended).into()
+    );
 }
 
 #[test]
@@ -143,7 +146,7 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
         let matching = if scope == "email" { MatchingPolicy::Equal } else { MatchingPolicy::Path };
         fixture.add_policy(rule, matching, selector, Some(&[scope])).unwrap();
     }
-    let issued = |proxy_groups: Option<&[&str]>| {
+    let issued_scopes = |proxy_groups: Option<&[&str]>| {
         let proxy_groups = proxy_groups.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
         let realm = fixture.realm();
         let client = fixture.login("cli").unwrap();
@@ -156,7 +159,7 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
         let redeemed = fixture.transact(|tx| redeem_certificate(tx, &realm, &client, &presented));
         redeemed.unwrap().permit.scopes().to_string()
     };
-    assert_eq!(issued(None), "openid profile storage.read:/ iam:self.write");
-    assert_eq!(issued(Some(&["/cms", "/cms/uscms"])), "openid profile storage.read:/");
-    assert_eq!(issued(Some(&["/cms"])), "openid profile");
+    assert_eq!(issued_scopes(None), "openid profile storage.read:/ iam:self.write");
+    assert_eq!(issued_scopes(Some(&["/cms", "/cms/uscms"])), "openid profile storage.read:/");
+    assert_eq!(issued_scopes(Some(&["/cms"])), "openid profile");
 }

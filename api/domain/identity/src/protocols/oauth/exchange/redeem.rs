@@ -128,10 +128,10 @@ pub fn redeem(
         Err(issue_error) => return reject(issue_error.into()),
     };
     let user_name = subject.active.user.as_ref().map(|user| user.row.user_name.clone());
-    let outcome =
+    let build_outcome =
         |refresh| Ok(ExchangeOutcome { permit: permit.clone(), refresh, subject: delegated.clone(), user_name });
     if !with_refresh_token {
-        return Ok(TxDecision::NoWrite(outcome(None)));
+        return Ok(TxDecision::NoWrite(build_outcome(None)));
     }
     let (user, service) = match &delegated {
         DelegatedSubject::User(user) => (user.0.to_vec(), String::new()),
@@ -152,7 +152,7 @@ pub fn redeem(
         claims: None,
     };
     let refresh = refresh::create_family(tx, realm, client, presented.grant_id, record, presented.refresh_secret)?;
-    Ok(TxDecision::Commit(outcome(Some(refresh))))
+    Ok(TxDecision::Commit(build_outcome(Some(refresh))))
 }
 
 /// Returns the scopes that the clients and the exchange policy allow for the new token, and whether it comes with a

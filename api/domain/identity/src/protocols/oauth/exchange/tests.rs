@@ -132,28 +132,28 @@ fn exchanged_token_has_the_same_user_and_the_service_as_actor() {
 #[test]
 fn exchanged_token_keeps_the_authentication_level_and_never_raises_it() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let form = |client: &str, rfc9068: bool| {
+    let set_rfc9068 = |client: &str, rfc9068: bool| {
         let realm = fixture.realm();
         let patch = ClientPatch { rfc9068_access_tokens: Some(rfc9068), ..ClientPatch::default() };
         fixture.transact(|tx| client::update(tx, &realm, &id(client), &patch, &root())).unwrap();
     };
-    let reported = |claims: &Value| ["auth_time", "acr", "amr"].map(|name| claims[name].clone());
+    let auth_claims = |claims: &Value| ["auth_time", "acr", "amr"].map(|name| claims[name].clone());
     let by_password = [
         json!(START.0 / 1000 - 5),
         json!("urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport"),
         json!(["pwd"]),
     ];
-    form("fts", true);
+    set_rfc9068("fts", true);
     for (tells, expected) in [(true, by_password), (false, [Value::Null, Value::Null, Value::Null])] {
-        form("app", tells);
+        set_rfc9068("app", tells);
         let subject = fixture.issue_access_token("openid");
-        assert_eq!(reported(&fixture.userinfo(&subject).unwrap()), expected);
-        assert_eq!(reported(&fixture.introspect("storage", &subject)), expected);
+        assert_eq!(auth_claims(&fixture.userinfo(&subject).unwrap()), expected);
+        assert_eq!(auth_claims(&fixture.introspect("storage", &subject)), expected);
         let exchanged = fixture.exchange(&subject, "openid offline_access").unwrap();
-        assert_eq!(reported(&fixture.claims(&exchanged.permit)), expected);
+        assert_eq!(auth_claims(&fixture.claims(&exchanged.permit)), expected);
         fixture.advance_seconds(3_600);
         let refreshed = fixture.refresh(exchanged.refresh.unwrap().reveal()).unwrap();
-        assert_eq!(reported(&fixture.claims(&refreshed.permit)), expected);
+        assert_eq!(auth_claims(&fixture.claims(&refreshed.permit)), expected);
     }
 }
 
@@ -170,23 +170,23 @@ fn scopes_default_to_the_subject_tokens_without_offline_access() {
 fn unauthorized_exchanges_are_rejected() {
     let fixture = ExchangeFixture::with_permit_policy();
     let subject = fixture.issue_access_token("openid storage.read:/a");
-    let rejection = |client: &str, token: &str, scopes: &str| {
+    let rejection_for = |client: &str, token: &str, scopes: &str| {
         fixture.exchange_with(client, &build_request(token, Some(&scope_list(scopes)))).unwrap_err()
     };
     let grant = client::GrantType::TokenExchange;
-    assert_eq!(rejection("app", &subject, "openid"), IssueTokenError::GrantTypeNotAllowed(grant).into());
-    assert_eq!(rejection("fts", &subject, "email"), ExchangeError::ScopeNotInSubjectToken(scope("email")));
+    assert_eq!(rejection_for("app", &subject, "openid"), IssueTokenError::GrantTypeNotAllowed(grant).into());
+    assert_eq!(rejection_for("fts", &subject, "email"), ExchangeError::ScopeNotInSubjectToken(scope("email")));
     assert_eq!(
-        rejection("fts", &subject, "storage.read:/b"),
+        rejection_for("fts", &subject, "storage.read:/b"),
         ExchangeError::ScopeNotInSubjectToken(scope("storage.read:/b"))
     );
-    assert_eq!(rejection("fts", &subject, "scim:read"), ExchangeError::ScopeNotHeldByClient(scope("scim:read")));
-    assert!(matches!(rejection("fts", "a.b.c", "openid"), ExchangeError::InvalidSubjectToken(_)));
+    assert_eq!(rejection_for("fts", &subject, "scim:read"), ExchangeError::ScopeNotHeldByClient(scope("scim:read")));
+    assert!(matches!(rejection_for("fts", "a.b.c", "openid"), ExchangeError::InvalidSubjectToken(_)));
     let id_token = fixture.issue_id_token(&fixture.permit("openid"), None, false);
-    assert!(matches!(rejection("fts", &id_token, "openid"), ExchangeError::InvalidSubjectToken(_)));
+    assert!(matches!(rejection_for("fts", &id_token, "openid"), ExchangeError::InvalidSubjectToken(_)));
     fixture.add_exchanging_client("portal", true);
     assert_eq!(
-        rejection("portal", &subject, "storage.modify:/"),
+        rejection_for("portal", &subject, "storage.modify:/"),
         ExchangeError::ScopeNotHeldByOrigin(scope("storage.modify:/")),
         "an added scope must be allowed for the origin client"
     );
@@ -194,10 +194,10 @@ fn unauthorized_exchanges_are_rejected() {
         fixture.exchange_with("portal", &build_request(&subject, Some(&scope_list("email storage.read:/b")))).unwrap();
     assert_eq!(more.permit.scopes().to_string(), "email storage.read:/b");
     let own_token = fixture.issue_token("fts");
-    assert_eq!(rejection("fts", &own_token, "offline_access"), ExchangeError::OwnRefreshToken);
+    assert_eq!(rejection_for("fts", &own_token, "offline_access"), ExchangeError::OwnRefreshToken);
     fixture.advance_seconds(4000);
     assert_eq!(
-        rejection("fts", &subject, "openid"),
+        rejection_for("fts", &subject, "openid"),
         ExchangeError::SubjectInactive(token::InactiveTokenReason::Expired)
     );
 }
@@ -240,7 +240,7 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
         let presented = PresentedExchange { grant_id: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     };
-    let observed = || {
+    let list_access = || {
         let clients = fixture
             .store
             .with_view(|view| crate::tokens::consent::list_client_access(view, &vo(), uid(1)))
@@ -249,11 +249,11 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
         clients.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
-    assert_eq!(observed(), ["fts: offline_access storage.read:/"]);
+    assert_eq!(list_access(), ["fts: offline_access storage.read:/"]);
     let revoke_consent =
         |client| fixture.transact(|tx| crate::tokens::consent::revoke(tx, &vo(), uid(1), &id(client), &root()));
     assert_eq!(revoke_consent("fts"), Ok(()));
-    assert_eq!(observed(), Vec::<String>::new());
+    assert_eq!(list_access(), Vec::<String>::new());
     for token in tokens {
         let rejection = fixture.refresh(token.reveal()).unwrap_err();
         assert_eq!(rejection, RefreshGrantError::Grant(GrantError::Inactive(InactiveGrantReason::ConsentRevoked)));
@@ -322,47 +322,47 @@ fn actor_chain_is_reported_and_limited() {
 fn actor_token_identifies_the_actor() {
     let fixture = ExchangeFixture::with_permit_policy();
     let subject = fixture.issue_access_token("openid");
-    let with = |actor: &str| {
+    let exchange_as = |actor: &str| {
         let presented = PresentedExchange { actor_token: Some(actor), ..build_request(&subject, None) };
         fixture.exchange_with("fts", &presented)
     };
-    let exchanged = with(&fixture.issue_token("fts")).unwrap();
+    let exchanged = exchange_as(&fixture.issue_token("fts")).unwrap();
     assert_eq!(fixture.claims(&exchanged.permit)["act"], json!({"sub": "fts"}));
-    assert_eq!(with(&fixture.issue_token("rucio")).unwrap_err(), ExchangeError::ActorClientMismatch);
-    assert!(matches!(with("x").unwrap_err(), ExchangeError::InvalidActorToken(_)));
+    assert_eq!(exchange_as(&fixture.issue_token("rucio")).unwrap_err(), ExchangeError::ActorClientMismatch);
+    assert!(matches!(exchange_as("x").unwrap_err(), ExchangeError::InvalidActorToken(_)));
     let exchanged_token = fixture.sign(&exchanged.permit);
-    assert_eq!(with(&exchanged_token).unwrap_err(), ExchangeError::ActorIsSubject);
+    assert_eq!(exchange_as(&exchanged_token).unwrap_err(), ExchangeError::ActorIsSubject);
 }
 
 #[test]
 fn most_specific_policy_decides_and_deny_wins_ties() {
     let fixture = ExchangeFixture::new();
     let subject = fixture.issue_access_token("openid storage.read:/a");
-    let outcome = || fixture.exchange(&subject, "storage.read:/a").map(|_| ());
-    let by_id = |name: &str| ClientSelector::ById(ClientId::parse(name).unwrap());
-    assert_eq!(outcome(), Err(ExchangeError::NoPolicy));
+    let try_exchange = || fixture.exchange(&subject, "storage.read:/a").map(|_| ());
+    let select_client = |name: &str| ClientSelector::ById(ClientId::parse(name).unwrap());
+    assert_eq!(try_exchange(), Err(ExchangeError::NoPolicy));
     fixture.add_policy(&policy_for_any_client(PolicyRule::Permit));
-    assert_eq!(outcome(), Ok(()));
+    assert_eq!(try_exchange(), Ok(()));
     let denies = fixture.add_policy(&policy_for_any_client(PolicyRule::Deny));
-    assert_eq!(outcome(), Err(ExchangeError::Denied(denies)));
+    assert_eq!(try_exchange(), Err(ExchangeError::Denied(denies)));
     fixture.add_policy(&ExchangePolicyFields {
         destination: ClientSelector::ByScope(scope("storage.read:/x")),
         ..policy_for_any_client(PolicyRule::Permit)
     });
-    assert_eq!(outcome(), Ok(()));
+    assert_eq!(try_exchange(), Ok(()));
     let closest = ExchangePolicyFields {
-        origin: by_id("app"),
-        destination: by_id("fts"),
+        origin: select_client("app"),
+        destination: select_client("fts"),
         ..policy_for_any_client(PolicyRule::Permit)
     };
     let rule = |rule, matching, scope: &str| ScopeRule { rule, matching, scope: scope.into() };
     let permits = rule(PolicyRule::Permit, MatchingPolicy::Path, "storage.read:/");
     let scopes = vec![permits.clone(), rule(PolicyRule::Deny, MatchingPolicy::Equal, "storage.read:/a")];
     let scoped_policy = fixture.add_policy(&ExchangePolicyFields { scopes, ..closest.clone() });
-    assert_eq!(outcome(), Err(ExchangeError::ScopeDeniedByPolicy(scope("storage.read:/a"))));
+    assert_eq!(try_exchange(), Err(ExchangeError::ScopeDeniedByPolicy(scope("storage.read:/a"))));
     fixture.transact(|tx| policy::delete(tx, &vo(), scoped_policy, &root())).unwrap();
     fixture.add_policy(&ExchangePolicyFields { scopes: vec![permits], ..closest });
-    assert_eq!(outcome(), Ok(()));
+    assert_eq!(try_exchange(), Ok(()));
     assert_eq!(fixture.exchange(&subject, "openid").unwrap_err(), ExchangeError::ScopeDeniedByPolicy(scope("openid")));
 }
 
@@ -377,33 +377,39 @@ fn rule_for_a_scope_applies_to_its_single_claim_scopes() {
         rule(PolicyRule::Deny, MatchingPolicy::Equal, "email"),
     ];
     let denies = fixture.add_policy(&ExchangePolicyFields { scopes, ..policy_for_any_client(PolicyRule::Permit) });
-    let outcome =
+    let try_exchange =
         || fixture.exchange(&subject, "openid claim:email").map(|exchanged| exchanged.permit.scopes().to_string());
-    assert_eq!(outcome(), Err(ExchangeError::ScopeDeniedByPolicy(scope("claim:email"))));
+    assert_eq!(try_exchange(), Err(ExchangeError::ScopeDeniedByPolicy(scope("claim:email"))));
     fixture.transact(|tx| policy::delete(tx, &vo(), denies, &root())).unwrap();
     let scopes = ["openid", "email"].map(|scope| rule(PolicyRule::Permit, MatchingPolicy::Equal, scope)).to_vec();
     fixture.add_policy(&ExchangePolicyFields { scopes, ..policy_for_any_client(PolicyRule::Permit) });
-    assert_eq!(outcome(), Ok("openid claim:email".to_owned()));
+    assert_eq!(try_exchange(), Ok("openid claim:email".to_owned()));
 }
 
 #[test]
 fn invalid_policy_is_rejected() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let rejection =
+    let rejection_for =
         |fields: &ExchangePolicyFields| fixture.transact(|tx| policy::create(tx, &vo(), fields, &root())).unwrap_err();
     let unknown_client = ClientSelector::ById(id("unknown"));
-    let text = |fields: ExchangePolicyFields| rejection(&fields).to_string();
+    let error_message = |fields: ExchangePolicyFields| rejection_for(&fields).to_string();
     assert_eq!(
-        text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
+        error_message(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
         "no such client: unknown"
     );
-    assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
-    let rule =
+    assert_eq!(error_message(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
+    let permit_rule =
         |scope: &str| ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Regexp, scope: scope.into() };
-    let bad = ExchangePolicyFields { scopes: vec![rule("a"), rule("(")], ..policy_for_any_client(PolicyRule::Permit) };
-    assert_eq!(text(bad), "scope 2: invalid regular expression (look-around and backreferences are not supported)");
-    let denies = ExchangePolicyFields { scopes: vec![rule("a")], ..policy_for_any_client(PolicyRule::Deny) };
-    assert!(text(denies).starts_with("a policy that denies has no rules"));
+    let bad = ExchangePolicyFields {
+        scopes: vec![permit_rule("a"), permit_rule("(")],
+        ..policy_for_any_client(PolicyRule::Permit)
+    };
+    assert_eq!(
+        error_message(bad),
+        "scope 2: invalid regular expression (look-around and backreferences are not supported)"
+    );
+    let denies = ExchangePolicyFields { scopes: vec![permit_rule("a")], ..policy_for_any_client(PolicyRule::Deny) };
+    assert!(error_message(denies).starts_with("a policy that denies has no rules"));
     assert_ne!(fixture.revision(), Revision(0));
 }
 
@@ -411,21 +417,22 @@ fn invalid_policy_is_rejected() {
 #[test]
 fn explanation_matches_the_actual_exchange() {
     let fixture = ExchangeFixture::new();
-    let explained = |scopes: &str| {
+    let explain_scopes = |scopes: &str| {
         let realm = fixture.realm();
         let scopes = scope_list(scopes);
         fixture.store.with_view(|view| {
-            let client = |name| Ok::<_, raft_store_core::AbortError>(client::get(view, &vo(), &id(name))?.unwrap());
-            explain(view, &realm, &client("app")?, &client("fts")?, &scopes)
+            let load_client =
+                |name| Ok::<_, raft_store_core::AbortError>(client::get(view, &vo(), &id(name))?.unwrap());
+            explain(view, &realm, &load_client("app")?, &load_client("fts")?, &scopes)
         })
     };
-    assert_eq!(explained("openid").unwrap(), Err(ExchangeError::NoPolicy));
+    assert_eq!(explain_scopes("openid").unwrap(), Err(ExchangeError::NoPolicy));
     let rule =
         ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Path, scope: "storage.read:/data".into() };
     fixture.add_policy(&ExchangePolicyFields { scopes: vec![rule], ..policy_for_any_client(PolicyRule::Permit) });
     let subject = fixture.issue_access_token("openid offline_access email storage.read:/");
     for scope in ["storage.read:/data/a", "storage.read:/b", "profile", "storage.read:a"] {
-        let reported = explained(scope).unwrap().unwrap().remove(0).1;
+        let reported = explain_scopes(scope).unwrap().unwrap().remove(0).1;
         assert_eq!(reported.as_ref(), fixture.exchange(&subject, scope).as_ref().err(), "{scope}");
         assert_eq!(reported.is_none(), scope == "storage.read:/data/a");
     }

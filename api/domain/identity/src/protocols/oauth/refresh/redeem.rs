@@ -116,9 +116,9 @@ pub fn redeem(
         Ok(permit) => permit,
         Err(error) => return reject(error),
     };
-    let outcome = |token| RefreshOutcome { permit, token, grant, grant_id: lookup.id, subject };
+    let build_outcome = |token| RefreshOutcome { permit, token, grant, grant_id: lookup.id, subject };
     if in_grace_period {
-        return Ok(TxDecision::NoWrite(Ok(outcome(
+        return Ok(TxDecision::NoWrite(Ok(build_outcome(
             lookup.to_token(&lookup.secret.derive_successor(&lookup.family.row.seed)),
         ))));
     }
@@ -130,11 +130,11 @@ pub fn redeem(
         token::revoke_grant_tokens(tx, &realm.key, lookup.id)?;
     }
     if keeps_token {
-        let outcome = Ok(outcome(lookup.key.rebuild_token(presented.token, lookup.id, &lookup.secret)));
+        let outcome = Ok(build_outcome(lookup.key.rebuild_token(presented.token, lookup.id, &lookup.secret)));
         return Ok(if revokes_access_tokens { TxDecision::Commit(outcome) } else { TxDecision::NoWrite(outcome) });
     }
     let next = rotate(tx, &lookup, client, presented.seed)?;
-    Ok(TxDecision::Commit(Ok(outcome(lookup.to_token(&next)))))
+    Ok(TxDecision::Commit(Ok(build_outcome(lookup.to_token(&next)))))
 }
 
 fn rotate(

@@ -219,29 +219,29 @@ fn scope_and_audience_are_narrowed_and_never_widened() {
     let query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
         .replace("profile", "storage.read:/data");
     let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
-    let scope = |requested| {
+    let refreshed_scopes = |requested| {
         flow.refresh_with("web", &token, Some(requested), &[]).map(|response| response.permit.scopes().to_string())
     };
     // The client keeps its token, so that all cases below can use the same one.
     flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    assert_eq!(scope("openid").unwrap(), "openid");
-    assert_eq!(scope("storage.read:/data/x openid").unwrap(), "storage.read:/data/x openid");
+    assert_eq!(refreshed_scopes("openid").unwrap(), "openid");
+    assert_eq!(refreshed_scopes("storage.read:/data/x openid").unwrap(), "storage.read:/data/x openid");
     for wider in ["profile", "openid email", "storage.read:/", "storage.read:/data2", "storage.read:/data/../x"] {
-        assert!(matches!(scope(wider), Err(RefreshGrantError::ScopeNotGranted(_))), "{wider}");
+        assert!(matches!(refreshed_scopes(wider), Err(RefreshGrantError::ScopeNotGranted(_))), "{wider}");
     }
-    assert_eq!(scope("").unwrap(), "openid storage.read:/data offline_access");
+    assert_eq!(refreshed_scopes("").unwrap(), "openid storage.read:/data offline_access");
 
-    let aud = |requested: &[&str]| {
+    let refreshed_audience = |requested: &[&str]| {
         let response = flow.refresh_with("web", &token, None, requested)?;
         Ok::<_, RefreshGrantError>(decode_claims(&flow.issue_access_token(&response.permit))["aud"].clone())
     };
-    assert_eq!(aud(&["https://a.example"]).unwrap(), json!("https://a.example"));
+    assert_eq!(refreshed_audience(&["https://a.example"]).unwrap(), json!("https://a.example"));
     assert_eq!(
-        aud(&[]).unwrap(),
+        refreshed_audience(&[]).unwrap(),
         json!(["https://a.example", "https://b.example"]),
         "the family keeps its original audience"
     );
-    assert_eq!(aud(&["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(refreshed_audience(&["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
 }
 
 #[test]
@@ -338,14 +338,14 @@ fn oldest_family_is_evicted_at_the_limit() {
     let realm = flow.fixture.realm();
     let client = flow.authenticate_client("web");
     flow.fixture.advance_seconds(1);
-    let seed = |n: u8| {
+    let seed_family = |n: u8| {
         let grant = GrantId([n; 16]);
         flow.fixture.commit(|tx| {
             create_family(tx, &realm, &client, grant, record.clone(), &[n; 32]).unwrap();
         });
     };
     for n in 0..u8::try_from(MAX_FAMILIES_PER_CLIENT).unwrap() - 1 {
-        seed(100 + n);
+        seed_family(100 + n);
     }
     assert_eq!(validate_token(&flow, &oldest), Ok(()));
     let newest = flow.issue_refresh_token("app");
@@ -354,7 +354,7 @@ fn oldest_family_is_evicted_at_the_limit() {
         (Ok(()), Ok(())),
         "another client's family is not counted"
     );
-    seed(99);
+    seed_family(99);
     assert_eq!(count_families(&flow), MAX_FAMILIES_PER_CLIENT + 1);
     assert_eq!(validate_token(&flow, &oldest), Err(RefreshTokenError::NotFound));
 }
@@ -369,10 +369,10 @@ fn concurrent_refreshes_conflict() {
     let audience = crate::tokens::audience::Audience::default();
     let presented =
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };
-    let use_it = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
-    assert!(flow.fixture.has_conflict(use_it, use_it));
+    let redeem_token = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
+    assert!(flow.fixture.has_conflict(redeem_token, redeem_token));
     let suspend = |tx: &mut raft_store_core::Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
-    assert!(flow.fixture.has_conflict(suspend, use_it), "a suspension conflicts with a refresh");
+    assert!(flow.fixture.has_conflict(suspend, redeem_token), "a suspension conflicts with a refresh");
 }
 
 #[test]
@@ -380,7 +380,7 @@ fn families_of_a_deleted_user_are_purged() {
     let flow = FlowFixture::new();
     flow.issue_refresh_token("web");
     flow.issue_refresh_token("app");
-    let step =
+    let purge_batch =
         |limit| flow.fixture.store.run(|tx| purge(tx, &vo(), ANNA, limit).map(raft_store_core::TxDecision::Commit));
-    assert_eq!((step(1).unwrap(), step(5).unwrap(), step(5).unwrap()), (1, 1, 0));
+    assert_eq!((purge_batch(1).unwrap(), purge_batch(5).unwrap(), purge_batch(5).unwrap()), (1, 1, 0));
 }

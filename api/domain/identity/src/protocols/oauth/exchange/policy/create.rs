@@ -97,18 +97,18 @@ pub(super) fn validate(
 
 /// Formats a policy for the audit event.
 pub(super) fn to_audit_json(fields: &ExchangePolicyFields) -> Value {
-    let selector = |selector: &ClientSelector| match selector {
+    let selector_json = |selector: &ClientSelector| match selector {
         ClientSelector::Any => json!({"type": "ANY"}),
         ClientSelector::ByScope(scope) => json!({"type": "BY_SCOPE", "match_param": scope.as_str()}),
         ClientSelector::ById(client) => json!({"type": "BY_ID", "match_param": client.as_str()}),
     };
-    let scope =
+    let rule_json =
         |rule: &ScopeRule| json!({"rule": rule.rule.name(), "type": rule.matching.name(), "match_param": rule.scope});
     json!({
         "description": fields.description,
         "rule": fields.rule.name(),
-        "origin_client": selector(&fields.origin),
-        "destination_client": selector(&fields.destination),
-        "scope_policies": fields.scopes.iter().map(scope).collect::<Vec<_>>(),
+        "origin_client": selector_json(&fields.origin),
+        "destination_client": selector_json(&fields.destination),
+        "scope_policies": fields.scopes.iter().map(rule_json).collect::<Vec<_>>(),
     })
 }

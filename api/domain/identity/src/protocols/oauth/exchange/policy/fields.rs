@@ -107,7 +107,7 @@ impl ExchangePolicyFields {
     }
 
     pub(super) fn to_row(&self, created_ms: u64) -> ExchangePolicy {
-        let rule = |rule: &ScopeRule| StoredScopeRule {
+        let to_stored_rule = |rule: &ScopeRule| StoredScopeRule {
             rule: rule.rule.stored(),
             matching: rule.matching.stored(),
             scope: rule.scope.clone(),
@@ -117,7 +117,7 @@ impl ExchangePolicyFields {
             rule: self.rule.stored(),
             origin: Some((&self.origin).into()),
             destination: Some((&self.destination).into()),
-            scope_rules: self.scopes.iter().map(rule).collect(),
+            scope_rules: self.scopes.iter().map(to_stored_rule).collect(),
             created_ms,
         }
     }

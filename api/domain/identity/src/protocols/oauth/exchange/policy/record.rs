@@ -96,7 +96,7 @@ impl ExchangePolicy {
     /// # Errors
     /// When the record holds values this version does not know.
     pub fn to_fields(&self) -> Result<ExchangePolicyFields, AbortError> {
-        let rule = |stored: &StoredScopeRule| {
+        let parse_rule = |stored: &StoredScopeRule| {
             let rule = PolicyRule::from_stored(stored.rule)?;
             let matching = MatchingPolicy::from_stored(stored.matching)?;
             Ok(ScopeRule { rule, matching, scope: stored.scope.clone() })
@@ -106,7 +106,7 @@ impl ExchangePolicy {
             rule: self.rule()?,
             origin: parse_selector(self.origin.as_ref())?,
             destination: parse_selector(self.destination.as_ref())?,
-            scopes: self.scope_rules.iter().map(rule).collect::<Result<_, AbortError>>()?,
+            scopes: self.scope_rules.iter().map(parse_rule).collect::<Result<_, AbortError>>()?,
         })
     }
 
